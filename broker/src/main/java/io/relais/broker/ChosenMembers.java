@@ -6,27 +6,35 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The members of shared groups that get a message: one of each group, on this node or on another.
-/// Groups with a queue choose later.
 ///
 /// @param elsewhere groups whose member is on another node, which chooses it
-record ChosenMembers(List<Subscription> here, List<Elsewhere> elsewhere) {
-  static final ChosenMembers NOBODY = new ChosenMembers(List.of(), List.of());
+/// @param queued groups that get the message through their queue, and choose a member later
+record ChosenMembers(
+    List<Subscription> here, List<Elsewhere> elsewhere, List<SubscriptionFilter> queued) {
+  static final ChosenMembers NOBODY = onlyHere(List.of());
 
   record Elsewhere(SubscriptionFilter group, RemoteNode node) {}
+
+  static ChosenMembers onlyHere(List<Subscription> members) {
+    return new ChosenMembers(members, List.of(), List.of());
+  }
 
   /// What the other nodes must know, so that each group gets the message once.
   ///
   /// @param own the name of this node
   List<Command.Served> served(String own) {
-    if (here.isEmpty() && elsewhere.isEmpty()) {
+    if (here.isEmpty() && elsewhere.isEmpty() && queued.isEmpty()) {
       return List.of();
     }
-    List<Command.Served> served = new ArrayList<>(here.size() + elsewhere.size());
+    List<Command.Served> served = new ArrayList<>(here.size() + elsewhere.size() + queued.size());
     for (Subscription member : here) {
       served.add(new Command.Served(member.subscription.filter(), own));
     }
     for (Elsewhere other : elsewhere) {
       served.add(new Command.Served(other.group, other.node.name));
+    }
+    for (SubscriptionFilter group : queued) {
+      served.add(new Command.Served(group, Command.Served.BY_QUEUE));
     }
     return served;
   }

@@ -163,7 +163,9 @@ final class Distributor {
     if (route.groups().length == 0 && route.remoteGroups().length == 0) {
       return ChosenMembers.NOBODY;
     }
-    return choose(route, group -> delivery.qos() > 0 && loop.router().hasQueue(group));
+    // Only the route says which groups have a queue. A second look could find something else, and a
+    // group would get the message twice or not at all.
+    return choose(route, route.queued());
   }
 
   /// The same for a message that the loop does not deal with yet.
@@ -174,12 +176,13 @@ final class Distributor {
     return chosen;
   }
 
-  private ChosenMembers choose(Route route, Predicate<SubscriptionFilter> isServed) {
+  private ChosenMembers choose(Route route, List<SubscriptionFilter> withQueue) {
+    List<SubscriptionFilter> queued = delivery.qos() > 0 ? withQueue : List.of();
     List<ChosenMembers.Elsewhere> elsewhere = List.of();
     Set<SubscriptionFilter> done = Set.of();
     for (RemoteGroup group : route.remoteGroups()) {
       RemoteNode node =
-          isServed.test(group.filter())
+          queued.contains(group.filter())
               ? null
               : group.choose(loop.router().policy(), delivery.publisher(), delivery.topic());
       if (node != null) {
@@ -191,14 +194,14 @@ final class Distributor {
     }
     List<Subscription> here = new ArrayList<>(route.groups().length);
     for (SharedGroup group : route.groups()) {
-      if (!done.contains(group.filter) && !isServed.test(group.filter)) {
+      if (!done.contains(group.filter) && !queued.contains(group.filter)) {
         Subscription member = choose(group);
         if (member != null) {
           here.add(member);
         }
       }
     }
-    return new ChosenMembers(here, elsewhere);
+    return new ChosenMembers(here, elsewhere, queued);
   }
 
   /// @return null if the group has no members left. This counts as a drop
@@ -237,7 +240,7 @@ final class Distributor {
   /// Publishes a message of the broker after it was stored.
   void publishStored(Message own, ChosenMembers chosen) {
     // Members on other nodes get it through the log.
-    publish(own, true, true, route -> new ChosenMembers(chosen.here(), List.of()));
+    publish(own, true, true, route -> ChosenMembers.onlyHere(chosen.here()));
   }
 
   /// Publishes a will or a delayed message. In a cluster, all nodes do that.
@@ -245,14 +248,7 @@ final class Distributor {
   /// @param queued shared groups that already have it in their queue
   /// @param once whether this node does what must happen only once
   void publishFromState(Message own, List<SubscriptionFilter> queued, boolean once) {
-    publish(
-        own,
-        true,
-        once,
-        route ->
-            once
-                ? choose(route, group -> own.qos() > 0 && queued.contains(group))
-                : ChosenMembers.NOBODY);
+    publish(own, true, once, route -> once ? choose(route, queued) : ChosenMembers.NOBODY);
   }
 
   /// Publishes a message that another node has stored.
@@ -273,7 +269,7 @@ final class Distributor {
               members.add(member);
             }
           }
-          return new ChosenMembers(members, List.of());
+          return ChosenMembers.onlyHere(members);
         });
     chosen.forEach(group -> chooseAgain(stored, group));
   }
@@ -307,6 +303,16 @@ final class Distributor {
                   forQueue.forEach(one -> chooseAgain(one, filter));
                 }
               });
+    }
+  }
+
+  /// Sends a stored message to groups whose queue ended before the store received it.
+  void chooseWhereQueueEnded(Message message, ChosenMembers chosen, Outcome.Appended stored) {
+    for (int i = 0; i < chosen.queued().size(); i++) {
+      SubscriptionFilter group = chosen.queued().get(i);
+      if (!stored.groups().contains(group)) {
+        chooseAgain(message, group);
+      }
     }
   }
 

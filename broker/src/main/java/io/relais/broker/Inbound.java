@@ -10,12 +10,10 @@ import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.PublishView;
 import io.relais.protocol.ReasonCode;
-import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -313,7 +311,7 @@ final class Inbound {
                 if (qos == 2) {
                   distributeStored(message, route, members, owed);
                 }
-                chooseForThoseWithoutQueue(message, route, appended.groups());
+                distributor.chooseWhereQueueEnded(message, members, appended);
               }
               onStored(outcome, message, route.isEmpty(), owed);
             });
@@ -329,18 +327,6 @@ final class Inbound {
     delivery.follow(owed.trace());
     distribute(route, members, true);
     delivery.end();
-  }
-
-  /// Handles groups that had a queue when the message was published, but no longer when the store
-  /// received it. Another member gets the message directly.
-  private void chooseForThoseWithoutQueue(
-      Message message, Route route, List<SubscriptionFilter> withQueue) {
-    for (int i = 0; i < route.groups().length; i++) {
-      SubscriptionFilter filter = route.groups()[i].filter;
-      if (message.qos() > 0 && route.queued()[i] && !withQueue.contains(filter)) {
-        distributor.chooseAgain(message, filter);
-      }
-    }
   }
 
   /// Sends a delayed message to the store, which publishes it later.

@@ -95,8 +95,9 @@ public final class Messages {
                       new Command.Append(
                           message, null, 0, 0, chosen.served(services.store().node())),
                       outcome -> {
-                        if (outcome instanceof Outcome.Appended) {
+                        if (outcome instanceof Outcome.Appended stored) {
                           loop.distributor().publishStored(message, chosen);
+                          loop.distributor().chooseWhereQueueEnded(message, chosen, stored);
                           sent.complete(AckLevel.of(services.store()));
                         } else if (outcome instanceof Outcome.Refused refused) {
                           sent.completeExceptionally(

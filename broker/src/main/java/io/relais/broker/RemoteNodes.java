@@ -284,7 +284,7 @@ final class RemoteNodes implements Bus.Receiver {
 
   /// Another node was chosen for a message.
   void entrust(String node, Entrusted.Entry one) {
-    RemoteNode to = nodes.get(node); // null: it is this node
+    RemoteNode to = nodes.get(node); // null: this node or a queue
     if (to != null && !to.entrusted.add(one)) {
       chooseAgain(one);
     }

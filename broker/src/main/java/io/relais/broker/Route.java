@@ -4,7 +4,9 @@ import io.relais.broker.count.TopicMeter;
 import io.relais.broker.trace.Watch;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The subscribers of a topic. It is valid until one of the two subscription trees changes.
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param byLoop for each loop the matching subscriptions, or null
 /// @param transientByLoop the same without persistent sessions
 /// @param groups matching shared groups with connected members
-/// @param queued for each group, whether it has a queue for QoS 1 and 2
+/// @param queued the groups with members here or on other nodes that have a queue for QoS 1 and 2
 /// @param taps parts of the broker that listen to this topic
 /// @param meters counters for this topic; null: none
 /// @param watches traces of messages on this topic
@@ -32,7 +34,7 @@ record Route(
     SubscriptionList[] @Nullable [] byLoop,
     SubscriptionList[] @Nullable [] transientByLoop,
     SharedGroup[] groups,
-    boolean[] queued,
+    List<SubscriptionFilter> queued,
     Tap[] taps,
     TopicMeter @Nullable [] meters,
     Watch[] watches,

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the subscribers of a topic. It reads both subscription trees without a lock.
@@ -93,17 +94,11 @@ final class Router {
       }
     }
     List<SharedGroup> groups = groups(leaves);
-    boolean[] queued = new boolean[groups.size()];
-    int durableQosMax = -1;
-    for (int i = 0; i < queued.length; i++) {
-      queued[i] = hasQueue(groups.get(i).filter);
-      if (queued[i]) {
-        // If the queue ends before the message arrives, the store says so, and another member gets
-        // the message.
-        durableQosMax = 2;
-      }
-    }
-    durableQosMax = Math.max(durableQosMax, durable.qosMax(topic));
+    RemoteGroup[] remoteGroups = remoteGroups(leaves);
+    List<SubscriptionFilter> queued = queued(groups, remoteGroups);
+    // A message for a queue goes to the store even if the queue has just ended. The store says so,
+    // and a member gets the message directly.
+    int durableQosMax = queued.isEmpty() ? durable.qosMax(topic) : 2;
     return new Route(
         topic,
         topicBytes,
@@ -117,7 +112,7 @@ final class Router {
         meters(leaves),
         watches(leaves),
         nodes(leaves),
-        remoteGroups(leaves),
+        remoteGroups,
         durableQosMax,
         DelayedTopic.parse(topic),
         refusal(topic),
@@ -168,6 +163,18 @@ final class Router {
       }
     }
     return groups;
+  }
+
+  private List<SubscriptionFilter> queued(List<SharedGroup> here, RemoteGroup[] elsewhere) {
+    if (here.isEmpty() && elsewhere.length == 0) {
+      return List.of();
+    }
+    return Stream.concat(
+            here.stream().map(group -> group.filter),
+            Arrays.stream(elsewhere).map(RemoteGroup::filter))
+        .distinct()
+        .filter(this::hasQueue)
+        .toList();
   }
 
   private static Tap[] taps(List<SubscriptionTree.Leaf> leaves) {

@@ -111,14 +111,21 @@ public sealed interface Command {
   ///
   /// @param clientId the publisher; null: the broker itself
   /// @param receivedId the packet ID of a QoS 2 message from a persistent session; 0: none
-  /// @param served shared groups for which the publisher's node has chosen a member, because they
-  ///   had no queue
+  /// @param served the shared groups that the publisher's node knows, and how each gets the message
   record Append(
       Message message, @Nullable String clientId, long epoch, int receivedId, List<Served> served)
       implements Command {}
 
-  /// @param node the node with the chosen member
-  record Served(SubscriptionFilter group, String node) {}
+  /// @param node the node with the chosen member, or [#BY_QUEUE]
+  record Served(SubscriptionFilter group, String node) {
+    /// The group gets the message through its queue. If the queue has ended, the publisher's node
+    /// chooses a member afterwards.
+    public static final String BY_QUEUE = "";
+
+    boolean isChosenFor(SubscriptionFilter filter) {
+      return !node.equals(BY_QUEUE) && group.equals(filter);
+    }
+  }
 
   /// Moves entries of a shared queue into the queues of connected members. If several nodes want
   /// the same entry, the first one gets it.

@@ -87,7 +87,7 @@ final class Messages {
 
   // ---- one message
 
-  /// @param served shared groups that already have the message
+  /// @param served shared groups with a chosen member do not get the message in their queue
   private Outcome keep(Message message, List<Command.Served> served) {
     List<Match> matches = subscriptions.match(message);
     List<SharedQueue> groups =
@@ -145,7 +145,7 @@ final class Messages {
     return served.isEmpty() || groups.isEmpty()
         ? groups
         : groups.stream()
-            .filter(group -> served.stream().noneMatch(one -> one.group().equals(group.filter)))
+            .filter(group -> served.stream().noneMatch(one -> one.isChosenFor(group.filter)))
             .toList();
   }
 
