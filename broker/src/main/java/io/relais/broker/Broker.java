@@ -80,7 +80,9 @@ public final class Broker implements AutoCloseable {
       made.add(new Loop(made.size(), (EventLoop) executor, store, router, drops, node));
     }
     loops = List.copyOf(made);
-    var remote = new RemoteNodes(store.bus(), tree, dispatchers, loops);
+    var rates = new Rates(node.rates(), node.loops(), settings.connectionsMax(), store.isShared());
+    var remote =
+        new RemoteNodes(store, tree, dispatchers, new LocalClients(loops, directory), rates);
     var documents = new DocumentChanges();
     var effects =
         new NodeEffects(
@@ -106,7 +108,7 @@ public final class Broker implements AutoCloseable {
                 settings.flapping(),
                 loops.stream().map(Loop::eventLoop).toList(),
                 store::logTimeMillis),
-            new Rates(node.rates(), node.loops(), settings.connectionsMax()),
+            rates,
             events,
             drops,
             new LiveRewrites(),
@@ -202,6 +204,7 @@ public final class Broker implements AutoCloseable {
       }
       listeners.forEach(OpenListener::close);
       store.close();
+      services.remote().close();
       administration.close();
       if (group.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(2, TimeUnit.SECONDS)) {
         loops.forEach(Loop::close);

@@ -10,6 +10,7 @@ import io.relais.storage.Outcome;
 import io.relais.storage.StoredSubscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -264,7 +265,10 @@ final class Distributor {
         route -> {
           List<Subscription> members = new ArrayList<>(route.groups().length);
           for (SharedGroup group : route.groups()) {
-            Subscription member = unknown.test(group.filter) ? choose(group) : null;
+            Subscription member =
+                unknown.test(group.filter) && (stored.qos() < 2 || isFirst(group, route))
+                    ? choose(group)
+                    : null;
             if (member != null) {
               members.add(member);
             }
@@ -272,6 +276,15 @@ final class Distributor {
           return ChosenMembers.onlyHere(members);
         });
     chosen.forEach(group -> chooseAgain(stored, group));
+  }
+
+  /// Whether this node has the first name among the nodes with members of a group. If nobody has
+  /// chosen a node for a QoS 2 message, this keeps it from arriving twice.
+  private boolean isFirst(SharedGroup group, Route route) {
+    return Arrays.stream(route.remoteGroups())
+        .filter(remote -> remote.filter().equals(group.filter))
+        .flatMap(remote -> remote.elsewhere().stream())
+        .allMatch(members -> loop.node().compareTo(members.node().name) < 0);
   }
 
   private void publish(

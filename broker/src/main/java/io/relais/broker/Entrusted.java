@@ -20,11 +20,7 @@ final class Entrusted {
   private final ArrayDeque<Entry> entries = new ArrayDeque<>(0);
   private long bytes;
   private long reached; // the position up to which the node has all messages
-  private boolean open; // the link to the node
-
-  synchronized void open() {
-    open = true;
-  }
+  private boolean open = true; // the link to the node
 
   /// @return false: there is no link to the node, so nobody would learn that it has died
   synchronized boolean add(Entry one) {

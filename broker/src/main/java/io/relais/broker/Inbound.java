@@ -242,9 +242,10 @@ final class Inbound {
     int qos = delivery.qos();
     ChosenMembers members = distributor.choose(route);
     boolean survives = delivery.retain() || qos > 0 && route.durableQosMax() > 0;
+    boolean isComplete = !shared || qos == 0 || services.remote().isComplete(route, loop.router());
     boolean toStore =
         survives
-            || qos > 0 && shared // other nodes may have subscribers
+            || qos > 0 && (route.hasOtherNodes() || !isComplete) // the log reaches all nodes
             || qos == 2 && persistent // whose packet id the store remembers
             // If earlier messages wait for the store, later ones must not overtake them.
             || onTheWay[qos] > 0 && (qos == 2 || route.durableQosMax() >= 0 || isInLog(route));
@@ -255,7 +256,8 @@ final class Inbound {
       acks.begin(packetId);
     }
     if (toStore) {
-      store(delivery, route, members, owe(delivery, route, packetId, survives));
+      Owed owed = owe(delivery, route, packetId, survives);
+      store(delivery, route, members, isComplete && route.isEmpty(), owed);
       return;
     }
     distribute(route, members, false);
@@ -284,7 +286,10 @@ final class Inbound {
 
   /// Sends the message to the store, which puts it into the queues of persistent sessions. With QoS
   /// 2, the other subscribers also get it only after it is stored.
-  private void store(Delivery delivery, Route route, ChosenMembers members, Owed owed) {
+  ///
+  /// @param unmatched whether it is certain that the message has no subscribers
+  private void store(
+      Delivery delivery, Route route, ChosenMembers members, boolean unmatched, Owed owed) {
     Message message = delivery.message();
     int qos = message.qos();
     if (qos < 2) {
@@ -313,11 +318,11 @@ final class Inbound {
                 }
                 distributor.chooseWhereQueueEnded(message, members, appended);
               }
-              onStored(outcome, message, route.isEmpty(), owed);
+              onStored(outcome, message, unmatched, owed);
             });
     PublishTracing.queues(services, loop, route, owed.trace());
     if (owed.isAhead()) {
-      acks.acknowledgeAhead(owed, reason(route.isEmpty()));
+      acks.acknowledgeAhead(owed, reason(unmatched));
     }
   }
 
@@ -362,7 +367,7 @@ final class Inbound {
   }
 
   private ReasonCode reason(boolean unmatched) {
-    return v5 && unmatched && !shared ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS;
+    return v5 && unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS;
   }
 
   /// The store has answered.

@@ -145,7 +145,7 @@ final class Lifecycle {
   ///
   /// @param newExpirySeconds the new expiry of the session; -1: unchanged
   void onDisconnect(ReasonCode said, long newExpirySeconds) {
-    connection.outbox().flush(); // what the client is owed for the packets before
+    connection.outbox().resume(); // what the client is owed for the packets before
     if (said == ReasonCode.SUCCESS) { // [MQTT-3.14.4-3]
       closeNow(ReasonCode.SUCCESS, Command.Parting.GOODBYE, newExpirySeconds);
     } else {

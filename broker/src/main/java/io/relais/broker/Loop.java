@@ -149,6 +149,11 @@ final class Loop {
     return index;
   }
 
+  /// The name of this node.
+  String node() {
+    return store.node();
+  }
+
   EventLoop eventLoop() {
     return eventLoop;
   }
@@ -322,6 +327,13 @@ final class Loop {
       armed = true;
       eventLoop.execute(turn);
     }
+  }
+
+  /// Runs a task on this loop after it has read its sockets once more and has finished that turn.
+  /// Any thread.
+  void afterTurn(Runnable then) {
+    // A scheduled task runs after the next reads, and the turn that they cause is ahead of `then`.
+    var _ = eventLoop.schedule(() -> eventLoop.execute(then), 0, TimeUnit.NANOSECONDS);
   }
 
   void markDirty(Outbox outbox) {

@@ -222,4 +222,9 @@ final class NodeEffects implements Effects {
       }
     }
   }
+
+  @Override
+  public void applied(long position) {
+    remote.onApplied(position);
+  }
 }

@@ -263,6 +263,12 @@ final class Opening {
       life.closeUnanswered();
       return;
     }
+    if (services.store().isShared() && session.subscriptions().count() > 0) {
+      // A QoS 0 message that is published on another node after CONNACK must reach this client.
+      Outbox out = connection.outbox();
+      out.hold();
+      services.remote().afterAllKnow(false, loop, out::resume);
+    }
     connection.deadlines().onOpen(keepAlive);
     services.events().connected(loop, session.client());
     services.flapping().onConnected(session.clientId());

@@ -35,6 +35,7 @@ final class Outbox {
   private int usual; // bytes that left the last time: as much is borrowed at once
   private boolean marked;
   private boolean closed;
+  private boolean holding;
   private long passedOnBytes; // to the channel
   private long takenBytes; // of them, when it was last looked at
   private boolean heldBack; // somebody was told to wait because of what has gathered
@@ -227,14 +228,25 @@ final class Outbox {
     return blocks;
   }
 
+  /// Sends nothing at the end of a turn until [#resume]. A full array is still sent.
+  void hold() {
+    holding = true;
+  }
+
+  /// Sends the collected packets now.
+  void resume() {
+    holding = false;
+    flush();
+  }
+
   /// Called at the end of a turn.
   void flush() {
     marked = false;
     if (closed) {
       release();
-      return;
+    } else if (!holding) {
+      leave();
     }
-    leave();
   }
 
   private void leave() {

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.count.Counter;
 import io.relais.cluster.peer.Bus;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.DropReason;
 import io.relais.storage.table.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,11 @@ final class RemoteNode {
   private static final class Batch {
     ByteWriter messages = new ByteWriter(4 * 1024);
     int count;
+    // Of the first message, as a sample if the batch is dropped:
+    String topic = "";
+    @Nullable String publisher;
+    int qos;
+    int payloadBytes;
   }
 
   final String name;
@@ -44,6 +50,10 @@ final class RemoteNode {
     boolean isFirst = batch.count == 0;
     if (isFirst) {
       RemoteNodes.beginMessages(batch.messages, loop.index());
+      batch.topic = message.topic();
+      batch.publisher = message.publisher();
+      batch.qos = message.qos();
+      batch.payloadBytes = message.payloadBytes();
     }
     batch.count++;
     batch.messages.sized(group == null ? "" : group.text());
@@ -62,7 +72,14 @@ final class RemoteNode {
     }
     batch.count = 0; // before sending, so that the next message begins a batch even if this fails
     if (!bus.send(name, batch.messages.copy(), true)) {
-      loop.counters().add(Counter.DROPPED_NODE_BEHIND, count);
+      loop.dropped(
+          DropReason.NODE_BEHIND,
+          null,
+          batch.topic,
+          batch.publisher,
+          batch.qos,
+          batch.payloadBytes);
+      loop.counters().add(Counter.DROPPED_NODE_BEHIND, count - 1L);
     }
     if (batch.messages.array().length > KEPT_BYTES) {
       batch.messages = new ByteWriter(4 * 1024);

@@ -1,90 +1,114 @@
 package io.relais.broker;
 
+import static java.util.Objects.requireNonNull;
+
+import io.relais.broker.rate.Rates;
+import io.relais.cluster.Store;
 import io.relais.cluster.peer.Bus;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.PublishView;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Exchanges messages of QoS 0 with the other nodes of a cluster. Each node tells the others which
-/// filters its clients subscribe to, and gets only messages that match. Messages of QoS 1 and 2
-/// reach all nodes through the log. If a node was chosen for a member of a shared group, and dies
+/// The other nodes of a cluster, as the broker sees them. Each node tells the others which filters
+/// its clients subscribe to, and gets only the QoS 0 messages that match. Messages of QoS 1 and 2
+/// reach other nodes through the log. If a node was chosen for a member of a shared group, and dies
 /// before it has the message, another one is chosen.
 ///
 /// Owner: the links of the [Bus], each for its own node. Other threads may call the methods under
 /// *any thread*. Limits: if more than [#ARRIVED_KIB_MAX] wait for the loops, the links are not
 /// read.
 final class RemoteNodes implements Bus.Receiver {
-  private static final int SUBSCRIBED = 1;
-  private static final int UNSUBSCRIBED = 2;
-  private static final int MARK = 3;
-  private static final int MARK_REACHED = 4;
-  private static final int MEMBERS = 5;
-  private static final int MESSAGES = 6;
-  private static final int TOLD_ALL = 7;
-  private static final int REACHED = 8;
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteNodes.class);
 
   private static final int FILTERS_BYTES = 64 * 1024;
   private static final int ARRIVED_KIB_MAX = 16 * 1024;
 
-  /// A node that does not answer for this long does not hold up subscribers any longer.
-  private static final long PATIENCE_MILLIS = 1_000;
+  /// How long the filters of a node are kept after its link has broken. Its clients may still be
+  /// there, so the messages that they miss count as dropped.
+  private static final long FILTERS_KEPT_SECONDS = 10;
 
-  /// Somebody waits until the other nodes have read everything that was sent to them.
-  private static final class Mark {
-    final Set<String> missing;
-    final Loop loop;
-    final Runnable then;
-
-    Mark(Set<String> missing, Loop loop, Runnable then) {
-      this.missing = missing;
-      this.loop = loop;
-      this.then = then;
-    }
-  }
-
+  private final Store store;
+  private final boolean shared;
+  private final Barrier barrier;
+  private final LocalClients local;
+  private final Rates rates;
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("relais-nodes").factory());
   private final Bus bus;
   private final SubscriptionTree tree;
   private final Dispatchers dispatchers;
   private final List<Loop> loops;
-  private final Map<String, RemoteNode> nodes = new HashMap<>(); // does not change
-  private final Map<String, Subscribed> subscribed = new HashMap<>(); // does not change
+  private final Map<String, RemoteNode> nodes =
+      new ConcurrentHashMap<>(); // of the last link to each
+  private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
   private final Semaphore arrived = new Semaphore(ARRIVED_KIB_MAX);
 
   /// The nodes whose subscriptions this one knows.
   private final Set<String> known = ConcurrentHashMap.newKeySet();
 
-  // With the lock of `marks`:
-  private final Map<Long, Mark> marks = new HashMap<>();
-  private final Set<String> open = new HashSet<>();
-  private long lastMark;
-
-  RemoteNodes(Bus bus, SubscriptionTree tree, Dispatchers dispatchers, List<Loop> loops) {
-    this.bus = bus;
+  RemoteNodes(
+      Store store,
+      SubscriptionTree tree,
+      Dispatchers dispatchers,
+      LocalClients local,
+      Rates rates) {
+    this.store = store;
+    this.shared = store.isShared();
+    this.bus = store.bus();
     this.tree = tree;
     this.dispatchers = dispatchers;
-    this.loops = loops;
-    for (String node : bus.nodes()) {
-      nodes.put(node, new RemoteNode(node, bus, loops.size()));
-      subscribed.put(node, new Subscribed(node));
-    }
+    this.loops = local.loops();
+    this.local = local;
+    this.rates = rates;
+    this.barrier = new Barrier(bus, local, System::nanoTime);
   }
 
   void start() {
-    bus.start(this);
+    if (shared) {
+      var _ =
+          timer.scheduleWithFixedDelay(this::tick, 0, Barrier.TICK_MILLIS, TimeUnit.MILLISECONDS);
+      bus.start(this);
+    }
+  }
+
+  void close() {
+    timer.shutdownNow();
+  }
+
+  private void tick() {
+    try {
+      barrier.tick();
+      tellRates();
+    } catch (RuntimeException e) { // must not end the ticks
+      LOG.error("The other nodes were not checked because of an internal error", e);
+    }
+  }
+
+  private void tellRates() {
+    ByteWriter frame = Frame.RATES.begin();
+    if (rates.writeUse(frame)) {
+      byte[] bytes = frame.copy();
+      bus.nodes().forEach(node -> bus.send(node, bytes, true));
+    }
   }
 
   // ---- filters
@@ -101,25 +125,25 @@ final class RemoteNodes implements Bus.Receiver {
 
     @Override
     public void onAll(List<String> all, List<SharedGroup> groups) {
-      begin(SUBSCRIBED);
+      begin(Frame.SUBSCRIBED);
       for (String filter : all) {
         if (isForOthers(filter)) {
           filters.sized(filter);
           if (filters.length() >= FILTERS_BYTES) {
             send();
-            begin(SUBSCRIBED);
+            begin(Frame.SUBSCRIBED);
           }
         }
       }
       send();
       groups.forEach(this::onMembers);
-      begin(TOLD_ALL);
+      begin(Frame.TOLD_ALL);
       send();
     }
 
     @Override
     public void onMembers(SharedGroup group) {
-      begin(MEMBERS);
+      begin(Frame.MEMBERS);
       filters.sized(group.filter.text()).variable(group.size());
       send();
     }
@@ -127,14 +151,14 @@ final class RemoteNodes implements Bus.Receiver {
     @Override
     public void onChange(String filter, boolean hasSubscribers) {
       if (isForOthers(filter)) {
-        begin(hasSubscribers ? SUBSCRIBED : UNSUBSCRIBED);
+        begin(hasSubscribers ? Frame.SUBSCRIBED : Frame.UNSUBSCRIBED);
         filters.sized(filter);
         send();
       }
     }
 
-    private void begin(int type) {
-      filters.clear().u1(type);
+    private void begin(Frame kind) {
+      kind.begin(filters);
     }
 
     private void send() {
@@ -150,30 +174,42 @@ final class RemoteNodes implements Bus.Receiver {
   // ---- the links
 
   @Override
-  public void opened(String node) {
-    node(node).entrusted.open();
-    tree.follow(subscribed(node));
-    synchronized (marks) { // marks come behind the filters
-      open.add(node);
+  public void opened(String name) {
+    RemoteNode before = nodes.put(name, new RemoteNode(name, bus, loops.size()));
+    if (before != null) {
+      tree.removeFilters(before);
     }
+    var follower = new Subscribed(name);
+    subscribed.put(name, follower);
+    tree.follow(follower);
+    barrier.opened(name);
   }
 
   @Override
-  public void closed(String node) {
-    known.remove(node);
-    tree.unfollow(subscribed(node));
-    tree.removeAll(node(node));
-    synchronized (marks) {
-      open.remove(node);
-      marks.keySet().stream().toList().forEach(mark -> onReached(mark, node));
+  public void closed(String name) {
+    RemoteNode node = node(name);
+    barrier.closed(name);
+    known.remove(name);
+    tree.unfollow(requireNonNull(subscribed.remove(name)));
+    tree.removeMembers(node);
+    node.entrusted.close().forEach(this::chooseAgain);
+    try {
+      var _ = timer.schedule(() -> forget(node), FILTERS_KEPT_SECONDS, TimeUnit.SECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("The link to {} closed after this node had stopped", name);
     }
-    node(node).entrusted.close().forEach(this::chooseAgain);
+  }
+
+  private void forget(RemoteNode node) {
+    tree.removeFilters(node);
+    nodes.remove(node.name, node);
   }
 
   @Override
   public void received(String node, byte[] frame) {
     var reader = new ByteReader(frame);
-    switch (reader.u1()) {
+    Frame kind = Frame.read(reader);
+    switch (kind) {
       case SUBSCRIBED -> {
         while (!reader.isAtEnd()) {
           tree.add(reader.string(), node(node));
@@ -193,16 +229,10 @@ final class RemoteNodes implements Bus.Receiver {
         known.add(node);
         dispatchers.onNodeKnown();
       }
-      case MARK -> bus.send(node, numbered(MARK_REACHED, reader.u8()), false);
-      case MARK_REACHED -> {
-        synchronized (marks) {
-          onReached(reader.u8(), node);
-        }
-      }
+      case ANNOUNCE, CATCH_UP, TAKE_OVER, ANSWER -> barrier.received(node, kind, reader);
+      case RATES -> rates.readUse(reader, store.logTimeMillis());
       case REACHED -> node(node).entrusted.onReached(reader.u8());
       case MESSAGES -> deliver(frame);
-      default ->
-          throw new IllegalStateException(node + " sent a frame that this version does not know");
     }
   }
 
@@ -222,70 +252,64 @@ final class RemoteNodes implements Bus.Receiver {
     return node;
   }
 
-  private Subscribed subscribed(String name) {
-    Subscribed one = subscribed.get(name);
-    if (one == null) {
-      throw new IllegalArgumentException("No node of this cluster: " + name);
-    }
-    return one;
-  }
-
   /// Whether it is certain that no member of a shared group is connected to another node. Any
   /// thread.
   boolean isWithoutMembers(SubscriptionFilter group) {
-    return known.size() == nodes.size() && tree.elsewhere(group).isEmpty();
+    return known.containsAll(bus.nodes()) && tree.elsewhere(group).isEmpty();
   }
 
-  // ---- subscribers that wait, any thread
+  // ---- the barrier, any thread. A single node runs each task at once.
 
-  private static byte[] numbered(int type, long number) {
-    return new ByteWriter(9).u1(type).u8(number).copy();
+  /// Whether a route contains every subscriber in the cluster.
+  boolean isComplete(Route route, Router router) {
+    // In this order: the route may be older than what the barrier has learned.
+    return barrier.knowsAllSubscribers() && router.isValid(route);
   }
 
-  /// Runs something on the loop when all other nodes know the subscriptions of this one. It waits
-  /// for a silent node for a second at most.
-  void afterAllKnow(Loop loop, Runnable then) {
-    if (nodes.isEmpty()) {
+  /// Runs a task on the loop when messages from all nodes reach the subscribers of this one.
+  ///
+  /// @param durable whether a new subscription is in the state
+  void afterAllKnow(boolean durable, Loop loop, Runnable then) {
+    if (shared) {
+      barrier.announce(durable, () -> loop.eventLoop().execute(then));
+    } else {
       then.run();
-      return;
-    }
-    long number;
-    synchronized (marks) {
-      if (open.isEmpty()) {
-        loop.eventLoop().execute(then);
-        return;
-      }
-      number = ++lastMark;
-      marks.put(number, new Mark(new HashSet<>(open), loop, then));
-      for (String node : open) {
-        bus.send(node, numbered(MARK, number), false);
-      }
-    }
-    var _ = loop.eventLoop().schedule(() -> end(number), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-  }
-
-  private void end(long number) {
-    synchronized (marks) {
-      Mark mark = marks.remove(number);
-      if (mark != null) {
-        mark.loop.eventLoop().execute(mark.then);
-      }
     }
   }
 
-  private void onReached(long number, String node) {
-    Mark mark = marks.get(number);
-    if (mark != null && mark.missing.remove(node) && mark.missing.isEmpty()) {
-      end(number);
+  /// Runs a task on the loop when what was published on other nodes has been stored and delivered
+  /// here.
+  void afterCatchingUp(Loop loop, Runnable then) {
+    if (shared) {
+      barrier.catchUp(() -> local.afterTurns(loop, then));
+    } else {
+      then.run();
     }
+  }
+
+  /// Runs a task on the loop when the client has no session on another node any more.
+  void afterRelease(String clientId, Loop loop, Runnable then) {
+    if (shared) {
+      barrier.takeOver(clientId, () -> loop.eventLoop().execute(then));
+    } else {
+      then.run();
+    }
+  }
+
+  /// See [Barrier#onApplied].
+  void onApplied(long position) {
+    barrier.onApplied(position);
   }
 
   // ---- messages of QoS 1 and 2 for members of shared groups, any thread
 
-  /// Another node was chosen for a message.
+  /// A node was chosen for a message. Only another node can die without this one.
   void entrust(String node, Entrusted.Entry one) {
-    RemoteNode to = nodes.get(node); // null: this node or a queue
-    if (to != null && !to.entrusted.add(one)) {
+    if (node.equals(store.node()) || node.equals(Command.Served.BY_QUEUE)) {
+      return;
+    }
+    RemoteNode to = nodes.get(node);
+    if (to == null || !to.entrusted.add(one)) {
       chooseAgain(one);
     }
   }
@@ -294,7 +318,7 @@ final class RemoteNodes implements Bus.Receiver {
   /// position.
   void tellReached(long position) {
     for (String node : nodes.keySet()) {
-      bus.send(node, numbered(REACHED, position), false);
+      bus.send(node, Frame.REACHED.begin().u8(position).copy(), false);
     }
   }
 
@@ -317,7 +341,7 @@ final class RemoteNodes implements Bus.Receiver {
   // ---- messages of QoS 0
 
   static void beginMessages(ByteWriter frame, int loop) {
-    frame.clear().u1(MESSAGES).u1(loop);
+    Frame.MESSAGES.begin(frame).u1(loop);
   }
 
   /// Messages from one loop of another node go to one loop here, so they stay in order.
@@ -353,7 +377,7 @@ final class RemoteNodes implements Bus.Receiver {
     byte[] array = view.array();
     Route route = loop.routes().find(array, view.topicStart(), view.topicEnd());
     if (route == null) {
-      byte[] topic = java.util.Arrays.copyOfRange(array, view.topicStart(), view.topicEnd());
+      byte[] topic = Arrays.copyOfRange(array, view.topicStart(), view.topicEnd());
       route = loop.routes().of(new String(topic, StandardCharsets.UTF_8), topic);
     }
     long seconds = view.messageExpirySeconds();

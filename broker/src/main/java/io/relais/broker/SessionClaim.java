@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Claims the session of a client for its connection, and releases it at the end. If an older
-/// connection has the session, that one must release it first.
+/// connection has the session, that one must release it first, on this node or on another.
 ///
 /// Owner: the connection's loop.
 final class SessionClaim {
@@ -60,11 +60,16 @@ final class SessionClaim {
     session = wanted;
     stage = Stage.TAKING;
     Session there = services.directory().put(wanted);
+    Runnable next =
+        () ->
+            services
+                .remote()
+                .afterRelease(wanted.clientId(), loop, () -> claim(wanted, said, opening));
     if (there == null) {
-      claim(wanted, said, opening);
+      next.run();
       return;
     }
-    Runnable then = () -> loop.eventLoop().execute(() -> claim(wanted, said, opening));
+    Runnable then = () -> loop.eventLoop().execute(next);
     there
         .loop()
         .eventLoop()

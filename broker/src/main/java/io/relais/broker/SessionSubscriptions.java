@@ -113,10 +113,25 @@ final class SessionSubscriptions {
   /// @param allowedBy the version of the rules that were asked
   /// @param done gets a reason code for each, in order, on this loop
   void add(List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
-    if (!session.isPersistent()) {
-      addToTransient(wanted, allowedBy, done);
-      return;
-    }
+    // What was published on other nodes before must arrive as a retained message, or not at all.
+    services
+        .remote()
+        .afterCatchingUp(
+            loop,
+            () -> {
+              if (!session.isOpen()) {
+                return;
+              }
+              if (session.isPersistent()) {
+                addToPersistent(wanted, allowedBy, done);
+              } else {
+                addToTransient(wanted, allowedBy, done);
+              }
+            });
+  }
+
+  private void addToPersistent(
+      List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
     loop.lane()
         .submit(
             new Command.Subscribe(session.clientId(), session.epoch(), wanted),
@@ -218,6 +233,7 @@ final class SessionSubscriptions {
     services
         .remote()
         .afterAllKnow(
+            session.isPersistent(),
             loop,
             () -> {
               if (session.isOpen()) {

@@ -95,7 +95,12 @@ final class SubscriptionTree {
 
     /// Whether anybody on this node wants all messages from other nodes.
     private boolean wantsMessages() {
-      return isSubscribed() || taps.length > 0;
+      for (Tap tap : taps) {
+        if (!tap.isOncePerCluster()) {
+          return true;
+        }
+      }
+      return isSubscribed();
     }
 
     private boolean isEmpty() {
@@ -103,7 +108,8 @@ final class SubscriptionTree {
           && meters.length == 0
           && nodes.length == 0
           && remoteMembers.length == 0
-          && !wantsMessages();
+          && taps.length == 0
+          && !isSubscribed();
     }
   }
 
@@ -327,22 +333,29 @@ final class SubscriptionTree {
     put(filter, leaf.with(all.toArray(RemoteMembers[]::new)));
   }
 
-  /// Forgets the subscribers of a node.
-  void removeAll(RemoteNode node) {
+  /// Forgets the filters of a node.
+  void removeFilters(RemoteNode node) {
     List<String> filters = new ArrayList<>();
-    List<RemoteMembers> members = new ArrayList<>();
     tree.forEach(
         (filter, leaf) -> {
           if (Arrays.asList(leaf.nodes).contains(node)) {
             filters.add(filter);
           }
+        });
+    filters.forEach(filter -> remove(filter, node));
+  }
+
+  /// Forgets the members of shared groups on a node.
+  void removeMembers(RemoteNode node) {
+    List<RemoteMembers> members = new ArrayList<>();
+    tree.forEach(
+        (filter, leaf) -> {
           for (RemoteMembers one : leaf.remoteMembers) {
             if (one.node() == node) {
               members.add(new RemoteMembers(one.group(), node, 0));
             }
           }
         });
-    filters.forEach(filter -> remove(filter, node));
     members.forEach(this::set);
   }
 

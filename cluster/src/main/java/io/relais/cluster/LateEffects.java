@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the same as the state.
 final class LateEffects implements Effects {
   private @Nullable Effects target;
+  private long applied;
   private final Map<SubscriptionFilter, Long> queues = new LinkedHashMap<>();
   private final Map<SubscriptionFilter, Long> orphans = new LinkedHashMap<>();
 
   /// Passes on what was remembered, and everything from now on.
   void begin(Effects to) {
     target = to;
+    to.applied(applied);
     queues.forEach(to::sharedQueueBegan);
     orphans.forEach(to::sharedQueueOrphaned);
     queues.clear();
@@ -143,6 +145,14 @@ final class LateEffects implements Effects {
   public void flush() {
     if (target != null) {
       target.flush();
+    }
+  }
+
+  @Override
+  public void applied(long position) {
+    applied = position;
+    if (target != null) {
+      target.applied(position);
     }
   }
 }

@@ -555,14 +555,15 @@ final class ReplicatedOrder implements Order {
     last = next.at;
     bytesSinceCheckpoint += next.bytes.length;
     own.advanceTo(state.logTimeMillis());
+    own.effects.flush();
+    own.effects.applied(state.position());
     if (waiting == null || !isOwn) {
-      own.effects.flush();
-    } else if (isRepeated) {
-      own.effects.flush();
+      return;
+    }
+    if (isRepeated) {
       beginAgain(waiting);
     } else {
       own.ask(waiting.requests);
-      own.effects.flush();
       sent = null;
       requests.onApplied(waiting.requests);
       requests.answer(new ArrayList<>(waiting.requests));

@@ -10,6 +10,7 @@ public enum DropReason {
   SLOW_CONSUMER("slow-consumer"),
   NOT_AUTHORIZED("not-authorized"),
   NO_MEMBER("no-member"),
+  NODE_BEHIND("node-behind"),
   SESSION_ENDED("session-ended");
 
   private final String label;

@@ -79,4 +79,7 @@ public interface Effects {
   void documentChanged(String collection);
 
   void flush();
+
+  /// In a cluster: the effects of all commands up to this position have been flushed.
+  default void applied(long position) {}
 }

@@ -10,6 +10,7 @@ import io.relais.server.Relais.Extensions;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.ConfigurationLoader.Sources;
 import io.relais.server.config.Transport;
+import io.relais.systemtests.cluster.MemoryCluster;
 import io.relais.testkit.BrokerUnderTest;
 import io.relais.testkit.Clients;
 import java.io.IOException;
@@ -254,6 +255,11 @@ public final class EmbeddedRelais
     @Override
     public BrokerUnderTest start() {
       return EmbeddedRelais.start();
+    }
+
+    @Override
+    public BrokerUnderTest startCluster() {
+      return new MemoryCluster(System.nanoTime());
     }
   }
 }

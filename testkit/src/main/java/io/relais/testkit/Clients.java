@@ -15,7 +15,8 @@ public final class Clients implements AutoCloseable {
   private static final String RUN = Long.toString(System.nanoTime() & 0xFFFFF, 36);
 
   private final BrokerUnderTest broker;
-  private final String prefix = "t" + RUN + "x" + TESTS.incrementAndGet();
+  private final int test = TESTS.incrementAndGet();
+  private final String prefix = "t" + RUN + "x" + test;
   private final List<MqttSocket> sockets = new ArrayList<>();
   private int ids;
   private int topics;
@@ -38,9 +39,9 @@ public final class Clients implements AutoCloseable {
     return prefix + "/" + ++topics;
   }
 
-  /// A TCP connection on which nothing was sent yet.
+  /// A TCP connection on which nothing was sent yet. In a cluster, each one goes to the next node.
   public MqttSocket open(ProtocolVersion version) {
-    return over(broker.link(), version);
+    return over(broker.node(test + sockets.size()).link(), version);
   }
 
   /// The same over another link, which closes with the test.

@@ -1,5 +1,6 @@
 package io.relais.broker.rate;
 
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The limits of one client, user, address or listener. Null means unlimited.
@@ -13,15 +14,41 @@ final class Allowance {
   int connections; // that use it
   boolean waits; // to be looked at again, and forgotten
 
-  Allowance(RateLimits limits, int loops) {
-    this.connects = rate(limits.connections(), loops);
-    this.messages = rate(limits.messages(), loops);
-    this.messageBytes = rate(limits.messageBytes(), loops);
-    this.subscribes = rate(limits.subscribes(), loops);
+  /// What is limited. Nodes send each other the position in this list.
+  enum Kind {
+    CONNECTS,
+    MESSAGES,
+    MESSAGE_BYTES,
+    SUBSCRIBES
   }
 
-  private static @Nullable Rate rate(long perSecond, int loops) {
-    return perSecond == 0 ? null : new Rate(perSecond, loops);
+  /// @param report is told how much was used, for the other nodes; null: nobody is
+  Allowance(RateLimits limits, int loops, @Nullable ObjLongConsumer<Kind> report) {
+    this.connects = rate(Kind.CONNECTS, limits.connections(), loops, report);
+    this.messages = rate(Kind.MESSAGES, limits.messages(), loops, report);
+    this.messageBytes = rate(Kind.MESSAGE_BYTES, limits.messageBytes(), loops, report);
+    this.subscribes = rate(Kind.SUBSCRIBES, limits.subscribes(), loops, report);
+  }
+
+  private static @Nullable Rate rate(
+      Kind kind, long perSecond, int loops, @Nullable ObjLongConsumer<Kind> report) {
+    return perSecond == 0
+        ? null
+        : new Rate(perSecond, loops, report == null ? null : nanos -> report.accept(kind, nanos));
+  }
+
+  /// Counts use on another node.
+  void pay(Kind kind, long nanos, long nowMillis) {
+    Rate rate =
+        switch (kind) {
+          case CONNECTS -> connects;
+          case MESSAGES -> messages;
+          case MESSAGE_BYTES -> messageBytes;
+          case SUBSCRIBES -> subscribes;
+        };
+    if (rate != null) {
+      rate.pay(nanos, nowMillis);
+    }
   }
 
   boolean mayConnect(long nowMillis) {

@@ -1,16 +1,29 @@
 package io.relais.broker.rate;
 
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// The limits of all clients, users, addresses or listeners, by name. They are forgotten when no
 /// connection uses them and everything is paid for.
 ///
 /// Owner: any loop, when clients connect or disconnect. Messages do not use it. Limits: a number of
-/// names. All further ones share one limit.
+/// names. All further ones share one limit. Use that waits for the other nodes is forgotten above
+/// [#USED_BYTES_MAX].
 final class Allowances {
   private static final int LOOKED_AT = 4; // of those that wait, for each that comes
+
+  private static final int USED_BYTES_MAX = 4 << 20;
+
+  /// Use that the other nodes do not know yet.
+  private record Use(String name, Allowance.Kind kind, long nanos) {
+    int bytes() {
+      return 64 + name.length();
+    }
+  }
 
   private record Waiting(String name, long atMillis) {}
 
@@ -20,12 +33,17 @@ final class Allowances {
   private final ConcurrentHashMap<String, Allowance> byName = new ConcurrentHashMap<>();
   private final ConcurrentLinkedQueue<Waiting> unused = new ConcurrentLinkedQueue<>();
   private final Allowance ofOthers;
+  private final boolean shared;
+  private final ConcurrentLinkedQueue<Use> used = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger usedBytes = new AtomicInteger();
 
-  Allowances(RateLimits limits, int loops, long namesMax) {
+  /// @param shared whether the limits apply to all nodes of a cluster together
+  Allowances(RateLimits limits, int loops, long namesMax, boolean shared) {
+    this.shared = shared;
     this.limits = limits;
     this.loops = loops;
     this.namesMax = namesMax;
-    this.ofOthers = new Allowance(limits, loops);
+    this.ofOthers = new Allowance(limits, loops, null);
   }
 
   /// @param name null: unlimited
@@ -58,7 +76,7 @@ final class Allowances {
               if (there == null && full) {
                 return null;
               }
-              Allowance one = there == null ? new Allowance(limits, loops) : there;
+              Allowance one = there == null ? create(name) : there;
               one.connections += connections;
               await(name, one, nowMillis);
               return one;
@@ -66,11 +84,16 @@ final class Allowances {
     return found == null ? ofOthers : found;
   }
 
-  void release(String name, Allowance used, long nowMillis) {
+  private Allowance create(String name) {
+    return new Allowance(
+        limits, loops, shared ? (kind, nanos) -> onUsed(new Use(name, kind, nanos)) : null);
+  }
+
+  void release(String name, Allowance held, long nowMillis) {
     byName.computeIfPresent(
         name,
         (_, one) -> {
-          if (one == used) {
+          if (one == held) {
             one.connections--;
             await(name, one, nowMillis);
           }
@@ -106,5 +129,34 @@ final class Allowances {
 
   int size() {
     return byName.size();
+  }
+
+  // ---- other nodes
+
+  private void onUsed(Use use) {
+    if (usedBytes.get() < USED_BYTES_MAX) {
+      usedBytes.addAndGet(use.bytes());
+      used.add(use);
+    }
+  }
+
+  /// See [Rates#writeUse].
+  boolean writeUse(ByteWriter to) {
+    int count = used.size();
+    to.variable(count);
+    for (int i = 0; i < count; i++) {
+      Use use = used.remove();
+      usedBytes.addAndGet(-use.bytes());
+      to.sized(use.name).u1(use.kind.ordinal()).variable(use.nanos);
+    }
+    return count > 0;
+  }
+
+  void readUse(ByteReader from, long nowMillis) {
+    Allowance.Kind[] kinds = Allowance.Kind.values();
+    for (int left = from.variableInt(); left > 0; left--) {
+      forget(nowMillis);
+      of(from.string(), nowMillis, 0).pay(kinds[from.u1()], from.variable(), nowMillis);
+    }
   }
 }

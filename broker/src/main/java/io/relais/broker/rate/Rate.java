@@ -2,6 +2,9 @@ package io.relais.broker.rate;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Limits how much may happen in a second. All loops share it without a lock. It stores the time
 /// until which everything so far is paid for. After a quiet time, this can be up to a second ago.
@@ -16,6 +19,7 @@ final class Rate {
   private static final VarHandle PAID;
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final long MILLI_NANOS = 1_000_000;
+  private static final long REPORTED_NANOS = 50 * MILLI_NANOS;
   private static final int APART = 8; // keeps loops on other cache lines
   private static final long[] NONE = {};
 
@@ -27,6 +31,8 @@ final class Rate {
     }
   }
 
+  private final @Nullable LongConsumer report;
+  private final AtomicLong unreportedNanos = new AtomicLong();
   private final long perSecond;
   private final long aheadMax;
   private final long[] ahead;
@@ -34,7 +40,9 @@ final class Rate {
 
   /// @param perSecond at least 1
   /// @param loops the number of loops that take amounts in advance; 0: nothing is taken in advance
-  Rate(long perSecond, int loops) {
+  /// @param report is told from time to time how much was used, see [#pay]; null: nobody is
+  Rate(long perSecond, int loops, @Nullable LongConsumer report) {
+    this.report = report;
     this.perSecond = perSecond;
     this.aheadMax = loops == 0 ? 0 : perSecond / 1_000;
     this.ahead = aheadMax == 0 ? NONE : new long[(loops + 1) * APART];
@@ -55,8 +63,23 @@ final class Rate {
       ahead[own] = aheadMax;
       taken = aheadMax - left;
     }
-    long nowNanos = nowMillis * MILLI_NANOS;
     long cost = cost(taken);
+    onUsed(cost);
+    return pay(cost, nowMillis);
+  }
+
+  private void onUsed(long nanos) {
+    if (report != null && unreportedNanos.addAndGet(nanos) >= REPORTED_NANOS) {
+      report.accept(unreportedNanos.getAndSet(0));
+    }
+  }
+
+  /// Counts use on this node or on another.
+  ///
+  /// @param cost the time that the limit needs to allow this much, in nanoseconds
+  /// @return how long to wait, in nanoseconds
+  long pay(long cost, long nowMillis) {
+    long nowNanos = nowMillis * MILLI_NANOS;
     while (true) {
       long before = paidNanos;
       long after = Math.max(before, nowNanos - SECOND_NANOS) + cost;
@@ -76,6 +99,7 @@ final class Rate {
         return false;
       }
       if (PAID.compareAndSet(this, before, after)) {
+        onUsed(cost(1));
         return true;
       }
     }

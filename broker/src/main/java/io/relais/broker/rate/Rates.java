@@ -1,10 +1,13 @@
 package io.relais.broker.rate;
 
 import io.relais.broker.access.Client;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /// Limits how fast clients may connect, publish and subscribe: each client alone, and all clients
-/// of a user, an address or a listener together.
+/// of a user, an address or a listener together. In a cluster, the limits of users and addresses
+/// apply to all nodes together: each node tells the others what was used.
 ///
 /// Owner: any loop. Limits: those of [Allowances].
 public final class Rates {
@@ -17,13 +20,14 @@ public final class Rates {
   private final Allowances listeners;
 
   /// @param connectionsMax of all listeners together
-  public Rates(RateSettings settings, int loops, int connectionsMax) {
+  /// @param clustered whether there are other nodes
+  public Rates(RateSettings settings, int loops, int connectionsMax, boolean clustered) {
     this.on = !settings.isOff();
     long names = (long) connectionsMax + AWAY_MAX;
-    this.clients = new Allowances(settings.client(), 0, names);
-    this.users = new Allowances(settings.user(), loops, names);
-    this.addresses = new Allowances(settings.address(), loops, names);
-    this.listeners = new Allowances(settings.listener(), loops, names);
+    this.clients = new Allowances(settings.client(), 0, names, false);
+    this.users = new Allowances(settings.user(), loops, names, clustered);
+    this.addresses = new Allowances(settings.address(), loops, names, clustered);
+    this.listeners = new Allowances(settings.listener(), loops, names, false);
   }
 
   /// Counts a connection before the login. It checks the address first, so that one address cannot
@@ -67,6 +71,20 @@ public final class Rates {
     made.add(addresses, network(client), nowMillis);
     made.add(listeners, client.listener(), nowMillis);
     return made.isEmpty() ? null : made;
+  }
+
+  /// Writes what was used since the last call, for the other nodes. One thread calls this.
+  ///
+  /// @return whether anything was used
+  public boolean writeUse(ByteWriter to) {
+    boolean byUsers = users.writeUse(to);
+    return addresses.writeUse(to) || byUsers;
+  }
+
+  /// Counts what [#writeUse] has written on another node. Any thread.
+  public void readUse(ByteReader from, long nowMillis) {
+    users.readUse(from, nowMillis);
+    addresses.readUse(from, nowMillis);
   }
 
   /// @return null if the address does not belong to a network

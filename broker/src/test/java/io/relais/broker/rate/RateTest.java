@@ -17,7 +17,7 @@ class RateTest {
 
   @Test
   void a_second_after_a_quiet_one_has_twice_the_rate_and_each_later_one_the_rate() {
-    var rate = new Rate(10, 0);
+    var rate = new Rate(10, 0, null);
 
     int first = 0;
     for (long now = NOW; now < NOW + 1_000; now++) {
@@ -34,7 +34,7 @@ class RateTest {
 
   @Test
   void what_is_refused_costs_nothing() {
-    var rate = new Rate(1, 0);
+    var rate = new Rate(1, 0, null);
     assertThat(rate.take(NOW)).isTrue();
 
     for (int i = 0; i < 1_000; i++) {
@@ -46,7 +46,7 @@ class RateTest {
 
   @Test
   void what_is_charged_beyond_the_rate_is_owed_in_time() {
-    var rate = new Rate(1_000, 0);
+    var rate = new Rate(1_000, 0, null);
 
     assertThat(rate.charge(1_000, 0, NOW)).isZero();
     assertThat(rate.charge(5_000, 0, NOW)).isEqualTo(TimeUnit.SECONDS.toNanos(5));
@@ -60,7 +60,7 @@ class RateTest {
   @Test
   void loops_that_share_a_rate_get_no_more_than_it_together() throws InterruptedException {
     int loops = 4;
-    var rate = new Rate(100_000, loops);
+    var rate = new Rate(100_000, loops, null);
     var taken = new AtomicLong();
     var done = new CountDownLatch(loops);
     for (int i = 0; i < loops; i++) {
@@ -83,7 +83,7 @@ class RateTest {
 
   @Test
   void an_allowance_is_forgotten_when_nobody_uses_it_and_it_is_as_good_as_new() {
-    var all = new Allowances(new RateLimits(5, 1, 0, 0), 1, 100);
+    var all = new Allowances(new RateLimits(5, 1, 0, 0), 1, 100, false);
     Allowance used = requireNonNull(all.use("a", NOW));
     assertThat(all.mayConnect("b", NOW)).isTrue();
 
@@ -98,7 +98,7 @@ class RateTest {
 
   @Test
   void one_that_still_owes_is_kept_for_who_comes_back() {
-    var all = new Allowances(new RateLimits(0, 1, 0, 0), 1, 100);
+    var all = new Allowances(new RateLimits(0, 1, 0, 0), 1, 100, false);
     Allowance used = requireNonNull(all.use("a", NOW));
     requireNonNull(used.messages).charge(60, 0, NOW);
     all.release("a", used, NOW);
@@ -110,7 +110,7 @@ class RateTest {
 
   @Test
   void names_above_the_limit_share_one_allowance() {
-    var all = new Allowances(new RateLimits(1, 0, 0, 0), 1, 10);
+    var all = new Allowances(new RateLimits(1, 0, 0, 0), 1, 10, false);
     for (int i = 0; i < 10; i++) {
       assertThat(all.mayConnect("name" + i, NOW)).isTrue();
     }
@@ -127,7 +127,8 @@ class RateTest {
         new Rates(
             new RateSettings(RateLimits.OFF, RateLimits.OFF, one, new RateLimits(2, 0, 0, 0)),
             1,
-            100);
+            100,
+            false);
     Client flooding = client("2001:db8::1");
 
     assertThat(rates.exceededBeforeLogin(flooding, NOW)).isNull();

@@ -1,37 +1,33 @@
 package io.relais.systemtests.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.peer.Bus;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Links between nodes of one process. A test can cut them and open them again.
 ///
 /// Owner: any thread.
-final class MemoryBus {
-  /// One direction of a link.
-  private record Way(String from, String to) {}
-
+public final class MemoryBus {
   private final Set<String> all;
-  private final Map<String, Bus.Receiver> receivers = new HashMap<>();
-  private final Map<Way, ExecutorService> open = new HashMap<>();
-  private final Map<String, UnaryOperator<byte[]>> answers = new ConcurrentHashMap<>();
+  private final Map<String, End> started = new HashMap<>();
 
-  MemoryBus(Set<String> all) {
+  public MemoryBus(Set<String> all) {
     this.all = all;
   }
 
   /// The log of a node, with its links.
-  ReplicatedLog.Source with(String node, ReplicatedLog.Source log) {
+  public ReplicatedLog.Source with(String node, ReplicatedLog.Source log) {
     return new ReplicatedLog.Source() {
       @Override
       public ReplicatedLog open(ReplicatedLog.Replica replica) {
@@ -45,95 +41,135 @@ final class MemoryBus {
     };
   }
 
-  /// Breaks the link between two nodes. What is on its way still arrives.
+  /// Breaks the link between two nodes. What is on its way is lost.
   synchronized void cut(String one, String other) {
-    cut(new Way(one, other));
-    cut(new Way(other, one));
-  }
-
-  private void cut(Way way) {
-    ExecutorService thread = open.remove(way);
-    Bus.Receiver receiver = receivers.get(way.to);
-    if (thread != null && receiver != null) {
-      thread.execute(() -> receiver.closed(way.from));
-      thread.shutdown();
+    End end = started.get(one);
+    Way way = end == null ? null : end.ways.get(other);
+    if (way != null) {
+      Way back = requireNonNull(way.to.ways.get(one));
+      way.cut();
+      back.cut();
     }
   }
 
   synchronized void open(String one, String other) {
-    open(new Way(one, other));
-    open(new Way(other, one));
-  }
-
-  private void open(Way way) {
-    Bus.Receiver receiver = receivers.get(way.to);
-    if (receiver != null && receivers.containsKey(way.from)) {
-      ExecutorService thread = Executors.newSingleThreadExecutor(Thread.ofVirtual().factory());
-      thread.execute(() -> receiver.opened(way.from));
-      open.put(way, thread);
+    End from = started.get(one);
+    End to = started.get(other);
+    if (from != null && to != null && from != to && !from.ways.containsKey(other)) {
+      var there = new Way(from, to);
+      var back = new Way(to, from);
+      there.open(back);
+      back.open(there);
     }
   }
 
-  private synchronized void start(String node, Bus.Receiver receiver) {
-    receivers.put(node, receiver);
-    for (String other : List.copyOf(receivers.keySet())) {
-      if (!other.equals(node)) {
-        open(node, other);
-      }
-    }
+  /// Breaks all links of a node.
+  public synchronized void cutOff(String node) {
+    all.forEach(other -> cut(node, other));
   }
 
-  private synchronized boolean send(Way way, byte[] frame) {
-    ExecutorService thread = open.get(way);
-    Bus.Receiver receiver = receivers.get(way.to);
-    if (thread == null || receiver == null) {
-      return false;
-    }
-    thread.execute(() -> receiver.received(way.from, frame));
-    return true;
+  public synchronized void heal(String node) {
+    all.forEach(other -> open(node, other));
   }
 
-  private synchronized boolean isOpen(Way way) {
-    return open.containsKey(way);
+  /// What runs as this node now is cut off for good.
+  public synchronized void kill(String node) {
+    cutOff(node);
+    started.remove(node);
   }
 
-  private synchronized void end(String node) {
-    for (Way way : new ArrayList<>(open.keySet())) {
-      if (way.from.equals(node) || way.to.equals(node)) {
-        cut(way);
-      }
+  /// One direction of a link.
+  private static final class Way {
+    final End from;
+    final End to;
+    volatile boolean usable; // the sender has learned that the link before this one has closed
+    volatile boolean broken;
+
+    Way(End from, End to) {
+      this.from = from;
+      this.to = to;
     }
-    receivers.remove(node);
+
+    void open(Way back) {
+      from.ways.put(to.own, this);
+      tell(
+          receiver -> {
+            back.usable = true;
+            receiver.opened(from.own);
+          });
+    }
+
+    void cut() {
+      broken = true;
+      from.ways.remove(to.own);
+      tell(receiver -> receiver.closed(from.own));
+    }
+
+    void send(byte[] frame) {
+      tell(
+          receiver -> {
+            if (!broken) {
+              receiver.received(from.own, frame);
+            }
+          });
+    }
+
+    private void tell(Consumer<Bus.Receiver> event) {
+      Bus.Receiver receiver = requireNonNull(to.receiver);
+      to.readers
+          .computeIfAbsent(
+              from.own, _ -> Executors.newSingleThreadExecutor(Thread.ofVirtual().factory()))
+          .execute(() -> event.accept(receiver));
+    }
   }
 
   private final class End implements Bus {
-    private final String own;
+    final String own;
+    final Set<String> others = new TreeSet<>(all);
+    final Map<String, Way> ways = new HashMap<>();
+    final Map<String, ExecutorService> readers = new HashMap<>();
+    @Nullable Receiver receiver;
+    volatile @Nullable UnaryOperator<byte[]> answers;
 
     End(String own) {
       this.own = own;
+      others.remove(own);
     }
 
     @Override
     public Set<String> nodes() {
-      var others = new TreeSet<>(all);
-      others.remove(own);
       return others;
     }
 
     @Override
-    public void start(Receiver receiver) {
-      MemoryBus.this.start(own, receiver);
+    public void start(Receiver to) {
+      synchronized (MemoryBus.this) {
+        receiver = to;
+        started.put(own, this);
+        heal(own);
+      }
     }
 
     @Override
     public boolean send(String node, byte[] frame, boolean mayDrop) {
-      return MemoryBus.this.send(new Way(own, node), frame);
+      synchronized (MemoryBus.this) {
+        Way way = ways.get(node);
+        if (way == null || !way.usable) {
+          return false;
+        }
+        way.send(frame);
+        return true;
+      }
     }
 
     @Override
     public byte[] ask(String node, byte[] question) throws IOException {
-      UnaryOperator<byte[]> by = answers.get(node);
-      if (by == null || !isOpen(new Way(own, node))) {
+      UnaryOperator<byte[]> by;
+      synchronized (MemoryBus.this) {
+        Way way = ways.get(node);
+        by = way == null ? null : way.to.answers;
+      }
+      if (by == null) {
         throw new IOException(node + " does not answer");
       }
       return by.apply(question);
@@ -141,12 +177,17 @@ final class MemoryBus {
 
     @Override
     public void answerBy(UnaryOperator<byte[]> by) {
-      answers.put(own, by);
+      answers = by;
     }
 
     @Override
     public void close() {
-      end(own);
+      synchronized (MemoryBus.this) {
+        if (started.get(own) == this) {
+          kill(own);
+        }
+        readers.values().forEach(ExecutorService::shutdown);
+      }
     }
   }
 }

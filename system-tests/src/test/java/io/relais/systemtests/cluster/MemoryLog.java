@@ -1,6 +1,7 @@
 package io.relais.systemtests.cluster;
 
 import io.relais.cluster.log.ReplicatedLog;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +26,18 @@ public final class MemoryLog {
   private final Map<String, Reader> nodes = new TreeMap<>();
   private final Set<String> cutOff = new TreeSet<>();
   private final Set<String> killed = new TreeSet<>();
+  private final Set<String> lagging = new TreeSet<>();
+  private final boolean loses;
   private final Random losses;
   private byte @Nullable [] straggler;
 
   public MemoryLog(long seed) {
+    this(seed, true);
+  }
+
+  /// @param loses whether some entries get lost. Each of them holds up its node for a second
+  MemoryLog(long seed, boolean loses) {
+    this.loses = loses;
     this.seed = seed;
     this.losses = new Random(seed);
   }
@@ -50,9 +59,25 @@ public final class MemoryLog {
     }
   }
 
+  /// A node gets no entries until [#heal], but the others do not give it up.
+  void lag(String node) {
+    synchronized (entries) {
+      lagging.add(node);
+    }
+  }
+
+  /// Whether an entry contains this text.
+  boolean contains(String text) {
+    synchronized (entries) {
+      return entries.stream()
+          .anyMatch(entry -> new String(entry, StandardCharsets.ISO_8859_1).contains(text));
+    }
+  }
+
   public void heal(String node) {
     synchronized (entries) {
       cutOff.remove(node);
+      lagging.remove(node);
       entries.notifyAll();
     }
   }
@@ -93,7 +118,7 @@ public final class MemoryLog {
       for (int at = 0; ; at++) {
         byte[] next;
         synchronized (entries) {
-          while (at == entries.size() || isCutOff()) {
+          while (at == entries.size() || isCutOff() || lagging.contains(node)) {
             entries.wait();
           }
           next = entries.get(at);
@@ -130,7 +155,7 @@ public final class MemoryLog {
     public void propose(byte[] entry) {
       synchronized (entries) {
         int luck = losses.nextInt(100);
-        if (isCutOff() || luck == 0) {
+        if (isCutOff() || loses && luck == 0) {
           return;
         }
         entries.add(entry);

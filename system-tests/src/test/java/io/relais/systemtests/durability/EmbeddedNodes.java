@@ -4,12 +4,14 @@ import io.relais.storage.KeptState;
 import io.relais.storage.Message;
 import io.relais.storage.QueueEntry;
 import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.cluster.MemoryBus;
 import io.relais.systemtests.cluster.MemoryLog;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -24,6 +26,7 @@ import java.util.stream.IntStream;
 /// for good, and closed by and by.
 final class EmbeddedNodes implements Nodes {
   private final MemoryLog log;
+  private final MemoryBus bus = new MemoryBus(Set.of(name(0), name(1), name(2)));
   private final AtomicReferenceArray<EmbeddedRelais> nodes = new AtomicReferenceArray<>(COUNT);
   private final ExecutorService undertaker = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -49,6 +52,7 @@ final class EmbeddedNodes implements Nodes {
   @Override
   public void kill(int node) {
     log.kill(name(node));
+    bus.kill(name(node));
     undertaker.execute(nodes.get(node)::close);
   }
 
@@ -61,18 +65,23 @@ final class EmbeddedNodes implements Nodes {
   public void start(Iterable<Integer> some) {
     for (int node : some) {
       String name = name(node);
-      nodes.set(node, EmbeddedRelais.start(replica -> log.open(name, replica), "node.id=" + name));
+      nodes.set(
+          node,
+          EmbeddedRelais.start(
+              bus.with(name, replica -> log.open(name, replica)), "node.id=" + name));
     }
   }
 
   @Override
   public void cutOff(int node) {
     log.cutOff(name(node));
+    bus.cutOff(name(node));
   }
 
   @Override
   public void heal(int node) {
     log.heal(name(node));
+    bus.heal(name(node));
   }
 
   @Override

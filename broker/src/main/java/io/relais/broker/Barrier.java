@@ -1,0 +1,345 @@
+package io.relais.broker;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.cluster.peer.Bus;
+import io.relais.storage.table.ByteReader;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Hides from clients that news takes time to travel between nodes. Before it answers a client, a
+/// node can send a request to all other nodes and wait for their answers: [#announce], [#catchUp]
+/// and [#takeOver]. Links keep the order of frames, so an answer proves that earlier frames have
+/// arrived, in both directions.
+///
+/// Each answer is also a *lease*: the answering node promises that for half a second it confirms no
+/// subscription that the asking node does not know. While a node has leases from all others, it
+/// [#knowsAllSubscribers], and messages for its own transient subscribers need no log. A node that
+/// does not answer has lost its lease after a second, so nobody has to wait longer for it.
+///
+/// Owner: its lock. Any thread may call it. The message path only calls [#knowsAllSubscribers],
+/// which takes no lock. Limits: a request is kept for a second, and a connection waits for few
+/// requests at a time.
+final class Barrier {
+  /// How often [#tick] must be called.
+  static final long TICK_MILLIS = 100;
+
+  /// Counted by the node that has the lease, from when it sent its request.
+  private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /// The same lease, counted by the node that gave it. It is longer, because clocks differ in
+  /// speed.
+  private static final long PROMISE_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
+
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int CATCHING_UP_MAX = 100_000; // for each link
+
+  /// What this node does before it answers another one. Any thread calls these methods, and any
+  /// thread may run `then`.
+  interface Duties {
+    /// Sends on and stores everything that clients have sent to this node so far.
+    void flush(Runnable then);
+
+    /// Ends the connection of a client, if it has its session on this node.
+    void release(String clientId, Runnable then);
+  }
+
+  /// Another node.
+  private static final class Other {
+    final String name;
+    @Nullable Link link;
+    long answeredNanos; // when this node last gave it a lease
+
+    Other(String name, long answeredNanos) {
+      this.name = name;
+      this.answeredNanos = answeredNanos;
+    }
+  }
+
+  /// What is valid only as long as one link is open.
+  private static final class Link {
+    long leaseEndNanos;
+    @Nullable Answer early; // becomes a lease when this node has applied its position
+    List<Long> catchingUp = new ArrayList<>(); // requests that wait for the next flush
+    boolean flushing;
+  }
+
+  /// @param stamp the time of the request, which also identifies it
+  /// @param position the last command that the other node had applied
+  private record Answer(long stamp, long position) {}
+
+  /// A request that waits for answers.
+  private static final class Request {
+    final long stamp;
+    final Frame kind;
+    final Runnable then;
+    final List<Other> missing = new ArrayList<>(2);
+    long position; // that this node must apply before it continues
+
+    Request(long stamp, Frame kind, Runnable then) {
+      this.stamp = stamp;
+      this.kind = kind;
+      this.then = then;
+    }
+  }
+
+  private final Bus bus;
+  private final Duties duties;
+  private final LongSupplier nanoTime;
+  private final long startNanos;
+  private final Map<String, Other> others = new HashMap<>();
+  private final Map<Long, Request> requests = new LinkedHashMap<>();
+  private final PriorityQueue<Request> waitingForLog =
+      new PriorityQueue<>(Comparator.comparingLong(request -> request.position));
+  private long lastStamp;
+  private long applied;
+  private long subscribedHere; // position of the last durable subscription of a client on this node
+  private long subscribedElsewhere;
+  private volatile long knowsAllUntilNanos;
+
+  Barrier(Bus bus, Duties duties, LongSupplier nanoTime) {
+    this.bus = bus;
+    this.duties = duties;
+    this.nanoTime = nanoTime;
+    this.startNanos = nanoTime.getAsLong();
+  }
+
+  /// Whether this node knows every subscription that any node has confirmed to its client.
+  boolean knowsAllSubscribers() {
+    return now() < knowsAllUntilNanos;
+  }
+
+  private long now() {
+    return nanoTime.getAsLong() - startNanos;
+  }
+
+  // ---- asking. `then` runs with the lock, so it must only pass a task to a loop.
+
+  /// Waits until each other node knows the subscriptions of this one, or has lost its lease.
+  ///
+  /// @param durable whether a new subscription is in the state, where the others must find it
+  synchronized void announce(boolean durable, Runnable then) {
+    if (durable) {
+      subscribedHere = applied;
+    }
+    var request = new Request(stamp(), Frame.ANNOUNCE, then);
+    ask(request, announcement(request.stamp));
+  }
+
+  /// Waits until this node has everything that clients have sent to other nodes so far.
+  synchronized void catchUp(Runnable then) {
+    var request = new Request(stamp(), Frame.CATCH_UP, then);
+    ask(request, Frame.CATCH_UP.begin().u8(request.stamp).copy());
+  }
+
+  /// Waits until an older connection of the client on another node has released its session.
+  synchronized void takeOver(String clientId, Runnable then) {
+    var request = new Request(stamp(), Frame.TAKE_OVER, then);
+    ask(request, Frame.TAKE_OVER.begin().u8(request.stamp).sized(clientId).copy());
+  }
+
+  private long stamp() {
+    lastStamp = Math.max(lastStamp + 1, now());
+    return lastStamp;
+  }
+
+  private byte[] announcement(long stamp) {
+    return Frame.ANNOUNCE.begin().u8(stamp).u8(subscribedHere).copy();
+  }
+
+  private void ask(Request request, byte[] frame) {
+    bus.nodes().forEach(this::other);
+    for (Other other : others.values()) {
+      if (waitsFor(request, other)) {
+        request.missing.add(other);
+        send(other, frame);
+      }
+    }
+    requests.put(request.stamp, request);
+    if (request.missing.isEmpty()) {
+      finish(request);
+    }
+  }
+
+  /// An earlier run of this node may have given a lease just before this one began.
+  private Other other(String name) {
+    return others.computeIfAbsent(name, absent -> new Other(name, PATIENCE_NANOS - PROMISE_NANOS));
+  }
+
+  /// A node that works asks for a new lease at each tick. Without a link, it may still have one.
+  private boolean waitsFor(Request request, Other other) {
+    long silentNanos = now() - other.answeredNanos;
+    return other.link != null
+        ? silentNanos < PATIENCE_NANOS
+        : request.kind == Frame.ANNOUNCE && silentNanos < PROMISE_NANOS;
+  }
+
+  private void send(Other other, byte[] frame) {
+    if (other.link != null) {
+      bus.send(other.name, frame, false);
+    }
+  }
+
+  private void onAnswer(Other other, Link link, Answer answer) {
+    if (link.early == null || answer.position <= applied) {
+      link.early = answer;
+    }
+    updateLeases();
+    Request request = requests.get(answer.stamp);
+    if (request != null && request.missing.remove(other)) {
+      if (request.kind == Frame.CATCH_UP) {
+        request.position = Math.max(request.position, answer.position);
+      }
+      onFewerMissing(request);
+    }
+  }
+
+  private void onFewerMissing(Request request) {
+    if (!request.missing.isEmpty()) {
+      return;
+    }
+    if (request.position <= applied) {
+      finish(request);
+    } else {
+      waitingForLog.add(request);
+    }
+  }
+
+  private void finish(Request request) {
+    requests.remove(request.stamp);
+    request.then.run();
+  }
+
+  /// This node has applied all commands up to a position, and has passed their messages to the
+  /// loops.
+  synchronized void onApplied(long position) {
+    applied = position;
+    updateLeases();
+    while (!waitingForLog.isEmpty() && waitingForLog.element().position <= applied) {
+      finish(waitingForLog.remove());
+    }
+  }
+
+  // ---- time
+
+  /// Asks for new leases, and stops waiting for silent nodes.
+  synchronized void tick() {
+    Set<String> members = bus.nodes();
+    others
+        .values()
+        .removeIf(
+            other ->
+                other.link == null
+                    && !members.contains(other.name)
+                    && now() - other.answeredNanos > PROMISE_NANOS);
+    byte[] frame = announcement(stamp());
+    others.values().forEach(other -> send(other, frame));
+    updateLeases();
+    stopWaiting();
+  }
+
+  private void stopWaiting() {
+    long overdue = now() - PATIENCE_NANOS;
+    waitingForLog.removeIf(request -> request.stamp <= overdue);
+    for (Request request : List.copyOf(requests.values())) {
+      if (request.stamp <= overdue) {
+        finish(request);
+      } else if (request.missing.removeIf(other -> !waitsFor(request, other))) {
+        onFewerMissing(request);
+      }
+    }
+  }
+
+  private void updateLeases() {
+    long until = applied < subscribedElsewhere ? 0 : now() + LEASE_NANOS;
+    for (String name : bus.nodes()) {
+      Link link = other(name).link;
+      if (link != null && link.early != null && link.early.position <= applied) {
+        link.leaseEndNanos = Math.max(link.leaseEndNanos, link.early.stamp + LEASE_NANOS);
+        link.early = null;
+      }
+      until = Math.min(until, link == null ? 0 : link.leaseEndNanos);
+    }
+    knowsAllUntilNanos = until;
+  }
+
+  // ---- links
+
+  /// Call this after the filters of this node were sent on the new link.
+  synchronized void opened(String node) {
+    Other other = other(node);
+    other.link = new Link();
+    other.answeredNanos = now();
+    send(other, announcement(stamp()));
+    for (Request request : requests.values()) {
+      if (request.missing.contains(other)) {
+        send(other, announcement(request.stamp));
+      }
+    }
+  }
+
+  /// Call this before the subscribers of the node are forgotten.
+  synchronized void closed(String node) {
+    other(node).link = null;
+    updateLeases();
+    stopWaiting();
+  }
+
+  /// @param frame what follows the first byte
+  synchronized void received(String node, Frame kind, ByteReader frame) {
+    Other other = other(node);
+    Link link = requireNonNull(other.link);
+    long stamp = frame.u8();
+    switch (kind) {
+      case ANSWER -> onAnswer(other, link, new Answer(stamp, frame.u8()));
+      case ANNOUNCE -> {
+        subscribedElsewhere = Math.max(subscribedElsewhere, frame.u8());
+        updateLeases();
+        answer(other, link, stamp);
+      }
+      case TAKE_OVER -> duties.release(frame.string(), () -> answer(other, link, stamp));
+      case CATCH_UP -> {
+        if (link.catchingUp.size() < CATCHING_UP_MAX) { // else the other node gives up waiting
+          link.catchingUp.add(stamp);
+        }
+        flush(other, link);
+      }
+      default -> throw new IllegalArgumentException(kind + " is not a frame of the barrier");
+    }
+  }
+
+  // ---- answering
+
+  /// One flush serves all requests that arrived during the one before.
+  private void flush(Other other, Link link) {
+    if (link.flushing || link.catchingUp.isEmpty()) {
+      return;
+    }
+    List<Long> stamps = link.catchingUp;
+    link.catchingUp = new ArrayList<>();
+    link.flushing = true;
+    duties.flush(() -> onFlushed(other, link, stamps));
+  }
+
+  private synchronized void onFlushed(Other other, Link link, List<Long> stamps) {
+    stamps.forEach(stamp -> answer(other, link, stamp));
+    link.flushing = false;
+    flush(other, link);
+  }
+
+  private synchronized void answer(Other other, Link link, long stamp) {
+    if (other.link == link) { // a new link may lead to a new process, with other stamps
+      other.answeredNanos = now();
+      send(other, Frame.ANSWER.begin().u8(stamp).u8(applied).copy());
+    }
+  }
+}

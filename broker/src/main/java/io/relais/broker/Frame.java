@@ -1,0 +1,50 @@
+package io.relais.broker;
+
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
+
+/// The kinds of frames that nodes send each other on their direct links. The first byte of a frame
+/// is the position of its kind in this list, so add new ones at the end.
+enum Frame {
+  /// Filters that have subscribers on the sender.
+  SUBSCRIBED,
+  UNSUBSCRIBED,
+  /// A shared group, and the number of its members on the sender.
+  MEMBERS,
+  /// The sender has sent all its filters and groups on this link.
+  TOLD_ALL,
+  /// The messages of one turn of one loop.
+  MESSAGES,
+  /// The position up to which the sender has the messages for its members, see [Entrusted].
+  REACHED,
+  /// See [Barrier#announce].
+  ANNOUNCE,
+  /// See [Barrier#catchUp].
+  CATCH_UP,
+  /// See [Barrier#takeOver].
+  TAKE_OVER,
+  /// The answer to one of the three requests above.
+  ANSWER,
+  /// How much of their rate limits users and addresses have used on the sender.
+  RATES;
+
+  private static final Frame[] ALL = values();
+
+  /// Starts a frame of this kind.
+  ByteWriter begin() {
+    return begin(new ByteWriter(64));
+  }
+
+  ByteWriter begin(ByteWriter reused) {
+    return reused.clear().u1(ordinal());
+  }
+
+  static Frame read(ByteReader frame) {
+    int kind = frame.u1();
+    if (kind >= ALL.length) {
+      throw new IllegalArgumentException(
+          "Another node sent a frame of kind %d, which this version does not know".formatted(kind));
+    }
+    return ALL[kind];
+  }
+}

@@ -1,0 +1,170 @@
+package io.relais.systemtests.cluster;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.testkit.MqttSocket.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.broker.count.Counter;
+import io.relais.protocol.PacketType;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.MqttSocket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// What a client has done on one node holds for the next client on another node.
+class BarrierTest {
+  private static final int TRIES = 10_000;
+  private static final int AT_ONCE = 40;
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final long seed = Long.getLong("relais.chaos.seed", new Random().nextInt(1_000_000));
+  private final MemoryCluster cluster = new MemoryCluster(seed);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private MqttSocket connected(int node) {
+    return connected(node, how -> how);
+  }
+
+  private MqttSocket connected(int node, UnaryOperator<Connecting> how) {
+    MqttSocket socket = open(node);
+    socket.connect(cluster.node(node).clients().id(), how);
+    return socket;
+  }
+
+  private MqttSocket open(int node) {
+    return cluster.node(node).clients().open(MQTT_5).patience(PATIENCE);
+  }
+
+  @Test
+  void a_subscriber_misses_nothing_while_links_break_and_nodes_lag() throws Exception {
+    System.out.println("seed " + seed);
+    List<CompletableFuture<Void>> pairs = new ArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < AT_ONCE; i++) {
+        var random = new Random(seed + i);
+        MqttSocket subscriber = i % 2 == 0 ? connected(i) : connected(i, Connecting::persistent);
+        MqttSocket publisher = connected(i + 1 + random.nextInt(2));
+        String prefix = "pair" + i + "/";
+        pairs.add(
+            CompletableFuture.runAsync(
+                () -> {
+                  for (int n = 0; n < TRIES / AT_ONCE; n++) {
+                    subscribeAndPublish(subscriber, publisher, prefix + n, random);
+                  }
+                },
+                threads));
+      }
+      var random = new Random(seed);
+      while (!pairs.stream().allMatch(CompletableFuture::isDone)) {
+        disturb(random);
+      }
+    }
+
+    pairs.forEach(CompletableFuture::join);
+  }
+
+  private static void subscribeAndPublish(
+      MqttSocket subscriber, MqttSocket publisher, String topic, Random random) {
+    Set<String> owed = new HashSet<>(Set.of(topic + "/new"));
+    if (random.nextInt(4) == 0) {
+      owed.add(topic + "/retained");
+      publisher.publishRetained(topic + "/retained", "x", 1);
+    }
+    subscriber.subscribe(topic + "/+", 1);
+    publisher.publish(topic + "/new", "x", 1 + random.nextInt(2));
+    while (!owed.isEmpty()) {
+      owed.remove(subscriber.receive().topic());
+    }
+  }
+
+  /// Most faults are short. Some last longer than any node waits for another.
+  private void disturb(Random random) throws InterruptedException {
+    int first = random.nextInt(3);
+    String one = MemoryCluster.NAMES.get(first);
+    String other = MemoryCluster.NAMES.get((first + 1) % 3);
+    if (random.nextInt(3) > 0) {
+      cluster.bus.cut(one, other);
+    }
+    if (random.nextInt(3) == 0) {
+      cluster.log.lag(one);
+    }
+    TimeUnit.MILLISECONDS.sleep(random.nextInt(30) == 0 ? 1_300 : random.nextInt(30));
+    cluster.bus.open(one, other);
+    cluster.log.heal(one);
+    TimeUnit.MILLISECONDS.sleep(random.nextInt(150));
+  }
+
+  @Test
+  void messages_for_transient_subscribers_on_the_same_node_do_not_go_through_the_log() {
+    MqttSocket subscriber = connected(0).subscribe("near", 1);
+    MqttSocket publisher = connected(0);
+
+    // After a start, or on a very busy machine, a node has no leases for a moment.
+    await()
+        .until(
+            () -> {
+              String payload = UUID.randomUUID().toString();
+              publisher.publish("near", payload, 1);
+              assertThat(text(subscriber.receive())).isEqualTo(payload);
+              return !cluster.log.contains(payload);
+            });
+  }
+
+  @Test
+  void a_node_that_lags_keeps_messages_for_a_session_that_it_does_not_know_yet() {
+    MqttSocket publisher = connected(0);
+    cluster.log.lag("n1");
+    MqttSocket subscriber = open(1);
+    subscriber.connect("away", Connecting::persistent);
+    subscriber.subscribe("t", 1).disconnect();
+    connected(1).subscribe("other", 0); // now n1 has heard that the client is gone
+
+    publisher.sendPublish("t", "kept", 1, 1).expectSilence();
+    cluster.log.heal("n1");
+    publisher.expectAck(PacketType.PUBACK, 1);
+
+    MqttSocket back = open(2);
+    back.connect("away", Connecting::persistent);
+    assertThat(text(back.receive())).isEqualTo("kept");
+  }
+
+  @Test
+  void messages_of_qos_0_that_a_broken_link_loses_are_counted() {
+    connected(1).subscribe("t", 0);
+    MqttSocket publisher = connected(0);
+
+    cluster.bus.cut("n1", "n2");
+    publisher.publish("t", "one", 0).publish("t", "two", 0);
+
+    await().until(() -> cluster.node(0).count(Counter.DROPPED_NODE_BEHIND) == 2);
+  }
+
+  @Test
+  void a_group_that_the_node_of_the_publisher_does_not_know_gets_qos_2_once() {
+    cluster.bus.cutOff("n1");
+    MqttSocket first = connected(1).subscribe("$share/g/t", 2);
+    MqttSocket second = connected(2).subscribe("$share/g/t", 2);
+
+    MqttSocket publisher = connected(0).publish("t", "once", 2);
+
+    assertThat(text(first.receive())).isEqualTo("once");
+    second.expectNothingFrom(publisher);
+  }
+}

@@ -1,0 +1,47 @@
+package io.relais.systemtests.cluster;
+
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.testkit.BrokerUnderTest;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Three nodes in this JVM, with a log and links in memory.
+///
+/// Owner: the test that creates it. Any thread may open connections.
+public final class MemoryCluster implements BrokerUnderTest {
+  static final List<String> NAMES = List.of("n1", "n2", "n3");
+
+  final MemoryLog log;
+  final MemoryBus bus = new MemoryBus(Set.copyOf(NAMES));
+  final List<EmbeddedRelais> nodes;
+
+  /// @param settings for all nodes, each `key=value` as for `--set`
+  public MemoryCluster(long seed, String... settings) {
+    log = new MemoryLog(seed, false);
+    nodes = NAMES.stream().map(name -> start(name, settings)).toList();
+  }
+
+  private EmbeddedRelais start(String name, String... settings) {
+    return EmbeddedRelais.start(
+        bus.with(name, replica -> log.open(name, replica)),
+        Stream.concat(Stream.of("node.id=" + name), Stream.of(settings)).toArray(String[]::new));
+  }
+
+  @Override
+  public InetSocketAddress tcp() {
+    return nodes.getFirst().tcp();
+  }
+
+  @Override
+  public EmbeddedRelais node(int number) {
+    return nodes.get(number % nodes.size());
+  }
+
+  @Override
+  public void close() {
+    NAMES.forEach(log::heal);
+    nodes.forEach(EmbeddedRelais::close);
+  }
+}
