@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// [#knowsAllSubscribers], and messages for its own transient subscribers need no log. A node that
 /// does not answer has lost its lease after a second, so nobody has to wait longer for it.
 ///
-/// Owner: its lock. Any thread may call it. The message path only calls [#knowsAllSubscribers],
-/// which takes no lock. Limits: a request is kept for a second, and a connection waits for few
-/// requests at a time.
+/// Owner: its lock. Any thread may call it. The message path only calls [#knowsAllSubscribers] and
+/// [#applied], which take no lock. Limits: a request is kept for a second, and a connection waits
+/// for few requests at a time.
 final class Barrier {
   /// How often [#tick] must be called.
   static final long TICK_MILLIS = 100;
@@ -101,7 +101,7 @@ final class Barrier {
   private final PriorityQueue<Request> waitingForLog =
       new PriorityQueue<>(Comparator.comparingLong(request -> request.position));
   private long lastStamp;
-  private long applied;
+  private volatile long applied;
   private long subscribedHere; // position of the last durable subscription of a client on this node
   private long subscribedElsewhere;
   private volatile long knowsAllUntilNanos;
@@ -227,6 +227,19 @@ final class Barrier {
     while (!waitingForLog.isEmpty() && waitingForLog.element().position <= applied) {
       finish(waitingForLog.remove());
     }
+  }
+
+  /// The position of the last command that this node has applied. Takes no lock.
+  long applied() {
+    return applied;
+  }
+
+  /// Waits until this node has applied a position.
+  synchronized void afterApplying(long position, Runnable then) {
+    var request = new Request(stamp(), Frame.AFTER, then);
+    request.position = position;
+    requests.put(request.stamp, request);
+    onFewerMissing(request);
   }
 
   // ---- time

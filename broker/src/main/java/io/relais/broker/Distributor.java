@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -65,27 +64,31 @@ final class Distributor {
 
   // ---- all loops
 
-  /// Sends the message to all subscribers, except those of shared groups.
+  /// Sends a message that was published on this node to its subscribers on all nodes.
   ///
-  /// @param stored persistent sessions get the message from their queues, and other nodes through
-  ///   the log
-  void distribute(Route route, boolean stored) {
-    distribute(route, stored, true);
-  }
-
-  /// @param once whether this node does what must happen only once in a cluster
-  private void distribute(Route route, boolean stored, boolean once) {
-    tap(route, once);
-    TopicMeter[] meters = route.meters();
-    if (meters != null) {
-      delivery.meterIn(meters);
-    }
-    if (!stored) { // otherwise it reaches them through the log
+  /// @param stored persistent sessions on this node get the message from the store. With QoS 1 and
+  ///   2, the other nodes get it through the log
+  void distribute(Route route, ChosenMembers chosen, boolean stored) {
+    distributeHere(route, chosen, stored, true);
+    if (!stored || delivery.qos() == 0) {
       for (RemoteNode node : route.nodes()) {
         send(node, null);
       }
+      sendToChosenNodes(chosen);
+    }
+  }
+
+  /// @param once whether this node does what must happen only once in a cluster
+  private void distributeHere(Route route, ChosenMembers chosen, boolean stored, boolean once) {
+    tap(route, once);
+    TopicMeter[] meters = route.meters();
+    if (meters != null && once) {
+      delivery.meterIn(meters);
     }
     sendToLoops(route, stored);
+    for (int i = 0; i < chosen.here().size(); i++) {
+      distributeToMember(chosen.here().get(i), route);
+    }
   }
 
   /// Sends a message of another node to the subscribers on this one.
@@ -107,7 +110,7 @@ final class Distributor {
     for (RemoteGroup remote : route.remoteGroups()) {
       RemoteNode node =
           remote.filter().equals(filter)
-              ? remote.choose(loop.router().policy(), delivery.publisher(), delivery.topic())
+              ? remote.choose(loop.node(), delivery.publisher(), delivery.topic())
               : null;
       if (node != null) {
         send(node, filter);
@@ -185,7 +188,7 @@ final class Distributor {
       RemoteNode node =
           queued.contains(group.filter())
               ? null
-              : group.choose(loop.router().policy(), delivery.publisher(), delivery.topic());
+              : group.choose(loop.node(), delivery.publisher(), delivery.topic());
       if (node != null) {
         elsewhere = elsewhere.isEmpty() ? new ArrayList<>(2) : elsewhere;
         elsewhere.add(new ChosenMembers.Elsewhere(group.filter(), node));
@@ -214,15 +217,10 @@ final class Distributor {
     return member;
   }
 
-  /// @param inLog the other nodes get the message through the log
-  void distributeToChosen(ChosenMembers chosen, Route route, boolean inLog) {
-    for (Subscription member : chosen.here()) {
-      distributeToMember(member, route);
-    }
-    if (!inLog) {
-      for (ChosenMembers.Elsewhere other : chosen.elsewhere()) {
-        send(other.node(), other.group());
-      }
+  private void sendToChosenNodes(ChosenMembers chosen) {
+    for (int i = 0; i < chosen.elsewhere().size(); i++) {
+      ChosenMembers.Elsewhere other = chosen.elsewhere().get(i);
+      send(other.node(), other.group());
     }
   }
 
@@ -235,13 +233,15 @@ final class Distributor {
 
   /// Publishes a message of the broker that is not stored, such as an event.
   void publish(Message own) {
-    publish(own, false, true, this::choose);
+    Route route = begin(own, false);
+    distribute(route, choose(route), false);
+    delivery.end();
   }
 
   /// Publishes a message of the broker after it was stored.
   void publishStored(Message own, ChosenMembers chosen) {
-    // Members on other nodes get it through the log.
-    publish(own, true, true, route -> ChosenMembers.onlyHere(chosen.here()));
+    distribute(begin(own, true), chosen, true);
+    delivery.end();
   }
 
   /// Publishes a will or a delayed message. In a cluster, all nodes do that.
@@ -249,7 +249,11 @@ final class Distributor {
   /// @param queued shared groups that already have it in their queue
   /// @param once whether this node does what must happen only once
   void publishFromState(Message own, List<SubscriptionFilter> queued, boolean once) {
-    publish(own, true, once, route -> once ? choose(route, queued) : ChosenMembers.NOBODY);
+    Route route = begin(own, true);
+    ChosenMembers chosen = once ? choose(route, queued) : ChosenMembers.NOBODY;
+    distributeHere(route, chosen, true, once);
+    sendToChosenNodes(chosen);
+    delivery.end();
   }
 
   /// Publishes a message that another node has stored.
@@ -258,23 +262,19 @@ final class Distributor {
   /// @param unknown whether that node did not know a group, so that a member on this one gets it
   void publishFromNode(
       Message stored, List<SubscriptionFilter> chosen, Predicate<SubscriptionFilter> unknown) {
-    publish(
-        stored,
-        true,
-        false,
-        route -> {
-          List<Subscription> members = new ArrayList<>(route.groups().length);
-          for (SharedGroup group : route.groups()) {
-            Subscription member =
-                unknown.test(group.filter) && (stored.qos() < 2 || isFirst(group, route))
-                    ? choose(group)
-                    : null;
-            if (member != null) {
-              members.add(member);
-            }
-          }
-          return ChosenMembers.onlyHere(members);
-        });
+    Route route = begin(stored, true);
+    List<Subscription> members = new ArrayList<>(route.groups().length);
+    for (SharedGroup group : route.groups()) {
+      Subscription member =
+          unknown.test(group.filter) && (stored.qos() < 2 || isFirst(group, route))
+              ? choose(group)
+              : null;
+      if (member != null) {
+        members.add(member);
+      }
+    }
+    distributeHere(route, ChosenMembers.onlyHere(members), true, false);
+    delivery.end();
     chosen.forEach(group -> chooseAgain(stored, group));
   }
 
@@ -287,15 +287,13 @@ final class Distributor {
         .allMatch(members -> loop.node().compareTo(members.node().name) < 0);
   }
 
-  private void publish(
-      Message own, boolean stored, boolean once, Function<Route, ChosenMembers> members) {
+  /// Makes a message the loop's current one.
+  private Route begin(Message own, boolean stored) {
     loop.updateTime();
     Route route = loop.routes().of(own.topic(), own.topicBytes());
     delivery.begin(own, loop.nowMillis());
     delivery.follow(PublishTracing.beginOwn(loop, delivery, route, stored));
-    distribute(route, stored, once);
-    distributeToChosen(members.apply(route), route, false);
-    delivery.end();
+    return route;
   }
 
   /// Sends messages to other members of a shared group, because the chosen member did not get them.

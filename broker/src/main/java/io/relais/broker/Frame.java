@@ -15,6 +15,8 @@ enum Frame {
   TOLD_ALL,
   /// The messages of one turn of one loop.
   MESSAGES,
+  /// The position that the receiver must apply before it delivers the next messages.
+  AFTER,
   /// The position up to which the sender has the messages for its members, see [Entrusted].
   REACHED,
   /// See [Barrier#announce].

@@ -13,8 +13,6 @@ import io.relais.protocol.ReasonCode;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the messages that a client publishes. [#accept] checks a message, [#judge] asks the
@@ -38,7 +36,7 @@ final class Inbound {
   private final PublishedTopics topics;
   private final PublishAcks acks;
   private final int[] onTheWay = new int[3]; // to the store, which has not answered, by QoS
-  private Map<String, Integer> inLog = Map.of(); // QoS 0 messages on the way, by topic
+
   private @Nullable AckLevel asked; // by the PUBLISH at hand
   private @Nullable Route allowed; // by the policy, with this QoS and flag
   private int allowedQos;
@@ -248,7 +246,7 @@ final class Inbound {
             || qos > 0 && (route.hasOtherNodes() || !isComplete) // the log reaches all nodes
             || qos == 2 && persistent // whose packet id the store remembers
             // If earlier messages wait for the store, later ones must not overtake them.
-            || onTheWay[qos] > 0 && (qos == 2 || route.durableQosMax() >= 0 || isInLog(route));
+            || onTheWay[qos] > 0 && (qos == 2 || route.durableQosMax() >= 0);
     if (route.isEmpty()) {
       loop.counters().increment(Counter.PUBLISH_UNMATCHED);
     }
@@ -260,28 +258,10 @@ final class Inbound {
       store(delivery, route, members, isComplete && route.isEmpty(), owed);
       return;
     }
-    distribute(route, members, false);
+    distributor.distribute(route, members, false);
     if (qos > 0) {
       acks.acknowledge(qos, packetId, reason(route.isEmpty()), asked, delivery.trace());
     }
-  }
-
-  /// Whether earlier QoS 0 messages on this topic reach other nodes through the log. A direct link
-  /// would be faster than the log.
-  private boolean isInLog(Route route) {
-    return route.hasOtherNodes() && inLog.containsKey(route.topic());
-  }
-
-  private void countInLog(String topic, int more) {
-    if (inLog.isEmpty()) {
-      inLog = new HashMap<>();
-    }
-    inLog.merge(topic, more, (one, other) -> one + other == 0 ? null : one + other);
-  }
-
-  private void distribute(Route route, ChosenMembers members, boolean stored) {
-    distributor.distribute(route, stored);
-    distributor.distributeToChosen(members, route, stored);
   }
 
   /// Sends the message to the store, which puts it into the queues of persistent sessions. With QoS
@@ -293,12 +273,10 @@ final class Inbound {
     Message message = delivery.message();
     int qos = message.qos();
     if (qos < 2) {
-      distribute(route, members, true);
+      distributor.distribute(route, members, true);
     }
     onTheWay[qos]++;
-    if (qos == 0 && shared) {
-      countInLog(route.topic(), 1);
-    }
+
     loop.lane()
         .submit(
             new Command.Append(
@@ -309,9 +287,7 @@ final class Inbound {
                 members.served(services.store().node())),
             outcome -> {
               onTheWay[qos]--;
-              if (qos == 0 && shared) {
-                countInLog(route.topic(), -1);
-              }
+
               if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
                 if (qos == 2) {
                   distributeStored(message, route, members, owed);
@@ -330,7 +306,7 @@ final class Inbound {
     Delivery delivery = loop.delivery();
     delivery.begin(message, loop.nowMillis());
     delivery.follow(owed.trace());
-    distribute(route, members, true);
+    distributor.distribute(route, members, true);
     delivery.end();
   }
 

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Tells the loops what the applier has done. Sessions learn about new entries in their queues,
 /// with one task for each loop and batch. Loops also get wills, delayed messages, and messages from
@@ -24,6 +26,8 @@ import java.util.function.Predicate;
 ///
 /// Owner: the applier's thread.
 final class NodeEffects implements Effects {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeEffects.class);
+
   /// The new queue entries for the sessions of one loop.
   private static final class Wakes implements Runnable {
     final List<Session> sessions = new ArrayList<>();
@@ -58,12 +62,7 @@ final class NodeEffects implements Effects {
   private final RemoteNodes remote;
   private final Wakes[] wakes;
 
-  /// A message for the loops.
-  ///
-  /// @param publish sends it, on its loop
-  private record Published(Message message, Consumer<Distributor> publish) {}
-
-  private final List<Published> published = new ArrayList<>();
+  private final List<Consumer<Distributor>> published = new ArrayList<>();
   private boolean isOwnEntry = true;
   private long chosenAt; // position of the last message for which this node was chosen; 0: none
   private final DocumentChanges documents;
@@ -144,7 +143,7 @@ final class NodeEffects implements Effects {
   @Override
   public void published(Message message, List<SubscriptionFilter> groups) {
     boolean once = isOwnEntry;
-    published.add(new Published(message, to -> to.publishFromState(message, groups, once)));
+    published.add(to -> to.publishFromState(message, groups, once));
   }
 
   @Override
@@ -156,7 +155,7 @@ final class NodeEffects implements Effects {
     if (!chosen.isEmpty()) {
       chosenAt = position;
     }
-    published.add(new Published(message, to -> to.publishFromNode(message, chosen, unknown)));
+    published.add(to -> to.publishFromNode(message, chosen, unknown));
   }
 
   @Override
@@ -205,12 +204,10 @@ final class NodeEffects implements Effects {
       changedUsers.clear();
       loops.forEach(loop -> loop.eachConnection(one -> one.admission().onUsersChanged(changed)));
     }
-    for (Published one : published) {
-      // Messages on one topic use the same loop, so they stay in order.
-      Loop loop = loops.get(Math.floorMod(one.message.topic().hashCode(), loops.size()));
-      loop.eventLoop().execute(() -> one.publish.accept(loop.distributor()));
+    if (!published.isEmpty()) {
+      publish(List.copyOf(published));
+      published.clear();
     }
-    published.clear();
     if (chosenAt != 0) {
       remote.tellReached(chosenAt);
       chosenAt = 0;
@@ -221,6 +218,22 @@ final class NodeEffects implements Effects {
         wakes[i] = new Wakes();
       }
     }
+  }
+
+  /// One loop routes all messages of the log, so subscribers get them in the order of the log.
+  private void publish(List<Consumer<Distributor>> messages) {
+    Loop loop = loops.getFirst();
+    loop.eventLoop()
+        .execute(
+            () -> {
+              for (Consumer<Distributor> message : messages) {
+                try {
+                  message.accept(loop.distributor());
+                } catch (RuntimeException e) { // must not hold up the messages behind it
+                  LOG.error("A message is lost because of an internal error", e);
+                }
+              }
+            });
   }
 
   @Override

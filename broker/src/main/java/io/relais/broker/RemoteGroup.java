@@ -7,22 +7,35 @@ import org.jspecify.annotations.Nullable;
 
 /// A shared group with members on other nodes. Immutable.
 ///
+/// @param elsewhere sorted by the names of the nodes
 /// @param tree has the members on this node
 record RemoteGroup(
     SubscriptionFilter filter, List<RemoteMembers> elsewhere, SubscriptionTree tree) {
   /// Chooses the node whose member gets a message. A node with more members is chosen more often.
+  /// All nodes count the members in the same order, so a hash leads to the same member everywhere.
   ///
+  /// @param own the name of this node
   /// @return null: this node
-  @Nullable RemoteNode choose(SharedPolicy policy, @Nullable String publisher, String topic) {
+  @Nullable RemoteNode choose(String own, @Nullable String publisher, String topic) {
     SharedGroup group = tree.group(filter);
     int here = group == null ? 0 : group.size();
+    int before = 0;
     int all = here;
     for (RemoteMembers members : elsewhere) {
       all += members.count();
+      before += members.node().name.compareTo(own) < 0 ? members.count() : 0;
     }
-    long turn = ThreadLocalRandom.current().nextInt(all);
-    int place = SharedGroup.choose(policy, publisher, topic, turn, all) - here;
-    for (int i = 0; place >= 0 && i < elsewhere.size(); i++) {
+    SharedPolicy policy = tree.policy();
+    int turn =
+        policy == SharedPolicy.RANDOM
+            ? ThreadLocalRandom.current().nextInt(all)
+            : elsewhere.getFirst().turn().getAndIncrement();
+    int place = SharedGroup.choose(policy, publisher, topic, turn, all);
+    if (place >= before && place < before + here) {
+      return null;
+    }
+    place -= place < before ? 0 : here;
+    for (int i = 0; i < elsewhere.size(); i++) {
       place -= elsewhere.get(i).count();
       if (place < 0) {
         return elsewhere.get(i).node();

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -175,7 +176,7 @@ final class RemoteNodes implements Bus.Receiver {
 
   @Override
   public void opened(String name) {
-    RemoteNode before = nodes.put(name, new RemoteNode(name, bus, loops.size()));
+    RemoteNode before = nodes.put(name, new RemoteNode(name, bus, barrier::applied, loops.size()));
     if (before != null) {
       tree.removeFilters(before);
     }
@@ -232,6 +233,7 @@ final class RemoteNodes implements Bus.Receiver {
       case ANNOUNCE, CATCH_UP, TAKE_OVER, ANSWER -> barrier.received(node, kind, reader);
       case RATES -> rates.readUse(reader, store.logTimeMillis());
       case REACHED -> node(node).entrusted.onReached(reader.u8());
+      case AFTER -> awaitLog(node(node), reader.u8());
       case MESSAGES -> deliver(frame);
     }
   }
@@ -342,6 +344,18 @@ final class RemoteNodes implements Bus.Receiver {
 
   static void beginMessages(ByteWriter frame, int loop) {
     Frame.MESSAGES.begin(frame).u1(loop);
+  }
+
+  /// Holds up a link until the messages of the log up to a position are delivered, for a second at
+  /// most. A node that is further behind does not wait again until it has caught up.
+  private void awaitLog(RemoteNode from, long position) {
+    if (position > from.awaited && barrier.applied() >= from.awaited) {
+      from.awaited = position;
+      var delivered = new CompletableFuture<Boolean>();
+      barrier.afterApplying(
+          position, () -> loops.getFirst().afterTurn(() -> delivered.complete(true)));
+      delivered.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
+    }
   }
 
   /// Messages from one loop of another node go to one loop here, so they stay in order.

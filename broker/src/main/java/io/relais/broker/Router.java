@@ -240,11 +240,6 @@ final class Router {
             .toArray(RemoteGroup[]::new);
   }
 
-  /// How shared groups choose a member.
-  SharedPolicy policy() {
-    return connected.policy();
-  }
-
   private @Nullable AckLevel ackLevel(String topic) {
     String named = DelayedTopic.inner(topic); // a delayed message counts as what it will be
     for (AckRule rule : ackRules) {

@@ -6,6 +6,7 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.TopicTree;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -329,6 +330,7 @@ final class SubscriptionTree {
     all.removeIf(one -> one.node() == members.node() && one.group().equals(members.group()));
     if (members.count() > 0) {
       all.add(members);
+      all.sort(Comparator.comparing(one -> one.node().name));
     }
     put(filter, leaf.with(all.toArray(RemoteMembers[]::new)));
   }

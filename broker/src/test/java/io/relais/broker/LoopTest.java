@@ -87,7 +87,7 @@ class LoopTest {
   void a_turn_that_fails_is_not_the_last_one() {
     var bus = new FailingBus();
     first.distributor().start(List.of(first, second));
-    tree.add("a", new RemoteNode("other", bus, 2));
+    tree.add("a", new RemoteNode("other", bus, () -> 0, 2));
     first.distributor().publish(message(1));
     channel.runPendingTasks();
     assertThat(bus.hasFailed).isTrue();

@@ -615,7 +615,8 @@ final class ReplicatedOrder implements Order {
     if (!(command instanceof Command.Append append)
         || !(outcome
             instanceof Outcome.Appended(int _, boolean duplicate, List<SubscriptionFilter> queued))
-        || duplicate) {
+        || duplicate
+        || append.message().qos() == 0) { // the direct links carry QoS 0
       return;
     }
     List<Served> served = append.served();

@@ -38,8 +38,8 @@ public interface Effects {
   /// @param groups the shared groups that have it in their queue
   void published(Message message, List<SubscriptionFilter> groups);
 
-  /// A client of another node has published a message. Connected subscribers on this node must get
-  /// it, apart from persistent sessions, which have it in their queues.
+  /// A client of another node has published a message of QoS 1 or 2. Connected subscribers on this
+  /// node must get it, apart from persistent sessions, which have it in their queues.
   ///
   /// @param position of the command, which is the same on all nodes
   /// @param chosen the shared groups for which that node has chosen this one. If no member is left

@@ -41,7 +41,8 @@ final class Messages {
     this.effects = effects;
   }
 
-  Outcome append(Command.Append c) {
+  /// @param sender the publisher's node; null on a single node
+  Outcome append(Command.Append c, @Nullable String sender) {
     StoredSession publisher = sessions.owned(c.clientId(), c.epoch());
     if (publisher == null && c.epoch() != 0) {
       // The client publishes it again elsewhere. By now it may have published newer ones, too, and
@@ -49,12 +50,13 @@ final class Messages {
       return Sessions.moved(c.clientId());
     }
     if (publisher == null || c.receivedId() == 0) {
-      return keep(c.message(), c.served());
+      // Clients of other nodes get QoS 0 through direct links.
+      return keep(c.message(), c.served(), c.message().qos() == 0 ? sender : null);
     }
     if (publisher.hasReceived(c.receivedId())) {
       return Outcome.Appended.DUPLICATE; // [MQTT-4.3.3-10]
     }
-    Outcome outcome = keep(c.message(), c.served());
+    Outcome outcome = keep(c.message(), c.served(), null);
     if (outcome instanceof Outcome.Appended) {
       sessions.receive(publisher, c.receivedId());
     }
@@ -65,7 +67,7 @@ final class Messages {
   /// everybody else.
   void publish(Message message) {
     publishedBytes += message.bytes();
-    Outcome outcome = keep(message, List.of());
+    Outcome outcome = keep(message, List.of(), null);
     if (outcome instanceof Outcome.Refused refused) {
       effects.dropped("", message, refused.cause());
     }
@@ -88,7 +90,8 @@ final class Messages {
   // ---- one message
 
   /// @param served shared groups with a chosen member do not get the message in their queue
-  private Outcome keep(Message message, List<Command.Served> served) {
+  /// @param onlyNode only sessions on this node get the message; null: all do
+  private Outcome keep(Message message, List<Command.Served> served, @Nullable String onlyNode) {
     List<Match> matches = subscriptions.match(message);
     List<SharedQueue> groups =
         message.qos() == 0 ? List.of() : without(served, subscriptions.queues(message.topic()));
@@ -124,7 +127,7 @@ final class Messages {
       retained.put(message, pooledId, before);
     }
     for (Match match : matches) {
-      deliver(message, pooledId, match);
+      deliver(message, pooledId, match, onlyNode);
     }
     for (SharedQueue group : groupsWithRoom) {
       var entry =
@@ -157,9 +160,9 @@ final class Messages {
     return groups.isEmpty() ? List.of() : groups.stream().map(group -> group.filter).toList();
   }
 
-  private void deliver(Message message, long pooledId, Match match) {
+  private void deliver(Message message, long pooledId, Match match, @Nullable String onlyNode) {
     StoredSession session = match.session;
-    if (session == null) {
+    if (session == null || onlyNode != null && !onlyNode.equals(session.owner)) {
       return;
     }
     int qos = Math.min(message.qos(), match.qos);

@@ -5,15 +5,18 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.ClassTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Stands on test classes whose methods take [Clients]: they run against one shared broker, and
 /// side by side, so that waiting for a keep-alive or an expiry costs no more than the longest wait.
+/// Each class runs twice: on one node, and with its clients spread over three nodes.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
-@ExtendWith(SharedBroker.class)
+@ClassTemplate
+@ExtendWith(SharedBroker.Each.class)
 @Execution(ExecutionMode.CONCURRENT)
 public @interface AgainstBroker {}

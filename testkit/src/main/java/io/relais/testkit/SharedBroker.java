@@ -1,5 +1,11 @@
 package io.relais.testkit;
 
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.ClassTemplateInvocationContext;
+import org.junit.jupiter.api.extension.ClassTemplateInvocationContextProvider;
+import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
@@ -8,9 +14,44 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 /// Gives tests a `Clients` parameter. All test classes of this JVM share one broker, which the
 /// first of these tests starts and which ends with the run. The report of a failure shows what the
 /// clients of the test said.
-final class SharedBroker implements ParameterResolver, TestExecutionExceptionHandler {
+final class SharedBroker
+    implements ClassTemplateInvocationContext, ParameterResolver, TestExecutionExceptionHandler {
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(SharedBroker.class);
+
+  /// Runs a class against each broker.
+  static final class Each implements ClassTemplateInvocationContextProvider {
+    @Override
+    public boolean supportsClassTemplate(ExtensionContext context) {
+      return true;
+    }
+
+    @Override
+    public Stream<SharedBroker> provideClassTemplateInvocationContexts(ExtensionContext context) {
+      return Stream.concat(
+          Stream.of(new SharedBroker("one broker", BrokerUnderTest::start)),
+          BrokerUnderTest.embedding().stream()
+              .map(relais -> new SharedBroker("three nodes", relais::startCluster)));
+    }
+  }
+
+  private final String name;
+  private final Supplier<BrokerUnderTest> start;
+
+  private SharedBroker(String name, Supplier<BrokerUnderTest> start) {
+    this.name = name;
+    this.start = start;
+  }
+
+  @Override
+  public String getDisplayName(int invocation) {
+    return name;
+  }
+
+  @Override
+  public List<Extension> getAdditionalExtensions() {
+    return List.of(this);
+  }
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -23,7 +64,7 @@ final class SharedBroker implements ParameterResolver, TestExecutionExceptionHan
         context
             .getRoot()
             .getStore(NAMESPACE)
-            .computeIfAbsent("broker", _ -> BrokerUnderTest.start(), BrokerUnderTest.class);
+            .computeIfAbsent(name, _ -> start.get(), BrokerUnderTest.class);
     Clients clients = new Clients(broker);
     // JUnit closes what its stores hold when their context ends: here with the test.
     context.getStore(NAMESPACE).put("clients", clients);

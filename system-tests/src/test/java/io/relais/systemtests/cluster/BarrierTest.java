@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.broker.count.Counter;
+import io.relais.protocol.Packet;
 import io.relais.protocol.PacketType;
+import io.relais.protocol.Properties;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import java.time.Duration;
@@ -166,5 +168,33 @@ class BarrierTest {
 
     assertThat(text(first.receive())).isEqualTo("once");
     second.expectNothingFrom(publisher);
+  }
+
+  @Test
+  void a_retained_message_of_qos_0_does_not_overtake_the_one_that_it_replaces() {
+    MqttSocket subscriber = connected(1).subscribe("state", 0);
+    MqttSocket device = connected(0);
+
+    for (int round = 0; round < 100; round++) { // each node applies the log at its own pace
+      device.publishRetained("state", "offline", 1).publishRetained("state", "online", 0);
+
+      assertThat(List.of(text(subscriber.receive()), text(subscriber.receive())))
+          .containsExactly("offline", "online");
+    }
+  }
+
+  @Test
+  void a_persistent_session_gets_a_retained_message_of_qos_0_once_on_each_node() {
+    List<MqttSocket> subscribers =
+        List.of(connected(0, Connecting::persistent), connected(1, Connecting::persistent));
+    var withoutRetained = new Packet.Subscription("t", 1, false, false, 2);
+    subscribers.forEach(subscriber -> subscriber.subscribe(Properties.NONE, withoutRetained));
+
+    MqttSocket publisher = connected(0).publishRetained("t", "once", 0);
+
+    for (MqttSocket subscriber : subscribers) {
+      assertThat(text(subscriber.receive())).isEqualTo("once");
+      subscriber.expectNothingFrom(publisher);
+    }
   }
 }
