@@ -2,16 +2,8 @@ package io.relais.benchmarks;
 
 import io.relais.benchmarks.Broker.Relais;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -20,14 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// `benchmarks/api`: how long an operator's calls take beside many sessions, and what log-ins whose
 /// passwords are hashed do to messages.
 ///
-/// Owner: the main thread. Limits: [#CALLS] calls of each kind, one after another.
+/// Owner: the main thread.
 final class ApiLoad {
   static final String USAGE =
       """
@@ -46,15 +36,7 @@ final class ApiLoad {
       Ends with 0; 1 if something failed; 2 if the command line is wrong.
       """;
 
-  private static final int CALLS = 500;
-  private static final int CALLS_BEFORE = 100; // that are not measured
   private static final int VISITORS = 8; // that log in, one time after another
-  private static final String PASSWORD = "for-this-run-0nly";
-  private static final Pattern TOKEN = Pattern.compile("\"token\":\"([^\"]+)\"");
-  private static final Pattern NEXT = Pattern.compile("\"next\":\"([^\"]+)\"");
-
-  /// @param path with `%s` where the cursor of the page before goes
-  private record Call(String title, String method, String path, @Nullable String body) {}
 
   record Asked(
       int stored,
@@ -98,8 +80,6 @@ final class ApiLoad {
   private final Asked asked;
   private final Path directory;
   private final StringBuilder text = new StringBuilder();
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private ApiLoad(Bench bench, Asked asked) throws IOException {
     this.bench = bench;
@@ -127,26 +107,24 @@ final class ApiLoad {
     Machine machine = Machine.here(bench.root(), bench.children());
     tell("Command: benchmarks/api " + String.join(" ", options));
     try (RunningBroker running = start(relais, "stored")) {
-      String token = signIn(running);
-      callTable("on an empty node", running, token, 0);
+      var operator = new Operator(running);
+      tell(operator.callTable("on an empty node", 0));
       try (Crowd crowd = new Crowd(running)) {
         long begun = System.nanoTime();
         crowd.store(asked.stored());
         System.err.printf(
             "%d sessions stored in %.0f s%n", asked.stored(), (System.nanoTime() - begun) / 1e9);
       }
-      callTable(
-          "with %,d sessions stored".formatted(asked.stored()), running, token, asked.stored());
+      tell(
+          operator.callTable("with %,d sessions stored".formatted(asked.stored()), asked.stored()));
     }
     try (RunningBroker running = start(relais, "connected")) {
-      String token = signIn(running);
+      var operator = new Operator(running);
       try (Crowd crowd = new Crowd(running)) {
         crowd.connect(asked.connected());
-        callTable(
-            "with %,d clients connected".formatted(asked.connected()),
-            running,
-            token,
-            asked.connected());
+        tell(
+            operator.callTable(
+                "with %,d clients connected".formatted(asked.connected()), asked.connected()));
       }
     }
     logIns(relais);
@@ -165,122 +143,11 @@ final class ApiLoad {
 
   private RunningBroker start(Relais relais, String name) throws IOException, InterruptedException {
     return RunningBroker.start(
-        relais.administeredBy(PASSWORD),
+        relais.administeredBy(Operator.PASSWORD),
         directory.resolve(name),
         RunningBroker.Stay.LONG,
         Pinning.NONE,
         bench.children());
-  }
-
-  // ---- calls
-
-  private void callTable(String when, RunningBroker running, String token, int sessions)
-      throws IOException, InterruptedException {
-    int one = sessions / 2;
-    List<Call> calls =
-        List.of(
-            new Call("GET /nodes", "GET", "/api/v1/nodes", null),
-            new Call("GET /clients, pages of 100", "GET", "/api/v1/clients?limit=100%s", null),
-            new Call(
-                "GET /clients?filter=, pages of 100",
-                "GET",
-                "/api/v1/clients?filter=77&limit=100%s",
-                null),
-            new Call(
-                "GET /clients/{clientId}", "GET", "/api/v1/clients/" + Crowd.clientId(one), null),
-            new Call(
-                "GET /subscriptions, pages of 100",
-                "GET",
-                "/api/v1/subscriptions?limit=100%s",
-                null),
-            new Call(
-                "POST /publish, QoS 1",
-                "POST",
-                "/api/v1/publish",
-                "{\"topic\":\"plant/1/%s/set\",\"payload\":\"1\",\"qos\":1}"
-                    .formatted(Crowd.clientId(one))),
-            new Call("GET /metrics", "GET", "/metrics", null));
-    List<List<String>> rows = new ArrayList<>();
-    for (Call call : calls) {
-      System.err.println(when + ": " + call.title());
-      if (sessions == 0 && call.path().contains("/clients/")) {
-        continue; // nobody is there
-      }
-      double[] millis = times(running, token, call);
-      rows.add(
-          List.of(
-              call.title(),
-              Table.figure(at(millis, 0.5)),
-              Table.figure(at(millis, 0.99)),
-              Table.figure(millis[millis.length - 1])));
-    }
-    tell("\n%s, milliseconds for each of %d calls, one after another".formatted(when, CALLS));
-    tell(new Table(List.of("call", "p50", "p99", "max"), rows, 1, 0).text().stripTrailing());
-  }
-
-  private double[] times(RunningBroker running, String token, Call call)
-      throws IOException, InterruptedException {
-    double[] millis = new double[CALLS];
-    String cursor = null;
-    for (int i = -CALLS_BEFORE; i < CALLS; i++) {
-      String page = cursor == null ? "" : "&cursor=" + cursor;
-      String path = call.path().contains("%s") ? call.path().formatted(page) : call.path();
-      long begun = System.nanoTime();
-      String answer = call(running, token, call.method(), path, call.body());
-      if (i >= 0) {
-        millis[i] = (System.nanoTime() - begun) / 1e6;
-      }
-      Matcher next = NEXT.matcher(answer);
-      cursor = next.find() ? next.group(1) : null; // behind the last page the first again
-    }
-    Arrays.sort(millis);
-    return millis;
-  }
-
-  private static double at(double[] sorted, double part) {
-    return sorted[(int) Math.ceil(part * sorted.length) - 1];
-  }
-
-  private String signIn(RunningBroker running) throws IOException, InterruptedException {
-    String answer =
-        call(
-            running,
-            null,
-            "POST",
-            "/api/v1/session",
-            "{\"username\":\"admin\",\"password\":\"%s\"}".formatted(PASSWORD));
-    Matcher token = TOKEN.matcher(answer);
-    if (!token.find()) {
-      throw new IOException("signing in gave no token");
-    }
-    return token.group(1);
-  }
-
-  private String call(
-      RunningBroker running,
-      @Nullable String token,
-      String method,
-      String path,
-      @Nullable String body)
-      throws IOException, InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:" + running.adminPort().orElseThrow() + path);
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(uri)
-            .timeout(Duration.ofSeconds(30))
-            .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
-    if (body != null) {
-      request.header("Content-Type", "application/json");
-    }
-    if (token != null) {
-      request.header("Authorization", "Bearer " + token);
-    }
-    HttpResponse<String> answer = http.send(request.build(), BodyHandlers.ofString());
-    if (answer.statusCode() >= 300) {
-      throw new IOException(
-          "%s %s was answered with %d: %s"
-              .formatted(method, path, answer.statusCode(), answer.body()));
-    }
-    return answer.body();
   }
 
   // ---- log-ins
@@ -295,13 +162,11 @@ final class ApiLoad {
       for (boolean logsIn : round % 2 == 1 ? List.of(false, true) : List.of(true, false)) {
         String name = "log-ins-%d-%s".formatted(round, logsIn);
         try (RunningBroker running = start(relais, name)) {
-          String token = signIn(running);
-          call(
-              running,
-              token,
+          var operator = new Operator(running);
+          operator.call(
               "POST",
               "/api/v1/users",
-              "{\"username\":\"visitor\",\"password\":\"%s\"}".formatted(PASSWORD));
+              "{\"username\":\"visitor\",\"password\":\"%s\"}".formatted(Operator.PASSWORD));
           LoadReport report;
           if (logsIn) {
             var made = new AtomicInteger();
@@ -363,7 +228,7 @@ final class ApiLoad {
             () -> {
               try {
                 while (!stop.get()) {
-                  Crowd.signIn(running, number, "visitor", PASSWORD);
+                  Crowd.signIn(running, number, "visitor", Operator.PASSWORD);
                   made.incrementAndGet();
                 }
               } catch (IOException e) {

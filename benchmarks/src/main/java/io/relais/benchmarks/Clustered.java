@@ -18,9 +18,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
-/// `benchmarks/cluster`: three nodes of one cluster on this machine. How long they take to start,
-/// how many messages they store, and how long nothing is acknowledged after one of them is killed.
+/// `benchmarks/cluster`: three nodes of one cluster on this machine. It measures their start,
+/// stored messages, messages between nodes, kills, and the API.
 ///
 /// Owner: the main thread.
 final class Clustered {
@@ -32,12 +33,19 @@ final class Clustered {
 
   private static final String USAGE =
       """
-      benchmarks/cluster [--seconds N] [--kills N]
+      benchmarks/cluster [--seconds N] [--kills N] [--only PART]
       Starts three nodes, puts them under load, and kills them in turn.
 
         --seconds   of each load, default 10
         --kills     default 6; each takes about 15 s
+        --only      stored, between, kills, return or api; default: all of them
       """;
+
+  private static final List<String> PARTS = List.of("stored", "between", "kills", "return", "api");
+  private static final int ROUNDS = 3;
+  private static final int LOAD_SECONDS_MAX = 100;
+  private static final int MOVING_CLIENTS = 10_000;
+  private static final int STORED_SESSIONS = 100_000;
 
   private record Load(String name, String options, String rate) {}
 
@@ -73,6 +81,7 @@ final class Clustered {
       throws IOException, InterruptedException {
     int seconds = 10;
     int kills = 6;
+    List<String> parts = PARTS;
     for (int at = 0; at < words.size(); at += 2) {
       String value = at + 1 == words.size() ? "" : words.get(at + 1);
       switch (words.get(at)) {
@@ -82,10 +91,16 @@ final class Clustered {
         }
         case "--seconds" -> seconds = number(value);
         case "--kills" -> kills = number(value);
+        case "--only" -> {
+          if (!PARTS.contains(value)) {
+            throw new UsageError("--only needs one of " + PARTS);
+          }
+          parts = List.of(value);
+        }
         default -> throw new UsageError("unknown option '" + words.get(at) + "'");
       }
     }
-    new Clustered(new Bench(root, children)).measure(seconds, kills);
+    new Clustered(new Bench(root, children)).measure(parts, seconds, kills);
     return 0;
   }
 
@@ -96,22 +111,22 @@ final class Clustered {
     return Integer.parseInt(text);
   }
 
-  private void measure(int seconds, int kills) throws IOException, InterruptedException {
+  private void measure(List<String> parts, int seconds, int kills)
+      throws IOException, InterruptedException {
     Machine machine = Machine.here(bench.root(), bench.children());
     try {
       startAll();
       System.out.println("new cluster ready after ms: " + readyMillis());
-      for (Load load : LOADS) {
-        System.out.println(under(load, seconds));
+      for (String part : parts) {
+        switch (part) {
+          case "stored" -> measureStored(seconds);
+          case "between" -> measureBetweenNodes(seconds);
+          case "kills" -> measureKills(kills);
+          case "return" -> measureReturn();
+          case "api" -> measureApi();
+          default -> throw new IllegalArgumentException(part);
+        }
       }
-      System.out.println(under(OFFLINE, seconds));
-      List<Long> pauses = new ArrayList<>();
-      for (int kill = 0; kill < kills; kill++) {
-        pauses.add(pauseMillis(kill % NODES));
-      }
-      System.out.println(
-          "longest wait for an acknowledgement after each kill, in ms: "
-              + pauses.stream().sorted().toList());
     } finally {
       for (RunningBroker node : nodes) {
         node.close();
@@ -146,7 +161,9 @@ final class Clustered {
             "cluster.members=" + String.join(",", members),
             "limits.queue-messages=100000000",
             "limits.queue-bytes=64GiB");
-    Launched relais = new Relais(name, bench.root().resolve("relais"), settings, "");
+    Launched relais =
+        new Relais(name, bench.root().resolve("relais"), settings, "")
+            .administeredBy(Operator.PASSWORD);
     return RunningBroker.start(
         relais, directory.resolve(name), Stay.KEPT, Pinning.NONE, bench.children());
   }
@@ -157,25 +174,117 @@ final class Clustered {
 
   // ---- what is measured
 
-  private String under(Load load, int seconds) throws IOException, InterruptedException {
-    List<String> options = new ArrayList<>(Scenario.words(load.options + " -q 1 -V 5 -k 0"));
-    if (load != OFFLINE) {
-      options.addAll(List.of("-t", Integer.toString(seconds), "-W", "" + WARM_SECONDS));
+  private void measureStored(int seconds) throws IOException, InterruptedException {
+    for (Load load : LOADS) {
+      System.out.println(under(load, seconds));
     }
+    System.out.println(under(OFFLINE, seconds));
+  }
+
+  private void measureBetweenNodes(int seconds) throws IOException, InterruptedException {
+    List<RunningBroker> other = nodes.subList(1, 2);
+    List<List<String>> rows =
+        List.of(
+            compare("QoS 0, messages/s", "p2p -P 10 -q 0 -E 2000", "recv_per_s", other, seconds),
+            compare(
+                "QoS 1, messages/s", "p2p -P 10 -q 1 -w 500 -E 500", "recv_per_s", other, seconds),
+            compare(
+                "QoS 0 at 2,000/s, p50 in us", "latency -P 10 -r 2000 -q 0", "p50", other, seconds),
+            compare(
+                "QoS 1 at 2,000/s, p50 in us", "latency -P 10 -r 2000 -q 1", "p50", other, seconds),
+            compare(
+                "QoS 0 to 300, deliveries/s",
+                "fanout -P 1 -S 300 -q 0 -E 200",
+                "recv_per_s",
+                nodes,
+                seconds));
+    System.out.print(
+        new Table(
+                List.of("transient subscribers", "on the publishers' node", "on other nodes"),
+                rows,
+                1,
+                0)
+            .text());
+  }
+
+  /// Alternates between subscribers on the node of the publishers and on others.
+  private List<String> compare(
+      String title, String options, String figure, List<RunningBroker> others, int seconds)
+      throws IOException, InterruptedException {
+    String near = options + " -V 5 -W 1 -t " + Math.max(1, seconds / ROUNDS);
+    String far =
+        near
+            + " --sub-ports "
+            + others.stream().map(node -> "" + node.port()).collect(Collectors.joining(","));
+    List<Double> here = new ArrayList<>();
+    List<Double> there = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      here.add(load(near).number(figure));
+      there.add(load(far).number(figure));
+    }
+    return List.of(title, Table.spread(Spread.of(here)), Table.spread(Spread.of(there)));
+  }
+
+  private LoadReport load(String options) throws IOException, InterruptedException {
     Outcome outcome =
         bench
-            .generator(seconds, WARM_SECONDS, Pinning.NONE)
-            .run(options, nodes.getFirst(), directory.resolve(load.name.replaceAll("\\W", "-")));
+            .generator(LOAD_SECONDS_MAX, WARM_SECONDS, Pinning.NONE)
+            .run(Scenario.words(options), nodes.getFirst(), directory.resolve("load"));
     return switch (outcome) {
-      case Outcome.Failed failed -> "%-16s FAILED: %s".formatted(load.name, failed.reason());
-      case Outcome.Measured(LoadReport report) ->
-          "%-16s %,.0f messages/s, acknowledged after %,.0f us (p50) and %,.0f us (p99)"
-              .formatted(
-                  load.name,
-                  report.number(load.rate),
-                  report.number((load == OFFLINE ? "enqueue_" : "") + "ack_p50"),
-                  report.number((load == OFFLINE ? "enqueue_" : "") + "ack_p99"));
+      case Outcome.Measured(LoadReport report) -> report;
+      case Outcome.Failed failed -> throw new IOException(options + ": " + failed.reason());
     };
+  }
+
+  private void measureKills(int kills) throws IOException, InterruptedException {
+    List<Long> pauses = new ArrayList<>();
+    for (int kill = 0; kill < kills; kill++) {
+      pauses.add(pauseMillis(kill % NODES));
+    }
+    System.out.println(
+        "longest wait for an acknowledgement after each kill, in ms: "
+            + pauses.stream().sorted().toList());
+  }
+
+  /// The last node dies, its clients move, and it returns after it has missed many messages.
+  private void measureReturn() throws IOException, InterruptedException {
+    try (var before = new Crowd(nodes.getLast())) {
+      before.connect(MOVING_CLIENTS);
+      nodes.getLast().kill();
+    }
+    try (var after = new Crowd(nodes.get(0), nodes.get(1))) {
+      long killed = System.nanoTime();
+      after.connect(MOVING_CLIENTS);
+      System.out.printf(
+          "%,d clients of a killed node have connected and subscribed again after %,d ms%n",
+          MOVING_CLIENTS, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
+    }
+    LoadReport missed = load("offline -S 8 -n 125000 -P 8 -w 500 -q 1 -V 5 -k 0");
+    nodes.set(NODES - 1, start(NODES - 1));
+    System.out.printf(
+        "a node that missed %,.0f messages is ready after %,d ms%n",
+        missed.number("sent"), nodes.getLast().readyAfter().toMillis());
+  }
+
+  private void measureApi() throws IOException, InterruptedException {
+    try (var crowd = new Crowd(nodes.toArray(RunningBroker[]::new))) {
+      crowd.store(STORED_SESSIONS);
+    }
+    System.out.println(
+        new Operator(nodes.getFirst())
+            .callTable("with %,d sessions stored".formatted(STORED_SESSIONS), STORED_SESSIONS));
+  }
+
+  private String under(Load load, int seconds) throws IOException, InterruptedException {
+    String time = load == OFFLINE ? "" : " -t %d -W %d".formatted(seconds, WARM_SECONDS);
+    LoadReport report = load(load.options + " -q 1 -V 5 -k 0" + time);
+    String acks = load == OFFLINE ? "enqueue_ack_" : "ack_";
+    return "%-16s %,.0f messages/s, acknowledged after %,.0f us (p50) and %,.0f us (p99)"
+        .formatted(
+            load.name,
+            report.number(load.rate),
+            report.number(acks + "p50"),
+            report.number(acks + "p99"));
   }
 
   /// Kills a node while a client of another one publishes, and starts it again.

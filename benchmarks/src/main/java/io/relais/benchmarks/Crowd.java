@@ -28,11 +28,12 @@ final class Crowd implements AutoCloseable {
   private static final int ADDRESSES = 8; // 28,000 ports each
   private static final int PATIENCE_MILLIS = 30_000;
 
-  private final RunningBroker broker;
+  private final List<RunningBroker> nodes;
   private final List<Socket> connected = new ArrayList<>();
 
-  Crowd(RunningBroker broker) {
-    this.broker = broker;
+  /// @param nodes take turns
+  Crowd(RunningBroker... nodes) {
+    this.nodes = List.of(nodes);
   }
 
   static String clientId(int number) {
@@ -81,7 +82,7 @@ final class Crowd implements AutoCloseable {
   }
 
   private Socket join(int number) throws IOException {
-    Socket socket = open(broker, number);
+    Socket socket = open(nodes.get(number % nodes.size()), number);
     try {
       var out = new ByteArrayOutputStream();
       connect(out, clientId(number), null, null, true);

@@ -410,7 +410,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
       life.refuse(ReasonCode.SERVER_UNAVAILABLE, NO_MAJORITY);
     } else if (silentMillis >= PUBLISH_STORE_MILLIS && life.phase() == Phase.OPEN) {
       Session session = claim.session();
-      if (session != null && session.inbound().owesAcks()) {
+      if (session != null
+          && (session.inbound().owesAcks() || reader.isPausedFor(PauseReason.ANSWER))) {
         life.disconnect(ReasonCode.SERVER_BUSY, NO_MAJORITY);
       }
     }

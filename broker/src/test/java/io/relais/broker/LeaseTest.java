@@ -1,0 +1,162 @@
+package io.relais.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.cluster.peer.Bus;
+import io.relais.storage.table.ByteReader;
+import java.util.ArrayDeque;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The barriers of two nodes. The test moves their clock and carries their frames.
+class LeaseTest {
+  private final class Node implements Bus, Barrier.Duties {
+    final ArrayDeque<byte[]> sent = new ArrayDeque<>();
+    final Barrier barrier = new Barrier(this, this, () -> nanos);
+
+    @Override
+    public Set<String> nodes() {
+      return members;
+    }
+
+    @Override
+    public void start(Receiver receiver) {}
+
+    @Override
+    public boolean send(String node, byte[] frame, boolean mayDrop) {
+      return sent.add(frame);
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public void flush(Runnable then) {
+      then.run();
+    }
+
+    @Override
+    public void release(String clientId, Runnable then) {
+      then.run();
+    }
+
+    void carryTo(Node other) {
+      while (!sent.isEmpty()) {
+        var frame = new ByteReader(sent.remove());
+        other.barrier.received("other", Frame.read(frame), frame);
+      }
+    }
+  }
+
+  private long nanos;
+  private Set<String> members = Set.of("other");
+  private final Node publisher = new Node();
+  private final Node subscriber = new Node();
+  private final AtomicBoolean done = new AtomicBoolean();
+
+  LeaseTest() {
+    publisher.barrier.opened("other");
+    subscriber.barrier.opened("other");
+    exchange();
+  }
+
+  private void exchange() {
+    publisher.carryTo(subscriber);
+    subscriber.carryTo(publisher);
+    publisher.carryTo(subscriber);
+  }
+
+  private void pass(long millis) {
+    nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+    publisher.barrier.tick();
+    subscriber.barrier.tick();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_node_that_hears_nothing_loses_its_lease_before_the_suback(boolean subscriberNotices) {
+    assertThat(publisher.barrier.knowsAllSubscribers()).isTrue();
+    if (subscriberNotices) {
+      subscriber.barrier.closed("other");
+    }
+
+    subscriber.barrier.announce(false, () -> done.set(true));
+
+    for (int millis = 0; millis < 1_100; millis += 10) {
+      assertThat(done.get() && publisher.barrier.knowsAllSubscribers())
+          .as("after %d ms", millis)
+          .isFalse();
+      pass(10);
+    }
+    assertThat(done).isTrue();
+  }
+
+  @Test
+  void an_answer_that_comes_late_is_no_lease() {
+    pass(100);
+    publisher.carryTo(subscriber);
+
+    pass(500);
+    subscriber.carryTo(publisher);
+
+    assertThat(publisher.barrier.knowsAllSubscribers()).isFalse();
+  }
+
+  @Test
+  void a_lease_does_not_count_until_a_durable_subscription_is_applied() {
+    subscriber.barrier.onApplied(7);
+
+    subscriber.barrier.announce(true, () -> done.set(true));
+    exchange();
+
+    assertThat(done).isTrue();
+    assertThat(publisher.barrier.knowsAllSubscribers()).isFalse();
+    publisher.barrier.onApplied(7);
+    assertThat(publisher.barrier.knowsAllSubscribers()).isTrue();
+  }
+
+  @Test
+  void a_node_that_lags_gets_no_new_lease() {
+    subscriber.barrier.onApplied(7);
+
+    pass(600);
+    exchange();
+
+    assertThat(publisher.barrier.knowsAllSubscribers()).isFalse();
+  }
+
+  @Test
+  void a_new_member_must_give_a_lease_too() {
+    members = Set.of("other", "new");
+
+    publisher.barrier.onApplied(1);
+
+    assertThat(publisher.barrier.knowsAllSubscribers()).isFalse();
+  }
+
+  @Test
+  void catching_up_ends_at_the_position_of_the_other_node() {
+    publisher.barrier.onApplied(7);
+
+    subscriber.barrier.catchUp(() -> done.set(true));
+    exchange();
+    subscriber.barrier.onApplied(6);
+
+    assertThat(done).isFalse();
+    subscriber.barrier.onApplied(7);
+    assertThat(done).isTrue();
+  }
+
+  @Test
+  void nobody_waits_for_a_node_that_has_been_silent_for_a_second() {
+    pass(1_000);
+
+    subscriber.barrier.announce(false, () -> done.set(true));
+
+    assertThat(done).isTrue();
+  }
+}
