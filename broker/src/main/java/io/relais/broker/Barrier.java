@@ -126,7 +126,7 @@ final class Barrier {
 
   /// Waits until each other node knows the subscriptions of this one, or has lost its lease.
   ///
-  /// @param durable whether a new subscription is in the state, where the others must find it
+  /// @param durable whether a subscription has changed in the state, which the others must apply
   synchronized void announce(boolean durable, Runnable then) {
     if (durable) {
       subscribedHere = applied;

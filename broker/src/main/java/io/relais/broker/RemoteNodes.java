@@ -270,7 +270,7 @@ final class RemoteNodes implements Bus.Receiver {
 
   /// Runs a task on the loop when messages from all nodes reach the subscribers of this one.
   ///
-  /// @param durable whether a new subscription is in the state
+  /// @param durable whether a subscription has changed in the state
   void afterAllKnow(boolean durable, Loop loop, Runnable then) {
     if (shared) {
       barrier.announce(durable, () -> loop.eventLoop().execute(then));

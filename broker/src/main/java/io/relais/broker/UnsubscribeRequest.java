@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 /// Owner: the session's loop.
 final class UnsubscribeRequest {
   private final Session session;
+  private final RemoteNodes remote;
   private final int packetId;
   private final List<SubscriptionFilter> filters = new ArrayList<>();
   private final List<ReasonCode> reasons = new ArrayList<>(); // errors have no filter
@@ -24,6 +25,7 @@ final class UnsubscribeRequest {
   UnsubscribeRequest(Services services, Session session, Packet.Unsubscribe unsubscribe)
       throws MalformedPacket {
     this.session = session;
+    this.remote = services.remote();
     this.packetId = unsubscribe.packetId();
     Rewrites rewrites = services.rewrites().now();
     for (String text : unsubscribe.filters()) {
@@ -43,7 +45,26 @@ final class UnsubscribeRequest {
 
   /// @param done gets the UNSUBACK, on the loop
   void run(Consumer<Packet> done) {
-    session.subscriptions().remove(filters, existed -> done.accept(unsuback(existed)));
+    // As on one node, the client still gets what was published before.
+    remote.afterCatchingUp(
+        session.loop(),
+        () -> {
+          if (session.isOpen()) {
+            session.subscriptions().remove(filters, existed -> answer(existed, done));
+          }
+        });
+  }
+
+  /// After the UNSUBACK, no other node chooses this one for a member that has left.
+  private void answer(List<Boolean> existed, Consumer<Packet> done) {
+    remote.afterAllKnow(
+        session.isPersistent(),
+        session.loop(),
+        () -> {
+          if (session.isOpen()) {
+            done.accept(unsuback(existed));
+          }
+        });
   }
 
   /// The client gets an answer even if the subscriptions did not exist. [MQTT-3.10.4-4]
