@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// does not answer has lost its lease after a second, so nobody has to wait longer for it.
 ///
 /// Owner: its lock. Any thread may call it. The message path only calls [#knowsAllSubscribers] and
-/// [#applied], which take no lock. Limits: a request is kept for a second, and a connection waits
-/// for few requests at a time.
+/// [#applied], which take no lock. Limits: a request is kept for a few seconds, and a connection
+/// waits for few requests at a time.
 final class Barrier {
   /// How often [#tick] must be called.
   static final long TICK_MILLIS = 100;
@@ -41,6 +41,11 @@ final class Barrier {
   private static final long PROMISE_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
 
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /// An old connection first handles what its client has sent. That can take longer, although its
+  /// node answers.
+  private static final long TAKE_OVER_NANOS = TimeUnit.SECONDS.toNanos(4);
+
   private static final int CATCHING_UP_MAX = 100_000; // for each link
 
   /// What this node does before it answers another one. Any thread calls these methods, and any
@@ -89,6 +94,10 @@ final class Barrier {
       this.stamp = stamp;
       this.kind = kind;
       this.then = then;
+    }
+
+    boolean isOverdue(long nowNanos) {
+      return nowNanos - stamp >= (kind == Frame.TAKE_OVER ? TAKE_OVER_NANOS : PATIENCE_NANOS);
     }
   }
 
@@ -261,10 +270,10 @@ final class Barrier {
   }
 
   private void stopWaiting() {
-    long overdue = now() - PATIENCE_NANOS;
-    waitingForLog.removeIf(request -> request.stamp <= overdue);
+    long now = now();
+    waitingForLog.removeIf(request -> request.isOverdue(now));
     for (Request request : List.copyOf(requests.values())) {
-      if (request.stamp <= overdue) {
+      if (request.isOverdue(now)) {
         finish(request);
       } else if (request.missing.removeIf(other -> !waitsFor(request, other))) {
         onFewerMissing(request);
