@@ -16,6 +16,7 @@ import {
   Pin,
   Replace,
   ScrollText,
+  Server,
   Settings,
   ShieldBan,
   ShieldCheck,
@@ -42,12 +43,13 @@ export type PageOf = {
   load(): Promise<{ default: FunctionComponent<Names> }>;
 };
 
-/** The navigation, from top to bottom. Nodes, telemetry and instances get their groups here. */
+/** The navigation, from top to bottom. Telemetry and instances get their groups here. */
 export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: readonly PageOf[] }[] = [
   {
     name: "monitoring",
     pages: [
       { path: "/", name: "overview", icon: LayoutDashboard, load: () => import("./pages/overview") },
+      { path: "/nodes", name: "nodes", icon: Server, load: () => import("./pages/nodes") },
       { path: "/clients", name: "clients", icon: Cable, load: () => import("./pages/clients") },
       { path: "/clients/:clientId", load: () => import("./pages/client") },
       { path: "/subscriptions", name: "subscriptions", icon: Filter, load: () => import("./pages/subscriptions") },

@@ -1,3 +1,4 @@
+import { noteMissing, ownNode } from "./cluster";
 import { forget, session } from "./session";
 import type { Calls, Problem } from "./types";
 
@@ -48,7 +49,9 @@ export function address<K extends keyof Calls>(name: K, options: Options<K> = {}
 /** Asks the API. A token that is over leads to the sign-in, and this to a `Failure` of status 401. */
 export async function call<K extends keyof Calls>(name: K, options: Options<K> = {}): Promise<Calls[K]["answer"]> {
   const response = await send(name, options);
-  return (response.status === 204 ? undefined : await response.json()) as Calls[K]["answer"];
+  const answer: unknown = response.status === 204 ? undefined : await response.json();
+  noteMissing(answer);
+  return answer as Calls[K]["answer"];
 }
 
 /** The same, for answers that are no JSON. */
@@ -84,6 +87,7 @@ export async function send<K extends keyof Calls>(name: K, options: Options<K> =
     }
     throw failure;
   }
+  ownNode.value = response.headers.get("Relais-Node") ?? ownNode.peek();
   return response;
 }
 

@@ -1,4 +1,5 @@
 import { call } from "./call";
+import { isHere } from "./cluster";
 import { useAsked } from "./use";
 
 /**
@@ -12,7 +13,7 @@ export function useMosquitto(): string | null | undefined {
   if (!listeners.data) {
     return undefined;
   }
-  const tcp = listeners.data.items.find((one) => one.transport === "tcp");
+  const tcp = listeners.data.items.find((one) => isHere(one) && one.transport === "tcp");
   if (!tcp) {
     return null;
   }

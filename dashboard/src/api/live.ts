@@ -1,4 +1,5 @@
 import { computed, signal } from "@preact/signals";
+import { noteMissing } from "./cluster";
 import { session } from "./session";
 import { follow, type StreamState } from "./stream";
 import type { Overview } from "./types";
@@ -42,6 +43,7 @@ export function followWhileSignedIn(): void {
         silenceMillis: 4_000,
         onEvent(event, data) {
           if (event === "metrics") {
+            noteMissing(data);
             live.value = [...live.value.slice(-SECONDS + 1), data as Overview];
           }
         },

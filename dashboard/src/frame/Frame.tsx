@@ -2,6 +2,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { Bell, CircleUserRound, KeyRound, LogOut, Menu as MenuIcon, Search, X } from "lucide";
 import { call } from "../api/call";
+import { ownNode } from "../api/cluster";
 import { awaySince, liveState, now } from "../api/live";
 import { forget, may, session, tellTabsThatWeLeft } from "../api/session";
 import { useAsked } from "../api/use";
@@ -11,6 +12,7 @@ import { t } from "../text";
 import { time } from "../text/format";
 import { A, Button, Dialog, Icon, Menu, MenuItem, Name, Notice, toast } from "../ui";
 import { LanguageMenu, ThemeMenu } from "./Choices";
+import { ClusterNotice } from "./ClusterNotice";
 import { Mark } from "./Mark";
 import { Palette } from "./Palette";
 import { PasswordForm, signOut } from "./SignIn";
@@ -93,6 +95,7 @@ export function Frame({ children }: { children: ComponentChildren }) {
         </header>
         <main id="content" class="main" tabIndex={-1}>
           <Stale />
+          {ownNode.value !== null && awaySince.value === undefined && <ClusterNotice />}
           {children}
         </main>
       </div>

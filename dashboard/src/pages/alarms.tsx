@@ -1,6 +1,6 @@
 import { BellOff, History } from "lucide";
 import { call } from "../api/call";
-import { now } from "../api/live";
+import { ownNode } from "../api/cluster";
 import { may } from "../api/session";
 import type { Alarm } from "../api/types";
 import { usePaged } from "../api/use";
@@ -105,7 +105,7 @@ function Active() {
                 <h3>{called(one)}</h3>
                 <Severity of={one.severity} />
                 {one.subject && <Name of={one.subject} mono />}
-                {!!one.node && one.node !== now.value?.node && <Badge>{one.node}</Badge>}
+                {!!one.node && ownNode.value !== null && <Badge>{one.node}</Badge>}
                 <span class="quiet small row-end">
                   {words.since} <Ago of={one.raisedAt} />
                 </span>

@@ -122,7 +122,7 @@ export default function Authentication() {
               },
             ]}
             rows={listeners.data.items}
-            rowKey={(one) => one.name}
+            rowKey={(one) => `${one.node} ${one.name}`}
           />
         )}
         <p class="rule-last">{words.anonymousAbout}</p>

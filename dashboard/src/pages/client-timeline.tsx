@@ -2,6 +2,7 @@ import "./client-timeline.css";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { ArrowLeft, ArrowRight, Eraser, Info, Pause, Play, Radio } from "lucide";
 import { call, type Failure } from "../api/call";
+import { noteMissing } from "../api/cluster";
 import { follow, type StreamState } from "../api/stream";
 import type { TimelineEntry } from "../api/types";
 import { t } from "../text";
@@ -130,6 +131,8 @@ export function ClientTimeline({ clientId, onEntry }: { clientId: string; onEntr
           entries.current.add(data as TimelineEntry);
           came++;
           draw();
+        } else if (event === "missing") {
+          noteMissing(data);
         } else if (event === "dropped") {
           entries.current.dropped += (data as { dropped: number }).dropped;
           draw();

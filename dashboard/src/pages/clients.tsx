@@ -67,8 +67,6 @@ export default function Clients() {
   // Who has left meanwhile, or is not in the list any more, is not meant any more either.
   const meant = chosen.size === 0 ? [] : there.filter((one) => chosen.has(one.clientId));
 
-  const nodes = new Set(clients.items.flatMap((one) => one.node ?? []));
-
   const choice: Column<Client> = {
     key: "choice",
     title: common.actions,
@@ -125,9 +123,6 @@ export default function Clients() {
     },
     { key: "username", title: common.username, width: "152px", wide: true, cell: (one) => <Name of={one.username} /> },
     { key: "address", title: common.address, width: "158px", wide: true, cell: (one) => <Name of={one.address} /> },
-    ...(nodes.size > 1
-      ? [{ key: "node", title: common.node, width: "96px", wide: true, cell: (one: Client) => <Name of={one.node} /> }]
-      : []),
     { key: "protocol", title: words.protocol, width: "112px", wide: true, cell: (one) => protocolOf(one) },
     { key: "listener", title: words.listener, width: "180px", wide: true, cell: (one) => <Name of={one.listener} /> },
     {

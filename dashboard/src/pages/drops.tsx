@@ -1,5 +1,5 @@
 import "./drops.css";
-import { useMemo, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { CircleCheck, Trash2 } from "lucide";
 import { call } from "../api/call";
 import type { Drop, DropReason } from "../api/types";
@@ -114,7 +114,6 @@ function Records({ reasons }: { reasons: readonly DropReason[] }) {
     [reason, clientId, topic],
     5_000,
   );
-  const keys = useMemo(() => keysOf(drops.items), [drops.items]);
   const columns: Column<Drop>[] = [
     { key: "time", title: common.time, width: "132px", cell: (one) => <Time of={one.time} exact /> },
     {
@@ -163,7 +162,7 @@ function Records({ reasons }: { reasons: readonly DropReason[] }) {
         of={drops}
         label={words.records}
         columns={columns}
-        rowKey={(one) => keys.get(one)!}
+        rowKey={(one) => one.id}
         empty={
           <Empty icon={Trash2} title={words.noRecordsLike}>
             <p>{words.noRecordsLikeText}</p>
@@ -174,19 +173,6 @@ function Records({ reasons }: { reasons: readonly DropReason[] }) {
         }
       />
     </Card>
-  );
-}
-
-/** Records have no name of their own, and two may say the same. */
-function keysOf(drops: readonly Drop[]): Map<Drop, string> {
-  const times = new Map<string, number>();
-  return new Map(
-    drops.map((one) => {
-      const text = JSON.stringify(one);
-      const before = times.get(text) ?? 0;
-      times.set(text, before + 1);
-      return [one, `${before} ${text}`] as const;
-    }),
   );
 }
 

@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { ListEnd, Waypoints } from "lucide";
 import { call } from "../api/call";
+import { isHere } from "../api/cluster";
 import { useMosquitto } from "../api/listeners";
 import type { Explanation } from "../api/types";
 import { useAction, useAsked, usePaged } from "../api/use";
@@ -305,7 +306,7 @@ function Connect() {
         onChange={question.set("listener")}
         options={[
           ["", words.firstListener],
-          ...(listeners.data?.items ?? []).map((one) => [one.name, one.name] as const),
+          ...(listeners.data?.items ?? []).filter(isHere).map((one) => [one.name, one.name] as const),
         ]}
         error={question.failure?.at("listener")}
       />

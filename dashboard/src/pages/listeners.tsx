@@ -1,8 +1,9 @@
 import { Network } from "lucide";
 import { call } from "../api/call";
+import { isHere, ownNode } from "../api/cluster";
 import { may } from "../api/session";
 import type { Listener } from "../api/types";
-import { usePaged } from "../api/use";
+import { useAsked, usePaged } from "../api/use";
 import { t } from "../text";
 import { num } from "../text/format";
 import { Badge, Button, Card, Command, Empty, Facts, Loading, Name, Page, Problem, State } from "../ui";
@@ -20,6 +21,11 @@ const YAML = `listeners:
 export default function Listeners() {
   const words = t().system;
   const listeners = usePaged((page, signal) => call("GET /listeners", { query: page, signal }), [], 5_000);
+  const nodes = useAsked((signal) => call("GET /nodes", { signal }), []);
+  const machineOf = (one: Listener) =>
+    isHere(one)
+      ? location.hostname.replace(/^\[|\]$/g, "")
+      : parts(nodes.data?.items.find((node) => node.id === one.node)?.address ?? `${one.node}:`).host;
   return (
     <Page
       title={t().frame.pages.listeners}
@@ -35,7 +41,7 @@ export default function Listeners() {
       )}
       <div class="grid-2">
         {listeners.items.map((one) => (
-          <One key={one.name} of={one} />
+          <One key={`${one.node} ${one.name}`} of={one} machine={machineOf(one)} />
         ))}
       </div>
       {listeners.hasMore && (
@@ -53,17 +59,18 @@ export default function Listeners() {
   );
 }
 
-function One({ of }: { of: Listener }) {
+function One({ of, machine }: { of: Listener; machine: string }) {
   const words = t().system;
   const transports: Record<string, string> = words.transports;
   const web = of.transport.endsWith("websocket");
-  const lines = web ? [] : commands(of);
-  const url = web ? webSocketUrl(of) : null;
+  const lines = web ? [] : commands(of, machine);
+  const url = web ? webSocketUrl(of, machine) : null;
   return (
     <Card title={<Name of={of.name} mono />} actions={<Badge>{transports[of.transport] ?? of.transport}</Badge>}>
       <div class="stack">
         <Facts
           of={[
+            ownNode.value !== null && [t().common.node, <Name of={of.node} />],
             [t().common.address, <Name of={of.address} mono />],
             [words.connections, <span class="num">{num(of.connections)}</span>],
             of.bind !== of.address && [words.bind, <Name of={of.bind} mono />],
@@ -97,20 +104,18 @@ function parts(address: string): { host: string; port: string } {
   return { host: address.slice(0, colon).replace(/^\[|\]$/g, ""), port: address.slice(colon + 1) };
 }
 
-/** Where a listener of all addresses is reached: as this page was. */
-function reached(host: string): string {
-  return host === "0.0.0.0" || host === "::" || host === "0:0:0:0:0:0:0:0" || host === ""
-    ? location.hostname.replace(/^\[|\]$/g, "")
-    : host;
+/** A listener of all addresses is reached by the name of its machine. */
+function reached(host: string, machine: string): string {
+  return host === "0.0.0.0" || host === "::" || host === "0:0:0:0:0:0:0:0" || host === "" ? machine : host;
 }
 
-function commands(of: Listener): string[] {
+function commands(of: Listener, machine: string): string[] {
   let at: string;
   if (of.transport === "unix") {
     at = ` --unix ${of.address}`;
   } else {
     const { host, port } = parts(of.address);
-    at = ` -h ${reached(host)} -p ${port}${of.transport === "tls" ? " --cafile ca.crt" : ""}`;
+    at = ` -h ${reached(host, machine)} -p ${port}${of.transport === "tls" ? " --cafile ca.crt" : ""}`;
   }
   const user = of.allowAnonymous ? "" : " -u USER -P PASSWORD";
   return [
@@ -119,9 +124,9 @@ function commands(of: Listener): string[] {
   ];
 }
 
-function webSocketUrl(of: Listener): string {
+function webSocketUrl(of: Listener, machine: string): string {
   const { host, port } = parts(of.address);
-  const where = reached(host);
+  const where = reached(host, machine);
   const path = /^[a-z-]+:\/\/[^/]*(\/.*)$/.exec(of.name)?.[1] ?? "/mqtt";
   return `${of.transport === "websocket" ? "ws" : "wss"}://${where.includes(":") ? `[${where}]` : where}:${port}${path}`;
 }

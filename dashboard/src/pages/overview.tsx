@@ -1,14 +1,16 @@
 import { useMemo, useState } from "preact/hooks";
 import { Radio } from "lucide";
 import { call } from "../api/call";
+import { ownNode } from "../api/cluster";
 import { useMosquitto } from "../api/listeners";
 import { live, now } from "../api/live";
 import type { Overview as Figures } from "../api/types";
 import { useAsked } from "../api/use";
 import { t } from "../text";
 import { bytes, compact, duration, millis, num, percent, rate } from "../text/format";
-import { Card, Command, Empty, Loading, Name, Page, Problem, Select, Stat, State, type Tone } from "../ui";
+import { Button, Card, Command, Empty, Loading, Page, Problem, Select, Stat } from "../ui";
 import { Chart } from "../ui/Chart";
+import { NodeTable } from "./node-table";
 
 const RANGES = { m5: "-5m", h1: "-1h", h6: "-6h", h24: "-24h" } as const;
 type Range = keyof typeof RANGES;
@@ -32,55 +34,32 @@ export default function Overview() {
   const figures = now.value;
   const nodes = useAsked((signal) => call("GET /nodes", { query: { limit: 100 }, signal }), [], 5_000);
   const node = nodes.data?.items.find((one) => one.id === figures?.node);
+  const cluster = ownNode.value === null ? undefined : nodes.data?.items;
+  const about = cluster
+    ? `${t().nodes.ready(cluster.filter((one) => one.state === "ready").length, cluster.length)} ${t().nodes.added}`
+    : figures && node && words.about(node.id, node.version ?? "–", duration(figures.uptimeSeconds));
   return (
-    <Page
-      title={words.title}
-      about={figures && node && words.about(node.id, node.version ?? "–", duration(figures.uptimeSeconds))}
-    >
+    <Page title={words.title} about={about}>
       {figures ? <Now of={figures} /> : nodes.failure ? <Problem of={nodes.failure} onRetry={nodes.refresh} /> : <Loading />}
       {figures && figures.gauges["connections"] === 0 && figures.counters["messagesReceived"] === 0 && <First />}
+      {cluster && (
+        <Card flush title={t().nodes.cluster} actions={<Button small href="/nodes">{t().nodes.show}</Button>}>
+          <NodeTable nodes={cluster} />
+        </Card>
+      )}
       <Charts />
-      <Card title={words.nodes}>
-        <ul class="stack-s">
-          {nodes.data?.items.map((one) => (
-            <li class="row">
-              <State tone={TONES[one.state]}>
-                <Name of={one.id} />
-              </State>
-              <span class="quiet num">
-                {[
-                  words.states[one.state] ?? one.state,
-                  words.nodeRoles[one.role] ?? one.role,
-                  one.version,
-                  one.address,
-                  one.version && `${words.upFor} ${duration(one.uptimeSeconds)}`,
-                  !!one.lag && words.behind(num(one.lag)),
-                ]
-                  .filter(Boolean)
-                  .join(" · ")}
-              </span>
-            </li>
-          ))}
-        </ul>
-      </Card>
     </Page>
   );
 }
-
-const TONES: Record<string, Tone> = {
-  ready: "good",
-  starting: "warn",
-  draining: "warn",
-  "no-quorum": "bad",
-  gone: "bad",
-};
 
 function Now({ of }: { of: Figures }) {
   const words = t().overview;
   const per = t().common.perSecond;
   const gauge = (name: string) => of.gauges[name] ?? 0;
   const ack = of.gauges["ackMillisP99"];
-  const sync = of.gauges["storeSyncMillisP99"];
+  const replication = of.gauges["replicationMillisP99"];
+  const sync = replication ?? of.gauges["storeSyncMillisP99"];
+  const syncName = replication === undefined ? words.latency : t().nodes.replication;
   return (
     <div class="stats">
       <Stat
@@ -129,7 +108,7 @@ function Now({ of }: { of: Figures }) {
         href="/slow-subscribers"
       />
       {ack !== undefined ? (
-        <Stat label={words.ack} value={millis(ack)} note={sync === undefined ? undefined : `${words.latency}: ${millis(sync)}`} />
+        <Stat label={words.ack} value={millis(ack)} note={sync === undefined ? undefined : `${syncName}: ${millis(sync)}`} />
       ) : (
         <Stat
           label={sync === undefined ? words.cpu : words.latency}
@@ -200,6 +179,7 @@ function Charts() {
     }
     return { times, values };
   }, [history.data, range, range === "m5" ? seconds : null]);
+  const cpu = ownNode.value === null ? words.cpuOf : t().nodes.busiest;
   const line = (label: string, name: (typeof CHARTED)[number]) => ({ label, values: values[name] ?? [] });
   return (
     <>
@@ -248,7 +228,7 @@ function Charts() {
           />
         </Card>
         <Card title={words.cpu}>
-          <Chart label={words.cpu} times={times} format={percent} lines={[line(words.cpuOf, "cpuPercent")]} />
+          <Chart label={words.cpu} times={times} format={percent} lines={[line(cpu, "cpuPercent")]} />
         </Card>
       </div>
     </>

@@ -109,7 +109,7 @@ function Slow({ of, by }: { of: Paged<SlowSubscriber>; by: "latency" | "growth" 
         of={of}
         label={words.slowViews[by]}
         columns={columns}
-        rowKey={(one) => one.clientId}
+        rowKey={(one) => `${one.node} ${one.clientId}`}
         href={hrefOf}
         empty={
           <Empty icon={Snail} title={words.noSlow}>

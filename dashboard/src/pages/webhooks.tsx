@@ -1,5 +1,6 @@
 import { Webhook as WebhookIcon } from "lucide";
 import { call } from "../api/call";
+import { ownNode } from "../api/cluster";
 import { may } from "../api/session";
 import type { Webhook } from "../api/types";
 import { usePaged } from "../api/use";
@@ -21,10 +22,15 @@ const YAML = `webhooks:
     events: [message.published]
     topics: ["plant/+/alarm"]`;
 
+/** In a cluster, each node has its own copy of a webhook. */
+function keyOf(one: Webhook): string {
+  return ownNode.value === null ? one.name : `${one.name}@${one.node}`;
+}
+
 export default function Webhooks() {
   const words = t().system;
   const webhooks = usePaged((page, signal) => call("GET /webhooks", { query: page, signal }), [], 5_000);
-  const open = webhooks.items.find((one) => one.name === query("webhook"));
+  const open = webhooks.items.find((one) => keyOf(one) === query("webhook"));
   return (
     <Page
       title={t().frame.pages.webhooks}
@@ -35,15 +41,15 @@ export default function Webhooks() {
         <List
           of={webhooks}
           label={t().frame.pages.webhooks}
-          rowKey={(one) => one.name}
-          href={(one) => here("webhook", one.name)}
+          rowKey={keyOf}
+          href={(one) => here("webhook", keyOf(one))}
           columns={[
             {
               key: "name",
               title: t().common.name,
               width: "10rem",
               cell: (one) => (
-                <A href={here("webhook", one.name)}>
+                <A href={here("webhook", keyOf(one))}>
                   <Name of={one.name} />
                 </A>
               ),
@@ -89,6 +95,7 @@ export default function Webhooks() {
             <Facts
               of={[
                 [t().common.name, <Name of={open.name} />],
+                ownNode.value !== null && [t().common.node, <Name of={open.node} />],
                 [words.url, <Name of={open.url} mono />],
                 [
                   words.events,

@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { Cable, Pencil, Plug, Plus, Trash2, Unplug } from "lucide";
 import { call } from "../api/call";
+import { isHere } from "../api/cluster";
 import type { Listener } from "../api/types";
 import { useAsked } from "../api/use";
 import { query, setQuery } from "../route";
@@ -33,7 +34,7 @@ function isSecure(url: string): boolean {
 export default function Websocket() {
   const words = t().websocket;
   const listeners = useAsked((signal) => call("GET /listeners", { query: { limit: 100 }, signal }), []);
-  const urls = listeners.data && addresses(listeners.data.items);
+  const urls = listeners.data && addresses(listeners.data.items.filter(isHere));
   const [making, setMaking] = useState(false);
   const all = connections.value;
   const shown = all.find((one) => one.id === query("connection")) ?? all[0];

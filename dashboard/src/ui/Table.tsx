@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useRef } from "preact/hooks";
+import { ownNode } from "../api/cluster";
 import type { Paged } from "../api/use";
 import { go } from "../route";
 import { t } from "../text";
@@ -7,6 +8,7 @@ import { num } from "../text/format";
 import { Button } from "./Button";
 import { useSeen } from "./seen";
 import { Unanswered } from "./States";
+import { Name } from "./Told";
 
 export type Column<T> = {
   key: string;
@@ -41,7 +43,8 @@ type Rows<T> = {
 };
 
 /** Rows of one height, of which only those in sight are drawn. */
-export function Table<T>({ label, columns, rows, rowKey, href, onOpen, onEnd }: Rows<T>) {
+export function Table<T>({ label, columns: given, rows, rowKey, href, onOpen, onEnd }: Rows<T>) {
+  const columns = withNode(given, rows);
   const wrap = useRef<HTMLDivElement>(null);
   const virtual = rows.length > DRAWN_MAX;
   const { top, height } = useSeen(
@@ -111,6 +114,19 @@ export function Table<T>({ label, columns, rows, rowKey, href, onOpen, onEnd }: 
       </table>
     </div>
   );
+}
+
+/** In a cluster, rows that belong to a node show it. Its column comes before the numbers and buttons at the end. */
+function withNode<T>(columns: readonly Column<T>[], rows: readonly T[]): readonly Column<T>[] {
+  const nodeOf = (row: T) => (row as { node?: string | null }).node;
+  if (ownNode.value === null || !rows.some(nodeOf)) {
+    return columns;
+  }
+  const cell = (row: T) => <Name of={nodeOf(row)} />;
+  const numbers = columns.findIndex((column) => column.end);
+  const at = numbers > 0 ? numbers : columns.length;
+  const node = { key: "node", title: t().common.node, width: "88px", wide: true, cell };
+  return [...columns.slice(0, at), node, ...columns.slice(at)];
 }
 
 function named<T>(column: Column<T>): string | undefined {

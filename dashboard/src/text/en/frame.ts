@@ -13,6 +13,7 @@ export const frame = {
   },
   pages: {
     overview: "Overview",
+    nodes: "Nodes",
     clients: "Clients",
     subscriptions: "Subscriptions",
     topics: "Topics",

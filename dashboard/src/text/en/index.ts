@@ -4,9 +4,10 @@ import { common } from "./common";
 import { diagnostics } from "./diagnostics";
 import { frame } from "./frame";
 import { messages } from "./messages";
+import { nodes } from "./nodes";
 import { overview } from "./overview";
 import { system } from "./system";
 import { topics } from "./topics";
 import { websocket } from "./websocket";
 
-export const en = { access, clients, common, diagnostics, frame, messages, overview, system, topics, websocket };
+export const en = { access, clients, common, diagnostics, frame, messages, nodes, overview, system, topics, websocket };

@@ -63,7 +63,7 @@ export const messages = {
       : `This deletes the measurements of ${shown} subscribers. Those that are still slow appear again.`,
   forgotten: "The list has been cleared",
 
-  dropsAbout: (total: string) => `${total} since the node started`,
+  dropsAbout: (total: string) => `${total} since startup`,
   reasons: "Reasons",
   count: "Messages",
   recorded: "Recorded",

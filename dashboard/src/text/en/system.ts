@@ -74,7 +74,7 @@ export const system = {
   after: "after:",
   reloadFile: "Reload the file…",
   reloadTitle: "Reload the file",
-  reloadAbout: "The node reads its file again. This will change:",
+  reloadAbout: "Each node reads its file again. This will change:",
   historyTitle: "Changes through the dashboard and the API",
   revision: "Revision",
   openRevision: (number: number) => `Revision ${number}`,

@@ -14,6 +14,7 @@ export const frame: typeof English = {
   },
   pages: {
     overview: "Resumen",
+    nodes: "Nodos",
     clients: "Clientes",
     subscriptions: "Suscripciones",
     topics: "Topics",

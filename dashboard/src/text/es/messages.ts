@@ -63,7 +63,7 @@ export const messages: typeof English = {
       : `Se eliminan las mediciones de ${shown} suscriptores. Los que sigan siendo lentos vuelven a aparecer.`,
   forgotten: "La lista se ha borrado",
 
-  dropsAbout: (total) => `${total} desde el arranque del nodo`,
+  dropsAbout: (total) => `${total} desde el arranque`,
   reasons: "Motivos",
   count: "Mensajes",
   recorded: "Registrados",

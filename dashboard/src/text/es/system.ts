@@ -80,7 +80,7 @@ export const system: typeof English = {
   after: "después:",
   reloadFile: "Recargar el archivo…",
   reloadTitle: "Recargar el archivo",
-  reloadAbout: "El nodo vuelve a leer su archivo. Esto cambiará:",
+  reloadAbout: "Cada nodo vuelve a leer su archivo. Esto cambiará:",
   historyTitle: "Cambios hechos en el panel y por la API",
   revision: "Revisión",
   openRevision: (number) => `Revisión ${number}`,

@@ -14,6 +14,7 @@ export const frame: typeof English = {
   },
   pages: {
     overview: "Vue d’ensemble",
+    nodes: "Nœuds",
     clients: "Clients",
     subscriptions: "Abonnements",
     topics: "Topics",

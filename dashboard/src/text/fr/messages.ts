@@ -63,7 +63,7 @@ export const messages: typeof English = {
       : `Cela supprime les mesures de ${shown} abonnés. Ceux qui sont encore lents réapparaissent.`,
   forgotten: "La liste a été effacée",
 
-  dropsAbout: (total) => `${total} depuis le démarrage du nœud`,
+  dropsAbout: (total) => `${total} depuis le démarrage`,
   reasons: "Motifs",
   count: "Messages",
   recorded: "Relevés",

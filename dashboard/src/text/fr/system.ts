@@ -79,7 +79,7 @@ export const system: typeof English = {
   after: "après :",
   reloadFile: "Recharger le fichier…",
   reloadTitle: "Recharger le fichier",
-  reloadAbout: "Le nœud relit son fichier. Voici ce qui va changer :",
+  reloadAbout: "Chaque nœud relit son fichier. Voici ce qui va changer :",
   historyTitle: "Modifications par le tableau de bord et l’API",
   revision: "Révision",
   openRevision: (number) => `Révision ${number}`,

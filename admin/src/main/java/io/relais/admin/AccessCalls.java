@@ -83,7 +83,10 @@ final class AccessCalls {
         .takes(Rule[].class)
         .looks()
         .gives(RulesTried.class)
-        .by(call -> rules.tried(Arrays.asList(call.body(Rule[].class))));
+        .of(Place.merged(RulesTried.class, Sums::ofTrials))
+        .by(
+            call ->
+                rules.tried(Arrays.asList(call.body(Rule[].class)), call.query("node") == null));
     operations
         .get(
             "/api/v1/audit",

@@ -100,11 +100,14 @@ public final class AdminServer implements AutoCloseable {
     traces = new Traces(broker, settings.data());
     var _ = timer.scheduleWithFixedDelay(this::sweepTraces, 1, 1, TimeUnit.HOURS);
     var operations = new Operations();
+    var questions = new Questions(broker.store());
+    var audience = new Audience(broker, questions);
+    var watches = new RemoteWatches(broker.history(), broker.store().node());
     new SessionCalls(accounts, tokens, audit, loopback && settings.firstPassword() == null)
         .addTo(operations);
     new NodeCalls(members, settings.listeners()).addTo(operations);
     new ClientCalls(broker, audit).addTo(operations);
-    new MessageCalls(broker, audit).addTo(operations);
+    new MessageCalls(broker, audit, audience).addTo(operations);
     new AccessCalls(accounts, tokens, new Scopes(operations.all()), authorization, audit)
         .addTo(operations);
     new UserCalls(broker, users, audit).addTo(operations);
@@ -112,14 +115,15 @@ public final class AdminServer implements AutoCloseable {
     new BanCalls(broker, bans, audit).addTo(operations);
     new DropCalls(broker).addTo(operations);
     rewriting.addTo(operations, audit);
-    new WebhookCalls(webhooks).addTo(operations);
-    new TimelineCalls(broker.history()).addTo(operations);
-    new TraceCalls(traces, audit).addTo(operations);
-    new PastMessageCalls(broker.history()).addTo(operations);
+    new WebhookCalls(webhooks, broker.store().node()).addTo(operations);
+    new TimelineCalls(broker.history(), questions, watches).addTo(operations);
+    new TraceCalls(traces, audit, questions).addTo(operations);
+    new PastMessageCalls(broker.history(), questions).addTo(operations);
     new ConfigurationCalls(settings.configuration(), broker, audit).addTo(operations);
-    new ExplainCalls(broker, authorization, users, settings.listeners()).addTo(operations);
+    new ExplainCalls(broker, authorization, users, audience, settings.listeners())
+        .addTo(operations);
     var topics = new TopicWatch(broker);
-    new InsightCalls(broker, topics, alarms, alarmLog, audit).addTo(operations);
+    new InsightCalls(broker, topics, alarms, alarmLog, audit, questions).addTo(operations);
     var watch =
         new AlarmWatch(
             broker,
@@ -128,8 +132,8 @@ public final class AdminServer implements AutoCloseable {
             settings.listeners(),
             () -> ready,
             alarms);
-    pulse = new Pulse(broker, new Measures(broker), List.of(topics, watch));
-    new PulseCalls(pulse).addTo(operations);
+    pulse = new Pulse(broker, new Measures(broker), List.of(topics, watch, members, watches));
+    new PulseCalls(pulse, questions).addTo(operations);
     var document = new OpenApi.Document(operations, settings.version());
     operations
         .open("GET", "/api/v1/openapi.json", "This document")
@@ -140,7 +144,8 @@ public final class AdminServer implements AutoCloseable {
               return null;
             });
     var front =
-        new Front(operations.all(), new AllNodes(broker, operations.all()), tokens, refusals);
+        new Front(
+            operations.all(), new AllNodes(broker, questions, operations.all()), tokens, refusals);
     Map<String, WebServer.Handler> others =
         Map.of(
             "/metrics", guarded(this::metrics),
@@ -155,6 +160,7 @@ public final class AdminServer implements AutoCloseable {
         },
         timer);
     pulse.start();
+    questions.start();
     OtlpSettings to = settings.watching().otlp();
     otlp =
         to == null

@@ -371,9 +371,6 @@ final class AlarmWatch implements Pulse.Watcher {
     for (int i = 0; i < pings.size(); i++) {
       long millis = TimeUnit.NANOSECONDS.toMillis(pings.get(i).lookNanos());
       boolean applier = i == pings.size() - 1;
-      if (applier && !broker.store().hasQuorum()) {
-        continue; // it waits for the others, and NO_QUORUM tells that
-      }
       above(
           AlarmName.NODE_STALLS,
           applier ? "store" : "loop-" + i,
@@ -422,8 +419,8 @@ final class AlarmWatch implements Pulse.Watcher {
         0,
         1,
         () ->
-            "this node reaches no majority of %s; nothing is acknowledged that must be stored"
-                .formatted(String.join(", ", new TreeSet<>(cluster.members()))));
+            "this node cannot reach a majority of %s, so it refuses new clients and changes, and acknowledges nothing that must be stored; %s"
+                .formatted(String.join(", ", new TreeSet<>(cluster.members())), Majority.ADVICE));
   }
 
   /// A moving average over about a minute.

@@ -1,35 +1,24 @@
 package io.relais.admin;
 
-import io.relais.api.Items;
+import io.relais.api.ApiClient;
 import io.relais.api.Json;
-import io.relais.api.Problem;
 import io.relais.broker.Administration;
-import io.relais.cluster.peer.Bus;
+import io.relais.cluster.ClusterView;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Base64;
+import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 
 /// Lets each node of a cluster answer for all: it passes calls on to the node that knows the
-/// answer, or merges the lists of all nodes.
+/// answer, or merges the answers of all nodes. The [Place] of an operation says which.
 ///
 /// Owner: any thread that may wait.
 final class AllNodes {
-  private static final Logger LOG = LoggerFactory.getLogger(AllNodes.class);
+  private static final long LOOK_MILLIS = 2;
 
   /// A call for another node. The node that got it from the client has checked the caller's rights.
   record Passed(
@@ -40,161 +29,136 @@ final class AllNodes {
       Caller caller,
       byte[] body) {}
 
-  /// @param problem null: the call succeeded
-  /// @param content null: the answer has no body
-  record Answered(@Nullable Problem problem, @Nullable JsonNode content) {}
-
   private final Administration broker;
+  private final Questions questions;
   private final List<Operation> operations;
-  private final Bus bus;
+  private final Questions.Question<Passed, JsonNode> calls;
+  private final Questions.Question<Long, Boolean> applied;
 
-  AllNodes(Administration broker, List<Operation> operations) {
+  AllNodes(Administration broker, Questions questions, List<Operation> operations) {
     this.broker = broker;
+    this.questions = questions;
     this.operations = List.copyOf(operations);
-    this.bus = broker.store().bus();
-    bus.answerBy(this::answerOther);
+    this.calls = questions.define("call", Passed.class, JsonNode.class, this::answer);
+    this.applied = questions.define("applied", Long.class, Boolean.class, this::awaitApplied);
   }
 
   /// @return the answer, as from the handler of the operation
   @Nullable Object handle(Operation operation, Call call) throws Exception {
-    String self = broker.store().node();
-    return switch (operation.place()) {
-      case null -> operation.handler().handle(call);
-      case Place.OfClient() -> {
-        String node = Answers.await(broker.clients().nodeOf(call.path("clientId")));
-        yield node == null || node.equals(self)
-            ? operation.handler().handle(call)
-            : pass(node, operation, call, call.queries());
+    if (broker.store().isShared() && operation.role() != null) {
+      call.exchange().getResponseHeaders().set(ApiClient.NODE_HEADER, questions.self());
+    }
+    if (operation.change() == Operation.Change.SHARED) {
+      Majority.require(broker.store());
+    }
+    Object answer = route(operation, call);
+    if (operation.change() != Operation.Change.NONE) {
+      letOthersCatchUp();
+    }
+    return answer;
+  }
+
+  private @Nullable Object route(Operation operation, Call call) throws Exception {
+    Place place = operation.place();
+    if (place == null) {
+      return operation.handler().handle(call);
+    }
+    String chosen = questions.chosen(call);
+    if (chosen != null || questions.others().isEmpty()) {
+      return handleOn(chosen, operation, call);
+    }
+    return switch (place) {
+      case Place.OfClient of -> {
+        String clientId = of.clientId().apply(call);
+        yield handleOn(
+            clientId == null ? null : broker.clients().nodeOf(clientId), operation, call);
       }
-      case Place.Everywhere<?> all -> {
-        String node = call.query("node");
-        if (node != null && !node.equals(self)) {
-          if (!bus.nodes().contains(node)) {
-            throw Failure.invalid("node", "is '" + node + "', which is no node of this cluster");
-          }
-          yield pass(node, operation, call, call.queries());
-        }
-        Object own = operation.handler().handle(call);
-        yield node != null || bus.nodes().isEmpty() ? own : merge(all, own, operation, call);
-      }
+      case Place.OfNode of -> handleOn(of.node().apply(call), operation, call);
+      case Place.Everywhere<?> all -> handleEverywhere(all, operation, call);
     };
   }
 
-  // ---- asking
-
-  private @Nullable JsonNode pass(
-      String node, Operation operation, Call call, Map<String, String> query) {
-    if (operation.result() instanceof Operation.Result.Other) {
-      throw Failure.conflict(
-          "The client is connected to the node '" + node + "'; ask that node for this stream");
+  /// @param node null: this one
+  private @Nullable Object handleOn(@Nullable String node, Operation operation, Call call)
+      throws Exception {
+    if (node == null || node.equals(questions.self())) {
+      return operation.handler().handle(call);
     }
-    var passed =
-        new Passed(call.origin(), name(operation), call.paths(), query, call.caller(), call.body());
     try {
-      Answered answer =
-          Json.MAPPER.readValue(
-              bus.ask(node, Json.MAPPER.writeValueAsBytes(passed)), Answered.class);
-      if (answer.problem != null) {
-        throw Failure.of(answer.problem);
-      }
-      return answer.content == null || answer.content.isNull() ? null : answer.content;
-    } catch (IOException | JacksonException e) {
-      LOG.debug("{} did not answer {}", node, passed.operation, e);
-      throw Failure.unavailable("The node '" + node + "' does not answer");
+      JsonNode answer = calls.ask(node, passed(operation, call));
+      return answer.isNull() ? null : answer;
+    } catch (IOException e) {
+      throw Failure.silent(node, e);
     }
+  }
+
+  /// This node goes first, so the others never get a call with mistakes.
+  private <A> A handleEverywhere(Place.Everywhere<A> all, Operation operation, Call call)
+      throws Exception {
+    A own = Json.MAPPER.convertValue(operation.handler().handle(call), all.type());
+    Duration patience = operation.method().equals("GET") ? Questions.BRIEFLY : Questions.PATIENTLY;
+    Gathered<JsonNode> others = calls.askOthers(passed(operation, call), patience);
+    if (!operation.looks() && !others.refused().isEmpty()) {
+      String node = others.refused().firstKey();
+      throw others
+          .refused()
+          .firstEntry()
+          .getValue()
+          .after("This worked on '%s', but not on '%s': ".formatted(questions.self(), node));
+    }
+    Gathered<A> parts = others.map(json -> Questions.READER.forType(all.type()).readValue(json));
+    return all.merge().apply(parts.with(questions.self(), own), call);
+  }
+
+  private static Passed passed(Operation operation, Call call) {
+    return new Passed(
+        call.origin(), name(operation), call.paths(), call.queries(), call.caller(), call.body());
   }
 
   private static String name(Operation operation) {
     return operation.method() + " " + operation.path().text();
   }
 
-  // ---- answering
-
-  private byte[] answerOther(byte[] question) {
-    Answered answer;
-    try {
-      answer = new Answered(null, answer(Json.MAPPER.readValue(question, Passed.class)));
-    } catch (Failure e) {
-      answer = new Answered(e.problem(), null);
-    } catch (Exception e) {
-      LOG.error("A call of another node failed", e);
-      answer = new Answered(Failure.internal().problem(), null);
+  /// Behind a load balancer, the next call goes to another node. That node must know the new token
+  /// or user by then. A node that is too slow gets the change later.
+  private void letOthersCatchUp() {
+    ClusterView cluster = broker.store().cluster();
+    if (cluster != null && cluster.hasQuorum()) {
+      var _ = applied.askOthers(cluster.committed(), Questions.BRIEFLY);
     }
-    return Json.MAPPER.writeValueAsBytes(answer);
   }
 
-  private @Nullable JsonNode answer(Passed passed) throws Exception {
+  // ---- answering
+
+  private boolean awaitApplied(long index) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    for (ClusterView now; (now = broker.store().cluster()) != null && now.applied() < index; ) {
+      if (System.nanoTime() - startNanos > Questions.BRIEFLY.toNanos()) {
+        return false;
+      }
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+    }
+    // The applier may still be working on the last entry.
+    var _ = Answers.await(broker.measurements().reach(broker.measurements().loops()));
+    return true;
+  }
+
+  private JsonNode answer(Passed passed) throws Exception {
     for (Operation operation : operations) {
       if (operation.place() != null && name(operation).equals(passed.operation)) {
         if (operation.role() != null) {
           passed.caller.needs(operation.role(), operation.scope());
         }
-        Object answer =
-            operation
-                .handler()
-                .handle(
-                    new Call(passed.origin, passed.path, passed.query, passed.caller, passed.body));
-        return answer == null ? null : Json.MAPPER.valueToTree(answer);
+        if (operation.change() == Operation.Change.SHARED) {
+          Majority.require(broker.store());
+        }
+        var query = new HashMap<>(passed.query);
+        query.put("node", questions.self());
+        var call = new Call(passed.origin, passed.path, query, passed.caller, passed.body);
+        Object answer = operation.handler().handle(call);
+        return answer == null ? Json.MAPPER.nullNode() : Json.MAPPER.valueToTree(answer);
       }
     }
     throw Failure.notFound("This node does not know " + passed.operation);
-  }
-
-  // ---- merging
-
-  private <T> Items<T> merge(
-      Place.Everywhere<T> all, @Nullable Object own, Operation operation, Call call) {
-    Map<String, CompletableFuture<@Nullable JsonNode>> asked = new LinkedHashMap<>();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (String node : bus.nodes()) {
-        var query = new HashMap<>(call.queries());
-        query.put("node", node);
-        asked.put(
-            node, CompletableFuture.supplyAsync(() -> pass(node, operation, call, query), threads));
-      }
-    }
-    JavaType type = Json.MAPPER.getTypeFactory().constructParametricType(Items.class, all.type());
-    List<Items<T>> lists = new ArrayList<>();
-    lists.add(Json.MAPPER.convertValue(own, type));
-    List<String> missing = new ArrayList<>();
-    asked.forEach(
-        (node, answer) -> {
-          if (answer.isCompletedExceptionally()) {
-            missing.add(node);
-          } else {
-            lists.add(Json.MAPPER.convertValue(answer.join(), type));
-          }
-        });
-    return merge(all, lists, call.limit(), missing.isEmpty() ? null : missing);
-  }
-
-  /// A list that has more pages is known only up to its cursor, and so is the merged list.
-  static <T> Items<T> merge(
-      Place.Everywhere<T> all, List<Items<T>> lists, int limit, @Nullable List<String> missing) {
-    var merged = new TreeMap<String, T>();
-    String known = null;
-    for (Items<T> list : lists) {
-      for (T item : list.items()) {
-        merged.merge(all.key().apply(item), item, all.better());
-      }
-      if (list.next() != null) {
-        String last =
-            new String(Base64.getUrlDecoder().decode(list.next()), StandardCharsets.UTF_8);
-        known = known == null || last.compareTo(known) < 0 ? last : known;
-      }
-    }
-    List<T> items = new ArrayList<>();
-    String next = known;
-    for (Map.Entry<String, T> one : merged.entrySet()) {
-      if (known != null && one.getKey().compareTo(known) > 0) {
-        break;
-      }
-      if (items.size() == limit) {
-        next = all.key().apply(items.getLast());
-        break;
-      }
-      items.add(one.getValue());
-    }
-    return new Items<>(items, Call.cursor(next), missing);
   }
 }

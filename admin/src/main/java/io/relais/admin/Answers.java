@@ -19,7 +19,10 @@ final class Answers {
     try {
       return answer.get(WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      throw Failure.unavailable("The broker did not answer within " + WAIT_SECONDS + " s");
+      throw Failure.unavailable(
+          "The broker did not answer within "
+              + WAIT_SECONDS
+              + " s; if you have changed something, it may still take effect");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Failure.unavailable("The node is stopping");

@@ -6,6 +6,7 @@ import io.relais.broker.Administration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -18,10 +19,12 @@ final class Audit {
   static final int KEPT_MAX = 10_000;
   static final int SIDE_CHARS_MAX = 8_192;
   private static final int PATH_CHARS_MAX = 1_024;
+  private static final int WAITING_MAX = 1_000; // for a majority
 
   private final Shelf<AuditEntry> shelf;
   private final Administration broker;
   private final TimeIds ids;
+  private final AtomicLong waiting = new AtomicLong();
 
   Audit(Administration broker) {
     this.broker = broker;
@@ -41,8 +44,23 @@ final class Audit {
             call.origin().method() + " " + path(call),
             side(before),
             side(after));
+    if (!broker.store().hasQuorum()) {
+      noteLater(ids.next(now), entry);
+      return;
+    }
     shelf.put(ids.next(now), entry);
+    waiting.set(0);
     shelf.dropOldest(KEPT_MAX);
+  }
+
+  /// Downloads must work without a majority, above all that of a backup.
+  private void noteLater(String id, AuditEntry entry) {
+    if (waiting.incrementAndGet() > WAITING_MAX) {
+      throw Failure.noQuorum(
+          "Too many entries of the audit log wait for a majority of the cluster; "
+              + Majority.ADVICE);
+    }
+    shelf.putLater(id, entry);
   }
 
   private static String path(Call call) {

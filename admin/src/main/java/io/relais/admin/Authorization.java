@@ -84,13 +84,13 @@ public final class Authorization {
   /// Finds out what new rules would change, without applying them.
   ///
   /// @throws Failure with the field that is wrong
-  RulesTried tried(List<Rule> wanted) {
+  RulesTried tried(List<Rule> wanted, boolean withOffline) {
     var next = new Rules(parse(wanted));
     if (!oneTrial.tryAcquire()) {
       throw Failure.unavailable("Other rules are being tested; try again");
     }
     try {
-      return new RulesTrial(broker, rules(), next).run();
+      return new RulesTrial(broker, withOffline, rules(), next).run();
     } finally {
       oneTrial.release();
     }

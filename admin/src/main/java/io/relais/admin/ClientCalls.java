@@ -18,14 +18,27 @@ import io.relais.storage.QueueEntry;
 import io.relais.storage.StoredSubscription;
 import java.net.SocketAddress;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// API calls for clients, their subscriptions and their queues.
 final class ClientCalls {
   private static final char SEPARATOR = '\0'; // in no client id
+
+  /// Only the node to which a client is connected knows its address.
+  private static final ListOrder<Client> CLIENTS =
+      ListOrder.ascending(
+          Client::clientId,
+          BinaryOperator.maxBy(
+              Comparator.comparing(Client::connected)
+                  .thenComparing(client -> client.protocol() != null)));
+
+  private static final ListOrder<Subscription> SUBSCRIPTIONS =
+      ListOrder.ascending(one -> one.clientId() + SEPARATOR + one.filter());
 
   private final Administration broker;
   private final Audit audit;
@@ -47,7 +60,7 @@ final class ClientCalls {
         .query(
             "address", String.class, "Only clients that are connected from this address or range")
         .givesPageOf(Client.class)
-        .of(Place.ofClients())
+        .of(Place.paged(Client.class, CLIENTS))
         .by(this::clients);
     operations
         .get("/api/v1/clients/{clientId}", Role.VIEWER, "Show a client")
@@ -78,16 +91,12 @@ final class ClientCalls {
         .get("/api/v1/subscriptions", Role.VIEWER, "List subscriptions, by client and filter")
         .query("clientId", String.class, "Only subscriptions of this client")
         .givesPageOf(Subscription.class)
-        .of(
-            new Place.Everywhere<>(
-                Subscription.class,
-                one -> one.clientId() + SEPARATOR + one.filter(),
-                (here, there) -> here))
+        .of(Place.paged(Subscription.class, SUBSCRIPTIONS))
         .by(this::subscriptions);
   }
 
   private Object clients(Call call) {
-    Predicate<String> wanted = call.holding("filter");
+    Predicate<String> wanted = call.holding("filter").and(ofNode(broker, call));
     Boolean connected = call.query("connected") == null ? null : call.flag("connected");
     var check = new Check();
     AddressRange address = check.range("address", call.query("address"));
@@ -95,14 +104,21 @@ final class ClientCalls {
     var query = new ClientQuery(connected, call.query("username"), address);
     Page<ClientState> page =
         Answers.await(broker.clients().page(query, wanted, call.cursor(), call.limit()));
-    boolean onlyHere = call.query("node") != null; // clients of other nodes are listed by those
-    String self = broker.store().node();
-    List<Client> items =
-        page.items().stream()
-            .filter(client -> !onlyHere || client.node() == null || client.node().equals(self))
-            .map(this::told)
-            .toList();
+    List<Client> items = page.items().stream().map(this::told).toList();
     return new Items<>(items, Call.cursor(page.next()));
+  }
+
+  /// With `?node=`, this leaves out the clients of other nodes. Offline clients belong to all
+  /// nodes.
+  static Predicate<String> ofNode(Administration broker, Call call) {
+    String wanted = call.query("node");
+    if (wanted == null) {
+      return id -> true;
+    }
+    return id -> {
+      String node = broker.clients().nodeOf(id);
+      return node == null || node.equals(wanted);
+    };
   }
 
   private Object client(Call call) {
@@ -222,20 +238,20 @@ final class ClientCalls {
             broker
                 .subscriptions()
                 .list(
-                    clientId == null ? id -> true : clientId::equals,
+                    ofNode(broker, call).and(id -> clientId == null || clientId.equals(id)),
                     afterClient,
                     afterFilter,
                     limit + 1));
     List<SubscriptionState> page = found.subList(0, Math.min(limit, found.size()));
     SubscriptionState last = found.size() > limit ? page.getLast() : null;
     return new Items<>(
-        page.stream().map(ClientCalls::told).toList(),
+        page.stream().map(this::subscription).toList(),
         last == null
             ? null
             : Call.cursor(last.clientId() + SEPARATOR + last.subscription().filter().text()));
   }
 
-  private static Subscription told(SubscriptionState state) {
+  private Subscription subscription(SubscriptionState state) {
     StoredSubscription one = state.subscription();
     return new Subscription(
         state.clientId(),
@@ -244,6 +260,7 @@ final class ClientCalls {
         one.noLocal(),
         one.retainAsPublished(),
         one.retainHandling(),
-        one.id() == 0 ? null : one.id());
+        one.id() == 0 ? null : one.id(),
+        broker.clients().nodeOf(state.clientId()));
   }
 }

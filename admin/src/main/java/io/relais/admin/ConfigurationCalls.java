@@ -52,6 +52,7 @@ final class ConfigurationCalls {
             Role.OPERATOR,
             "List every key with its value, where the value comes from, and when changes apply")
         .givesPageOf(ConfigurationKey.class)
+        .of(Place.CHOSEN)
         .by(this::keys);
     operations
         .patch(
@@ -69,6 +70,8 @@ final class ConfigurationCalls {
             "Read the configuration file again and apply the changes")
         .query(DRY_RUN, boolean.class, DRY_RUN_IS)
         .gives(ConfigurationResult.class)
+        .of(Place.merged(ConfigurationResult.class, Sums::ofReloads))
+        .changes(Operation.Change.NONE)
         .by(this::reload);
     operations
         .get(
@@ -279,7 +282,8 @@ final class ConfigurationCalls {
         changes.stream()
             .filter(change -> change.effect().equals("restart"))
             .map(ConfigurationChange::key)
-            .toList());
+            .toList(),
+        null);
   }
 
   private static Map<String, @Nullable String> side(

@@ -8,7 +8,6 @@ import io.relais.broker.Administration;
 import io.relais.broker.count.Counter;
 import io.relais.protocol.Topics;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -18,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class DropCalls {
   private static final List<Counter> REASONS =
       Arrays.stream(Counter.values()).filter(Counter::isDrop).toList();
+
+  private static final ListOrder<Drop> NEWEST_FIRST = ListOrder.descending(Drop::id);
 
   private final Administration broker;
 
@@ -36,31 +37,24 @@ final class DropCalls {
         .query("clientId", String.class, "Only messages to or from this client")
         .query("topic", String.class, "Only messages on topics that match this filter")
         .givesPageOf(Drop.class)
+        .of(Place.paged(Drop.class, NEWEST_FIRST))
         .by(this::drops);
     operations
         .get("/api/v1/drops/reasons", Role.VIEWER, "Count dropped messages by reason")
         .givesPageOf(DropReason.class)
+        .of(Place.summed(DropReason.class, DropReason::reason, Sums::of))
         .by(call -> new Items<>(reasons(), null));
   }
 
   private Object drops(Call call) {
     Predicate<io.relais.broker.count.Drop> wanted =
         reason(call.query("reason")).and(client(call.query("clientId"))).and(topic(call));
-    long below = call.cursor(Long.MAX_VALUE);
-    int limit = call.limit();
-    List<Drop> items = new ArrayList<>();
-    long last = 0;
-    for (io.relais.broker.count.Drop drop : broker.history().drops()) {
-      if (drop.number() >= below || !wanted.test(drop)) {
-        continue;
-      }
-      if (items.size() == limit) {
-        return new Items<>(items, Call.cursor(Long.toString(last)));
-      }
-      items.add(told(drop));
-      last = drop.number();
+    String cursor = call.cursor();
+    if (cursor != null && !cursor.matches("\\d+-\\d+-.+")) {
+      throw Failure.invalid("cursor", "is not a cursor from this call");
     }
-    return new Items<>(items, null);
+    return NEWEST_FIRST.page(
+        broker.history().drops().stream().filter(wanted).map(this::told), call);
   }
 
   private static Predicate<io.relais.broker.count.Drop> reason(@Nullable String text) {
@@ -91,15 +85,18 @@ final class DropCalls {
     return drop -> Topics.matches(filter, drop.topic());
   }
 
-  private static Drop told(io.relais.broker.count.Drop drop) {
+  private Drop told(io.relais.broker.count.Drop drop) {
+    String node = broker.store().node();
     return new Drop(
+        "%013d-%012d-%s".formatted(drop.timeMillis(), drop.number(), node),
         Instant.ofEpochMilli(drop.timeMillis()),
         drop.reason().reason(),
         drop.topic(),
         drop.clientId(),
         drop.publisher(),
         drop.qos(),
-        drop.payloadBytes());
+        drop.payloadBytes(),
+        node);
   }
 
   private List<DropReason> reasons() {

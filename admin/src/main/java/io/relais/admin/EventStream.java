@@ -6,10 +6,13 @@ import io.relais.admin.http.Exchange;
 import io.relais.api.Json;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// Sends server-sent events to a caller, until it disconnects or its token or key expires.
 ///
@@ -75,6 +78,7 @@ final class EventStream implements AutoCloseable {
   private long askedNanos = System.nanoTime();
   private long toldNanos = askedNanos;
   private long toldDropped;
+  private @Nullable List<String> toldMissing;
 
   private EventStream(Call call, OutputStream out) {
     this.call = call;
@@ -125,6 +129,16 @@ final class EventStream implements AutoCloseable {
     if (inAll > toldDropped) {
       send("dropped", Map.of("dropped", inAll - toldDropped));
       toldDropped = inAll;
+    }
+  }
+
+  /// Sends an event if other nodes are missing than before.
+  ///
+  /// @param nodes null: all nodes answer
+  void tellMissing(@Nullable List<String> nodes) throws IOException {
+    if (!Objects.equals(nodes, toldMissing)) {
+      send("missing", Map.of("missing", nodes == null ? List.of() : nodes));
+      toldMissing = nodes;
     }
   }
 

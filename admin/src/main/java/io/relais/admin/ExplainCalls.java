@@ -16,12 +16,10 @@ import io.relais.broker.access.Rule;
 import io.relais.broker.access.Rules;
 import io.relais.broker.rewrite.Rewrites;
 import io.relais.broker.view.ClientState;
-import io.relais.broker.view.Recipients;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
-import io.relais.storage.StoredSubscription;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -44,16 +42,19 @@ final class ExplainCalls {
   private final Administration broker;
   private final Authorization authorization;
   private final BuiltInUsers users;
+  private final Audience audience;
   private final Supplier<List<Listener>> listeners;
 
   ExplainCalls(
       Administration broker,
       Authorization authorization,
       BuiltInUsers users,
+      Audience audience,
       Supplier<List<Listener>> listeners) {
     this.broker = broker;
     this.authorization = authorization;
     this.users = users;
+    this.audience = audience;
     this.listeners = listeners;
   }
 
@@ -66,6 +67,7 @@ final class ExplainCalls {
         .takes(ExplainPublish.class)
         .looks()
         .gives(Explanation.class)
+        .of(new Place.OfClient(call -> call.body(ExplainPublish.class).clientId()))
         .by(this::publish);
     operations
         .post(
@@ -73,12 +75,14 @@ final class ExplainCalls {
         .takes(ExplainSubscribe.class)
         .looks()
         .gives(Explanation.class)
+        .of(new Place.OfClient(call -> call.body(ExplainSubscribe.class).clientId()))
         .by(this::subscribe);
     operations
         .post("/api/v1/explain/connect", Role.OPERATOR, "Explain whether a client could connect")
         .takes(ExplainConnect.class)
         .looks()
         .gives(Explanation.class)
+        .of(Place.CHOSEN)
         .by(this::connect);
   }
 
@@ -91,7 +95,7 @@ final class ExplainCalls {
       @Nullable String address,
       List<Step> steps) {
     ClientState state = clientId == null ? null : Answers.await(broker.clients().get(clientId));
-    if (state != null && state.isConnected() && username == null && address == null) {
+    if (state != null && state.version() != null && username == null && address == null) {
       steps.add(
           new Step(
               "client",
@@ -272,7 +276,9 @@ final class ExplainCalls {
     if (retain) {
       steps.add(new Step("retain", "kept", "stored as the retained message of '" + meant + "'"));
     }
-    return new Explanation(deliver(meant, qos, client, steps), steps);
+    Audience.Found recipients = audience.of(meant);
+    return new Explanation(
+        deliver(recipients, meant, qos, client, steps), steps, recipients.missing());
   }
 
   private static @Nullable String problemWith(String topic) {
@@ -282,13 +288,13 @@ final class ExplainCalls {
     return Topics.isReserved(topic) ? "only the broker itself publishes to this topic" : null;
   }
 
-  /// @return the outcome
   private static String counted(long count, String what) {
     return count + " " + what + (count == 1 ? "" : "s");
   }
 
-  private String deliver(String topic, int qos, Client publisher, List<Step> steps) {
-    Recipients recipients = Answers.await(broker.subscriptions().recipients(topic));
+  /// @return the outcome
+  private static String deliver(
+      Audience.Found recipients, String topic, int qos, Client publisher, List<Step> steps) {
     if (recipients.count() == 0) {
       steps.add(new Step("match", "no-subscriber", "no subscription matches '" + topic + "'"));
       return "no-subscriber";
@@ -303,15 +309,13 @@ final class ExplainCalls {
                     counted(recipients.groups().size(), "shared group"))));
     boolean delivered = false;
     boolean queued = false;
-    List<String> ids = recipients.sessions().stream().map(Recipients.Recipient::clientId).toList();
-    Set<String> heldBack = Answers.await(broker.subscriptions().withoutPermission(ids, topic));
-    for (Recipients.Recipient one : recipients.sessions()) {
+    for (Audience.Subscriber one : recipients.sessions()) {
       boolean isPublisher = one.clientId().equals(publisher.clientId());
-      List<StoredSubscription> taking =
-          one.subscriptions().stream().filter(s -> !(isPublisher && s.noLocal())).toList();
-      int most = taking.stream().mapToInt(StoredSubscription::qos).max().orElse(0);
+      List<Audience.Match> taking =
+          one.matches().stream().filter(s -> !(isPublisher && s.noLocal())).toList();
+      int most = taking.stream().mapToInt(Audience.Match::qos).max().orElse(0);
       int given = Math.min(qos, most);
-      String by = filters(one.subscriptions());
+      String by = filters(one.matches());
       if (taking.isEmpty()) {
         steps.add(
             new Step(
@@ -319,7 +323,7 @@ final class ExplainCalls {
                 "dropped",
                 "not sent to '%s', subscription %s: the client published it, and does not want its own messages (No Local)"
                     .formatted(one.clientId(), by)));
-      } else if (heldBack.contains(one.clientId())) {
+      } else if (one.heldBack()) {
         steps.add(
             new Step(
                 "deliver",
@@ -354,17 +358,15 @@ final class ExplainCalls {
       int more = recipients.sessionCount() - recipients.sessions().size();
       steps.add(new Step("deliver", "more", more + " more sessions"));
     }
-    for (SubscriptionFilter group : recipients.groups()) {
+    for (String group : recipients.groups()) {
       delivered = true;
-      steps.add(
-          new Step("shared-group", "delivered", "sent to one member of '" + group.text() + "'"));
+      steps.add(new Step("shared-group", "delivered", "sent to one member of '" + group + "'"));
     }
     return delivered ? "delivered" : queued ? "queued" : "dropped";
   }
 
-  private static String filters(List<StoredSubscription> subscriptions) {
-    return String.join(
-        ", ", subscriptions.stream().map(one -> "'" + one.filter().text() + "'").toList());
+  private static String filters(List<Audience.Match> subscriptions) {
+    return String.join(", ", subscriptions.stream().map(one -> "'" + one.filter() + "'").toList());
   }
 
   // ---- SUBSCRIBE
@@ -423,6 +425,14 @@ final class ExplainCalls {
             "listener",
             "found",
             listener.name() + " (" + listener.transport() + ") on " + listener.address()));
+    if (!broker.store().hasQuorum()) {
+      steps.add(
+          new Step(
+              "store",
+              "denied",
+              "this node cannot reach a majority of the cluster; " + Majority.ADVICE));
+      return new Explanation("denied", steps);
+    }
     InetSocketAddress from = asked.address() == null ? NOWHERE : address(asked.address());
     Ban ban = broker.access().ban(identity(asked.clientId(), asked.username(), from));
     if (ban != null) {

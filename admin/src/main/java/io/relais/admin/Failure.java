@@ -3,8 +3,10 @@ package io.relais.admin;
 import io.relais.admin.http.Refusals.Reason;
 import io.relais.api.Problem;
 import io.relais.api.Problem.FieldError;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Ends a request with an error.
@@ -166,8 +168,32 @@ final class Failure extends RuntimeException {
     return of(503, "Unavailable", detail);
   }
 
+  static Failure silent(String node, IOException why) {
+    return unavailable(
+        "The node '%s' does not answer (%s); see 'relais ctl cluster status'"
+            .formatted(
+                node,
+                Objects.requireNonNullElse(why.getMessage(), "it has closed the connection")));
+  }
+
+  static Failure noQuorum(String detail) {
+    return new Failure(
+        503,
+        TYPES + "no-quorum",
+        "No majority",
+        detail,
+        List.of(),
+        Map.of("Retry-After", "5"),
+        null);
+  }
+
   static Failure internal() {
     return of(500, "Internal error", "The node failed; see its log");
+  }
+
+  /// The same error, with a text in front of its detail.
+  Failure after(String text) {
+    return new Failure(status, type, title, text + getMessage(), errors, headers, refusal);
   }
 
   int status() {

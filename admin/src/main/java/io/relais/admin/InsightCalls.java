@@ -22,6 +22,8 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +40,24 @@ final class InsightCalls {
   private final Alarms alarms;
   private final AlarmLog alarmLog;
   private final Audit audit;
+  private final Questions questions;
+  private final Questions.Question<Boolean, Boolean> forgetSlow;
 
   InsightCalls(
-      Administration broker, TopicWatch topics, Alarms alarms, AlarmLog alarmLog, Audit audit) {
+      Administration broker,
+      TopicWatch topics,
+      Alarms alarms,
+      AlarmLog alarmLog,
+      Audit audit,
+      Questions questions) {
     this.broker = broker;
     this.topics = topics;
     this.alarms = alarms;
     this.alarmLog = alarmLog;
     this.audit = audit;
+    this.questions = questions;
+    this.forgetSlow =
+        questions.define("forget-slow", Boolean.class, Boolean.class, _ -> forgetSlowHere());
   }
 
   void addTo(Operations operations) {
@@ -53,6 +65,7 @@ final class InsightCalls {
         .get("/api/v1/slow-subscribers", Role.VIEWER, "List slow subscribers, slowest first")
         .query("by", String.class, "Sort by latency (default) or by growth of the queue")
         .givesPageOf(SlowSubscriber.class)
+        .of(Place.listed(SlowSubscriber.class, this::slowest))
         .by(this::slow);
     operations
         .delete("/api/v1/slow-subscribers", Role.OPERATOR, "Clear the list of slow subscribers")
@@ -60,6 +73,7 @@ final class InsightCalls {
     operations
         .get("/api/v1/topic-metrics", Role.VIEWER, "List message counts by topic filter")
         .givesPageOf(TopicMetrics.class)
+        .of(Place.paged(TopicMetrics.class, ListOrder.ascending(TopicMetrics::filter, Sums::of)))
         .by(call -> Pages.of(topics.filters(), call, topics::get));
     operations
         .post(
@@ -79,6 +93,7 @@ final class InsightCalls {
         .query("filter", String.class, "Only filters that contain this text")
         .query("topic", String.class, "Only filters that match this topic")
         .givesPageOf(Topic.class)
+        .of(Place.paged(Topic.class, ListOrder.ascending(Topic::filter, Sums::of)))
         .by(this::filters);
     operations
         .get(
@@ -106,20 +121,31 @@ final class InsightCalls {
             "true: only sessions of connected clients; false: only those of offline ones")
         .query("filter", String.class, "Only client IDs that contain this text, ignoring case")
         .givesPageOf(KeptSession.class)
+        .of(Place.CHOSEN)
         .by(this::sessions);
     operations
         .get("/api/v1/alarms", Role.VIEWER, "List active alarms, oldest first")
         .givesPageOf(Alarm.class)
+        .byNode()
         .by(this::active);
     operations
         .get("/api/v1/alarms/history", Role.VIEWER, "List active and past alarms, newest first")
         .givesPageOf(Alarm.class)
-        .by(call -> Pages.of(alarmLog.newestFirst(), call, alarmLog::get));
+        .byNode()
+        .by(this::history);
   }
 
   // ---- slow subscribers
 
   private Object slow(Call call) {
+    List<SlowSubscriber> all =
+        Answers.await(broker.measurements().slowSubscribers()).stream()
+            .map(this::slowSubscriber)
+            .toList();
+    return new Items<>(slowest(all, call), null);
+  }
+
+  private List<SlowSubscriber> slowest(List<SlowSubscriber> all, Call call) {
     String by = call.query("by") == null ? BY_LATENCY : String.valueOf(call.query("by"));
     new Check()
         .require(
@@ -127,24 +153,21 @@ final class InsightCalls {
             "by",
             "is '" + by + "', but must be latency or growth")
         .throwIfAny();
-    Comparator<io.relais.broker.view.SlowSubscriber> order =
+    Comparator<SlowSubscriber> order =
         by.equals(BY_GROWTH)
-            ? Comparator.comparingDouble(io.relais.broker.view.SlowSubscriber::growthPerSecond)
-            : Comparator.comparingLong(io.relais.broker.view.SlowSubscriber::latencyMillis);
-    List<SlowSubscriber> items =
-        Answers.await(broker.measurements().slowSubscribers()).stream()
-            .sorted(order.reversed().thenComparing(io.relais.broker.view.SlowSubscriber::clientId))
-            .limit(Math.min(call.limit(), topMax()))
-            .map(InsightCalls::told)
-            .toList();
-    return new Items<>(items, null);
+            ? Comparator.comparingDouble(SlowSubscriber::queueGrowthPerSecond)
+            : Comparator.comparingLong(one -> Objects.requireNonNullElse(one.latencyMillis(), 0L));
+    return all.stream()
+        .sorted(order.reversed().thenComparing(SlowSubscriber::clientId))
+        .limit(Math.min(call.limit(), topMax()))
+        .toList();
   }
 
   private int topMax() {
     return broker.measurements().slowLimits().count();
   }
 
-  private static SlowSubscriber told(io.relais.broker.view.SlowSubscriber one) {
+  private SlowSubscriber slowSubscriber(io.relais.broker.view.SlowSubscriber one) {
     return new SlowSubscriber(
         one.clientId(),
         one.times() == 0 ? null : one.latencyMillis(),
@@ -154,13 +177,21 @@ final class InsightCalls {
         one.inFlightMessages(),
         one.growth(),
         one.growthPerSecond(),
-        Instant.ofEpochMilli(one.atMillis()));
+        Instant.ofEpochMilli(one.atMillis()),
+        broker.store().node());
   }
 
   private @Nullable Object forgetSlow(Call call) {
-    Answers.await(broker.measurements().forgetSlowSubscribers());
+    forgetSlowHere();
+    var _ =
+        forgetSlow.askOthers(true, Questions.PATIENTLY); // the list names nodes that are missing
     audit.note(call, null, null);
     return null;
+  }
+
+  private boolean forgetSlowHere() {
+    Answers.await(broker.measurements().forgetSlowSubscribers());
+    return true;
   }
 
   // ---- counts by topic
@@ -214,14 +245,19 @@ final class InsightCalls {
         Answers.await(
             broker
                 .clients()
-                .keptSessions(connected, call.holding("filter"), call.cursor(), call.limit()));
+                .keptSessions(
+                    connected,
+                    call.holding("filter").and(ClientCalls.ofNode(broker, call)),
+                    call.cursor(),
+                    call.limit()));
     return new Items<>(page.items().stream().map(this::told).toList(), Call.cursor(page.next()));
   }
 
   private KeptSession told(io.relais.storage.KeptSession one) {
+    String node = broker.clients().nodeOf(one.clientId());
     return new KeptSession(
         one.clientId(),
-        broker.clients().isConnected(one.clientId()),
+        node != null,
         one.expirySeconds() == Command.NEVER ? null : one.expirySeconds(),
         one.endsAtMillis() <= 0 || one.endsAtMillis() == Long.MAX_VALUE
             ? null
@@ -229,7 +265,8 @@ final class InsightCalls {
         one.subscriptions().size(),
         one.queuedMessages(),
         one.queuedBytes(),
-        one.hasWill());
+        one.hasWill(),
+        node);
   }
 
   private Object delayed(Call call) {
@@ -300,10 +337,24 @@ final class InsightCalls {
 
   // ---- alarms
 
+  private Object history(Call call) {
+    Predicate<Alarm> wanted = ofNode(call);
+    return Pages.of(
+        alarmLog.newestFirst(),
+        call,
+        id -> Optional.ofNullable(alarmLog.get(id)).filter(wanted).orElse(null));
+  }
+
+  private Predicate<Alarm> ofNode(Call call) {
+    String node = questions.chosen(call);
+    return alarm -> node == null || node.equals(alarm.node());
+  }
+
   private Object active(Call call) {
     String after = call.cursor();
     List<Alarm> found =
         Stream.concat(alarms.active().stream(), alarmLog.ofOthers().stream())
+            .filter(ofNode(call))
             .sorted(Comparator.comparing(Alarm::id))
             .filter(one -> after == null || one.id().compareTo(after) > 0)
             .limit(call.limit() + 1L)

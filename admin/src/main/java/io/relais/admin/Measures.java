@@ -11,6 +11,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
@@ -18,6 +20,21 @@ import java.util.function.LongSupplier;
 ///
 /// Owner: any thread for counters; the thread that reads them every second for gauges.
 final class Measures {
+  /// Gauges that cannot be added up: sizes of the data that all nodes share, times and percentages.
+  private static final Set<String> NOT_ADDED =
+      Set.of(
+          "sessionsKept",
+          "subscriptionsKept",
+          "messagesRetained",
+          "messagesQueued",
+          "messagesDelayed",
+          "storeBytes",
+          "storeSyncMillisP99",
+          "ackMillisP99",
+          "replicationMillisP99",
+          "leaderChanges",
+          "cpuPercent");
+
   private final Map<String, LongSupplier> counters = new LinkedHashMap<>();
   private final Map<String, DoubleSupplier> gauges = new LinkedHashMap<>();
   private final List<MemoryPoolMXBean> heapPools =
@@ -57,6 +74,11 @@ final class Measures {
     gauges.put("storeBytes", () -> broker.store().sizes().bytes());
     gauges.put("storeSyncMillisP99", new RecentTimes(List.of(broker.store().syncs().counts())));
     gauges.put("ackMillisP99", new RecentTimes(broker.measurements().ackTimes()));
+    if (broker.store().isShared()) {
+      gauges.put(
+          "replicationMillisP99", new RecentTimes(List.of(broker.store().replication().times())));
+      gauges.put("leaderChanges", broker.store().replication()::leaderChanges);
+    }
     Runtime runtime = Runtime.getRuntime();
     gauges.put("heapUsedBytes", () -> runtime.totalMemory() - runtime.freeMemory());
     gauges.put("heapLiveBytes", this::heapLiveBytes);
@@ -64,6 +86,11 @@ final class Measures {
     gauges.put("directBytes", Measures::directBytes);
     gauges.put("cpuPercent", Measures::cpuPercent);
     gauges.put("threads", () -> ManagementFactory.getThreadMXBean().getThreadCount());
+  }
+
+  /// How the values of two nodes become one.
+  static BinaryOperator<Double> ofCluster(String name) {
+    return NOT_ADDED.contains(name) ? Math::max : Double::sum;
   }
 
   private void counter(String name, Administration broker, Counter counter) {

@@ -2,6 +2,7 @@ package io.relais.admin;
 
 import io.relais.api.Json;
 import io.relais.api.Node;
+import io.relais.api.Overview;
 import io.relais.broker.Administration;
 import io.relais.cluster.ClusterView;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import tools.jackson.databind.ObjectReader;
 /// behind follows from the answers of all nodes.
 ///
 /// Owner: any thread that may wait.
-final class Members {
+final class Members implements Pulse.Watcher {
   static final String READY = "ready";
 
   /// What a node tells the others about itself.
@@ -39,8 +40,9 @@ final class Members {
       int connections,
       long uptimeSeconds,
       long committed,
-      long applied) {
-    static final Told STARTING = new Told("starting", "", 0, 0, 0, 0);
+      long applied,
+      @Nullable Overview metrics) {
+    static final Told STARTING = new Told("starting", "", 0, 0, 0, 0, null);
   }
 
   /// A newer node may send more fields.
@@ -52,6 +54,7 @@ final class Members {
   private final Supplier<String> address;
   private final BooleanSupplier ready;
   private final long startNanos = System.nanoTime();
+  private volatile @Nullable Overview metrics;
 
   /// @param address the address of the API
   /// @param ready whether all listeners are open
@@ -68,6 +71,11 @@ final class Members {
     return !ready.getAsBoolean() ? "starting" : broker.store().hasQuorum() ? READY : "no-quorum";
   }
 
+  @Override
+  public void look(Overview now) {
+    metrics = now;
+  }
+
   private Told own() {
     ClusterView cluster = broker.store().cluster();
     return new Told(
@@ -76,7 +84,8 @@ final class Members {
         broker.clients().connectedCount(),
         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
         cluster == null ? 0 : cluster.committed(),
-        cluster == null ? 0 : cluster.applied());
+        cluster == null ? 0 : cluster.applied(),
+        metrics);
   }
 
   List<Node> all() {
@@ -132,16 +141,26 @@ final class Members {
   /// @param newest the highest `committed` of all nodes
   private static Node node(
       String name, String role, @Nullable String address, @Nullable Told told, long newest) {
-    return told == null || told == Told.STARTING
-        ? new Node(name, null, told == null ? "gone" : told.state, role, address, 0, 0, null)
-        : new Node(
-            name,
-            told.version,
-            told.state,
-            role,
-            address,
-            told.connections,
-            told.uptimeSeconds,
-            Math.max(0, newest - told.applied));
+    if (told == null || told == Told.STARTING) {
+      String state = told == null ? "gone" : told.state;
+      return new Node(name, null, state, role, address, 0, 0, null, null, null, null, null, null);
+    }
+    Map<String, Double> gauges = told.metrics == null ? Map.of() : told.metrics.gauges();
+    Map<String, Double> rates = told.metrics == null ? Map.of() : told.metrics.rates();
+    Double leaderChanges = gauges.get("leaderChanges");
+    return new Node(
+        name,
+        told.version,
+        told.state,
+        role,
+        address,
+        told.connections,
+        told.uptimeSeconds,
+        Math.max(0, newest - told.applied),
+        leaderChanges == null ? null : leaderChanges.longValue(),
+        gauges.get("replicationMillisP99"),
+        rates.get("messagesReceived"),
+        rates.get("messagesSent"),
+        gauges.get("cpuPercent"));
   }
 }

@@ -9,9 +9,10 @@ import io.relais.api.PublishRequest;
 import io.relais.api.PublishResult;
 import io.relais.api.Retained;
 import io.relais.api.Role;
+import io.relais.broker.AckLevel;
 import io.relais.broker.Administration;
-import io.relais.broker.Messages.Published;
 import io.relais.broker.Tap;
+import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
@@ -44,9 +45,11 @@ final class MessageCalls {
 
   private final Administration broker;
   private final Audit audit;
+  private final Audience audience;
   private final EventStream.Places places = new EventStream.Places(100, "streams are already open");
 
-  MessageCalls(Administration broker, Audit audit) {
+  MessageCalls(Administration broker, Audit audit, Audience audience) {
+    this.audience = audience;
     this.broker = broker;
     this.audit = audit;
   }
@@ -57,6 +60,7 @@ final class MessageCalls {
             "/api/v1/publish", Role.OPERATOR, "Publish a message; access rules do not apply to it")
         .takes(PublishRequest.class)
         .gives(PublishResult.class)
+        .changes(Operation.Change.NONE)
         .by(this::publish);
     operations
         .get("/api/v1/subscribe", Role.OPERATOR, "Receive messages as server-sent events")
@@ -79,7 +83,7 @@ final class MessageCalls {
         .by(this::dropRetained);
   }
 
-  private Object publish(Call call) {
+  private Object publish(Call call) throws InterruptedException {
     PublishRequest request = call.body(PublishRequest.class);
     var check = new Check();
     String topic = check.present("topic", request.topic(), "");
@@ -99,8 +103,13 @@ final class MessageCalls {
             Boolean.TRUE.equals(request.retain()),
             expiry == null ? 0 : broker.store().logTimeMillis() + expiry * 1000,
             null);
-    Published published = Answers.await(broker.messages().publish(message));
-    return new PublishResult(published.matched(), published.level().label());
+    boolean isDelayed = topic.startsWith(DelayedTopic.PREFIX);
+    if (qos > 0 || message.retain() || isDelayed) {
+      Majority.require(broker.store());
+    }
+    Audience.Found found = audience.of(topic);
+    AckLevel level = Answers.await(broker.messages().publish(message));
+    return new PublishResult(isDelayed ? 0 : found.count(), level.label(), found.missing());
   }
 
   private static byte[] payload(

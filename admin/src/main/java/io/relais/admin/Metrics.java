@@ -12,8 +12,12 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.view.HeldBytes;
 import io.relais.broker.webhook.Webhook;
 import io.relais.broker.webhook.WebhookState;
+import io.relais.cluster.ClusterView;
+import io.relais.cluster.Replication;
+import io.relais.cluster.Store;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
 /// The counters and gauges of a node for Prometheus. Their names begin with `relais_`.
@@ -89,6 +93,9 @@ final class Metrics {
           .tags("name", name.label())
           .register(registry);
     }
+    if (broker.store().isShared()) {
+      cluster(broker.store());
+    }
     Runtime runtime = Runtime.getRuntime();
     gauge("heap.used.bytes", "Heap in use", runtime, r -> r.totalMemory() - r.freeMemory());
     gauge("heap.max.bytes", "Heap at most", runtime, Runtime::maxMemory);
@@ -106,6 +113,42 @@ final class Metrics {
         .description("What runs here")
         .tags(Tags.of("version", version, "java", Runtime.version().toString()))
         .register(registry);
+  }
+
+  private void cluster(Store store) {
+    cluster("quorum", "1 while this node has a majority", store, view -> view.hasQuorum() ? 1 : 0);
+    cluster(
+        "leader",
+        "1 while this node leads",
+        store,
+        view -> store.node().equals(view.leader()) ? 1 : 0);
+    cluster("members", "Nodes that vote", store, view -> view.members().size());
+    cluster(
+        "lag.entries",
+        "Log entries that this node knows of and has not applied yet",
+        store,
+        view -> Math.max(0, view.committed() - view.applied()));
+    Replication replication = store.replication();
+    FunctionCounter.builder(
+            "relais.cluster.leader.changes", replication, Replication::leaderChanges)
+        .description("Changes of the leader that this node has seen")
+        .register(registry);
+    FunctionCounter.builder("relais.cluster.replications", replication, Replication::entries)
+        .description("Log entries that this node has sent and applied")
+        .register(registry);
+    FunctionCounter.builder(
+            "relais.cluster.replication.seconds", replication, all -> all.nanos() / 1e9)
+        .description("Time from sending these entries to applying them")
+        .register(registry);
+  }
+
+  private void cluster(
+      String name, String description, Store store, ToDoubleFunction<ClusterView> value) {
+    gauge(
+        "cluster." + name,
+        description,
+        store,
+        of -> value.applyAsDouble(Objects.requireNonNull(of.cluster())));
   }
 
   private static void count(MeterRegistry registry, Administration broker, Counter counter) {

@@ -25,6 +25,7 @@ final class NodeCalls {
     operations
         .get("/api/v1/listeners", Role.VIEWER, "List the listeners, where clients connect")
         .givesPageOf(Listener.class)
+        .of(Place.listed(Listener.class))
         .by(call -> new Items<>(listeners.get(), null));
   }
 }

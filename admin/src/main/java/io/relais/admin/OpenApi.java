@@ -174,6 +174,7 @@ final class OpenApi {
         ObjectNode properties = schema.putObject("properties");
         properties.putObject("items").put("type", "array").set("items", schema(type));
         properties.putObject("next").putArray("type").add("string").add("null");
+        properties.putObject("missing").put("type", "array").set("items", schema(String.class));
         schema.putArray("required").add("items").add("next");
       }
       case Result.Other(String type) ->

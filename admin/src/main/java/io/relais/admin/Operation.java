@@ -26,11 +26,22 @@ record Operation(
     @Nullable Body body,
     Result result,
     @Nullable Place place,
+    Change change,
     int status,
     Handler handler) {
 
   /// The part of the path after `/api/v1`.
   private static final int AREA = 2;
+
+  /// What a call changes in the data that the nodes of a cluster share.
+  enum Change {
+    /// Nothing that the next call relies on.
+    NONE,
+    /// The call needs a majority. The other nodes have the change when it returns.
+    SHARED,
+    /// The same, but the handler decides what happens without a majority.
+    SHARED_IF_POSSIBLE
+  }
 
   /// The type of a request body.
   sealed interface Body {

@@ -17,7 +17,7 @@ final class Operations {
       new Query("cursor", String.class, "The value of `next` from the previous page");
 
   private static final Query NODE =
-      new Query("node", String.class, "In a cluster, only what this node knows");
+      new Query("node", String.class, "In a cluster, ask only this node");
 
   private final List<Operation> all = new ArrayList<>();
 
@@ -33,6 +33,7 @@ final class Operations {
     private boolean unbounded;
     private Result result = new Result.Nothing();
     private @Nullable Place place;
+    private Operation.Change change = Operation.Change.SHARED;
     private int status;
 
     private Draft(String method, String path, @Nullable Role role, String summary) {
@@ -100,14 +101,24 @@ final class Operations {
 
     /// In a cluster, the node of the client answers.
     Draft ofClient() {
-      place = new Place.OfClient();
+      place = new Place.OfClient(call -> call.path("clientId"));
       return this;
     }
 
-    /// In a cluster, all nodes answer together.
+    /// In a cluster, these nodes answer, unless the caller chooses one.
     Draft of(Place nodes) {
       place = nodes;
+      return byNode();
+    }
+
+    /// Accepts `?node=`. Without a [Place], the handler must read it.
+    Draft byNode() {
       queries.add(NODE);
+      return this;
+    }
+
+    Draft changes(Operation.Change what) {
+      change = what;
       return this;
     }
 
@@ -130,6 +141,7 @@ final class Operations {
               body,
               result,
               place,
+              looks ? Operation.Change.NONE : change,
               status,
               handler));
     }

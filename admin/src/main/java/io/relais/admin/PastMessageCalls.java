@@ -6,12 +6,19 @@ import io.relais.broker.History;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.protocol.Topics;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// API calls for recent messages.
 final class PastMessageCalls {
-  private final History history;
+  private static final Pattern ID = Pattern.compile("\\d+-\\d+-(.+)");
 
-  PastMessageCalls(History history) {
+  private final History history;
+  private final Questions questions;
+
+  PastMessageCalls(History history, Questions questions) {
+    this.questions = questions;
     this.history = history;
   }
 
@@ -21,6 +28,7 @@ final class PastMessageCalls {
         .query("clientId", String.class, "Only messages from this publisher")
         .query("topic", String.class, "Only messages on topics that match this filter")
         .givesPageOf(PastMessage.class)
+        .of(Place.paged(PastMessage.class, ListOrder.descending(PastMessage::id)))
         .by(this::list);
     operations
         .get(
@@ -28,6 +36,7 @@ final class PastMessageCalls {
             Role.OPERATOR,
             "Explain what happened to a message, and why")
         .gives(PastMessage.class)
+        .of(new Place.OfNode(this::nodeOf))
         .by(this::one);
   }
 
@@ -46,7 +55,7 @@ final class PastMessageCalls {
                         && (filter == null || Topics.matches(filter, trace.topic()))
                         && (cursor == null || id(trace).compareTo(cursor) < 0),
                 call.limit() + 1));
-    return Pages.first(found, call, PastMessageCalls::id, trace -> told(trace, false));
+    return Pages.first(found, call, this::id, trace -> told(trace, false));
   }
 
   private Object one(Call call) {
@@ -60,12 +69,18 @@ final class PastMessageCalls {
     return told(found.getFirst(), true);
   }
 
-  /// These IDs are sorted by time.
-  private static String id(MessageTrace trace) {
-    return "%016d-%03d".formatted(trace.micros(), trace.loop());
+  /// These IDs are sorted by time. In a cluster, they end with the name of the node.
+  private String id(MessageTrace trace) {
+    String node = questions.nameInCluster();
+    return "%016d-%03d%s".formatted(trace.micros(), trace.loop(), node == null ? "" : "-" + node);
   }
 
-  private static PastMessage told(MessageTrace trace, boolean withSteps) {
+  private @Nullable String nodeOf(Call call) {
+    Matcher id = ID.matcher(call.path("id"));
+    return id.matches() && questions.others().contains(id.group(1)) ? id.group(1) : null;
+  }
+
+  private PastMessage told(MessageTrace trace, boolean withSteps) {
     List<PastMessage.Step> steps =
         withSteps
             ? trace.steps().stream()
@@ -85,6 +100,7 @@ final class PastMessageCalls {
         trace.packetId() == 0 ? null : trace.packetId(),
         trace.payloadBytes(),
         trace.ending().label(),
-        steps);
+        steps,
+        questions.self());
   }
 }

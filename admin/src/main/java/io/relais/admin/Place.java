@@ -1,29 +1,73 @@
 package io.relais.admin;
 
-import io.relais.api.Client;
-import java.util.Comparator;
+import io.relais.api.Items;
+import io.relais.api.Json;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JavaType;
 
 /// Which nodes of a cluster know the answer to a call.
 sealed interface Place {
-  /// The node to which the client in the path is connected.
-  record OfClient() implements Place {}
+  /// The node that the caller chooses with `?node=`, or else this one.
+  Place CHOSEN = new OfNode(call -> null);
 
-  /// Each node knows a part of the list.
+  /// The node to which a client is connected, or else this one.
+  record OfClient(Function<Call, @Nullable String> clientId) implements Place {}
+
+  /// @param node returns null for this one
+  record OfNode(Function<Call, @Nullable String> node) implements Place {}
+
+  /// Each node knows a part.
   ///
-  /// @param key identifies an item, and sorts the list. It is also the cursor after the item
-  /// @param better chooses between two answers about the same item
-  record Everywhere<T>(Class<T> type, Function<T, String> key, BinaryOperator<T> better)
-      implements Place {}
+  /// @param type the type of the parts
+  record Everywhere<A>(JavaType type, BiFunction<Gathered<A>, Call, A> merge) implements Place {}
 
-  static Place ofClients() {
-    // Only the node to which a client is connected knows its address.
-    return new Everywhere<>(
-        Client.class,
-        Client::clientId,
-        BinaryOperator.maxBy(
-            Comparator.comparing(Client::connected)
-                .thenComparing(client -> client.protocol() != null)));
+  /// For an answer that is not a list.
+  static <A> Place merged(Class<A> type, Function<Gathered<A>, A> merge) {
+    return new Everywhere<A>(Json.MAPPER.constructType(type), (parts, _) -> merge.apply(parts));
+  }
+
+  /// For a list with pages.
+  static <T> Place paged(Class<T> type, ListOrder<T> order) {
+    return new Everywhere<Items<T>>(
+        itemsOf(type),
+        (pages, call) -> order.merge(pages.answers(), call.limit(), pages.missing()));
+  }
+
+  /// For a list that always has one page.
+  ///
+  /// @param merge gets the items of one node after another
+  static <T> Place listed(Class<T> type, BiFunction<List<T>, Call, List<T>> merge) {
+    return new Everywhere<Items<T>>(
+        itemsOf(type),
+        (lists, call) -> {
+          List<T> all = lists.answers().stream().flatMap(list -> list.items().stream()).toList();
+          return new Items<>(merge.apply(all, call), null, lists.missing());
+        });
+  }
+
+  /// The same if each item belongs to one node.
+  static <T> Place listed(Class<T> type) {
+    return listed(type, (all, _) -> all);
+  }
+
+  /// The same if items with the same key are added up.
+  static <T> Place summed(Class<T> type, Function<T, String> key, BinaryOperator<T> sum) {
+    return listed(
+        type,
+        (all, _) -> {
+          Map<String, T> sums = new LinkedHashMap<>();
+          all.forEach(item -> sums.merge(key.apply(item), item, sum));
+          return List.copyOf(sums.values());
+        });
+  }
+
+  private static JavaType itemsOf(Class<?> type) {
+    return Json.MAPPER.getTypeFactory().constructParametricType(Items.class, type);
   }
 }

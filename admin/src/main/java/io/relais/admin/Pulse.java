@@ -152,7 +152,8 @@ final class Pulse implements AutoCloseable {
         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
         counters,
         gauges,
-        rates);
+        rates,
+        null);
   }
 
   synchronized Overview latest() {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 
 /// API calls for current and past metrics.
+///
+/// Owner: any thread that may wait.
 final class PulseCalls {
   private static final int NAMES_MAX = 20;
   private static final String USUAL = "messagesReceived,messagesSent";
@@ -24,15 +26,22 @@ final class PulseCalls {
   private final Pulse pulse;
   private final EventStream.Places places = new EventStream.Places(100, "streams are already open");
 
-  PulseCalls(Pulse pulse) {
+  private final Questions questions;
+  private final Questions.Question<Boolean, Overview> latest;
+  private @Nullable Overview sum; // guarded by this
+
+  PulseCalls(Pulse pulse, Questions questions) {
     this.pulse = pulse;
+    this.questions = questions;
+    this.latest = questions.define("metrics", Boolean.class, Overview.class, _ -> pulse.latest());
   }
 
   void addTo(Operations operations) {
     operations
         .get("/api/v1/metrics", Role.VIEWER, "Show the current metrics")
         .gives(Overview.class)
-        .by(call -> pulse.latest());
+        .byNode()
+        .by(call -> current(pulse.latest(), questions.chosen(call)));
     operations
         .get("/api/v1/metrics/history", Role.VIEWER, "Show past metrics, up to a day back")
         .query(
@@ -43,6 +52,7 @@ final class PulseCalls {
             "from", String.class, "Start: a time, or how long ago, for example -10m; default -1h")
         .query("to", String.class, "End: a time, or how long ago; default now")
         .gives(History.class)
+        .of(Place.merged(History.class, Sums::ofHistories))
         .by(this::history);
     operations
         .get(
@@ -50,7 +60,29 @@ final class PulseCalls {
             Role.VIEWER,
             "Receive the metrics every second, as server-sent events")
         .givesOther("text/event-stream")
+        .byNode()
         .by(this::live);
+  }
+
+  /// @param node null: the whole cluster
+  private Overview current(Overview own, @Nullable String node) {
+    if (node == null) {
+      return ofCluster(own);
+    }
+    try {
+      return node.equals(questions.self()) ? own : latest.ask(node, true);
+    } catch (IOException e) {
+      throw Failure.silent(node, e);
+    }
+  }
+
+  /// Asks the other nodes once for each measurement, no matter how many callers there are.
+  private synchronized Overview ofCluster(Overview own) {
+    if (sum == null
+        || !sum.time().equals(own.time()) && own.uptimeSeconds() >= sum.uptimeSeconds()) {
+      sum = Sums.ofMetrics(own, latest.askOthers(true, Questions.BRIEFLY));
+    }
+    return sum;
   }
 
   private Object history(Call call) {
@@ -81,7 +113,7 @@ final class PulseCalls {
               (millis, value) -> points.addArray().add(millis).add(value));
       series.add(new History.Series(name, points));
     }
-    return new History(step, series);
+    return new History(step, series, null);
   }
 
   private static Instant time(
@@ -117,10 +149,11 @@ final class PulseCalls {
   }
 
   private @Nullable Object live(Call call) throws IOException, InterruptedException {
+    String node = questions.chosen(call);
     try (var _ = places.take(call);
         EventStream events = EventStream.begin(call, "each second")) {
       for (Overview now = pulse.latest(); events.goesOn(); now = pulse.after(now)) {
-        events.send("metrics", now);
+        events.send("metrics", current(now, node));
         events.flush();
       }
     }

@@ -47,6 +47,8 @@ final class RulesTrial {
   }
 
   private final Administration broker;
+  private final boolean withOffline;
+  private final long patienceNanos;
   private final Rules before;
   private final Rules after;
   private final long startNanos = System.nanoTime();
@@ -55,7 +57,11 @@ final class RulesTrial {
   private int checkedPublishes;
   private boolean truncated;
 
-  RulesTrial(Administration broker, Rules before, Rules after) {
+  /// @param withOffline whether to check offline clients. In a cluster, only one node does
+  RulesTrial(Administration broker, boolean withOffline, Rules before, Rules after) {
+    this.withOffline = withOffline;
+    // The node that asks must get the answer in time.
+    this.patienceNanos = withOffline ? PATIENCE_NANOS : Questions.PATIENTLY.toNanos() / 2;
     this.broker = broker;
     this.before = before;
     this.after = after;
@@ -64,12 +70,13 @@ final class RulesTrial {
   RulesTried run() {
     lookAtPublishes();
     lookAtSubscriptions();
-    return new RulesTried(checkedSubscriptions, checkedPublishes, truncated, List.copyOf(changes));
+    return new RulesTried(
+        checkedSubscriptions, checkedPublishes, truncated, List.copyOf(changes), null);
   }
 
   /// Records that there is more than the limits allow.
   private boolean isFull(int changesMax) {
-    boolean full = changes.size() >= changesMax || System.nanoTime() - startNanos >= PATIENCE_NANOS;
+    boolean full = changes.size() >= changesMax || System.nanoTime() - startNanos >= patienceNanos;
     truncated |= full;
     return full;
   }
@@ -147,6 +154,9 @@ final class RulesTrial {
   /// @return whether there is room for more
   private boolean lookAt(ClientSubscriptions found) {
     Client known = found.client();
+    if (known == null && (!withOffline || broker.clients().nodeOf(found.clientId()) != null)) {
+      return true; // another node checks it
+    }
     Client client =
         known != null
             ? known

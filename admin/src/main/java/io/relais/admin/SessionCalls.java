@@ -39,6 +39,7 @@ final class SessionCalls {
         .open("POST", "/api/v1/session", "Sign in")
         .takes(Credentials.class)
         .gives(Session.class)
+        .changes(Operation.Change.SHARED_IF_POSSIBLE)
         .by(this::signIn);
     operations
         .open(
@@ -55,7 +56,10 @@ final class SessionCalls {
         .put("/api/v1/session/password", Role.VIEWER, "Change your password")
         .takes(PasswordChange.class)
         .by(this::changePassword);
-    operations.delete("/api/v1/session", Role.VIEWER, "Sign out").by(this::signOut);
+    operations
+        .delete("/api/v1/session", Role.VIEWER, "Sign out")
+        .changes(Operation.Change.SHARED_IF_POSSIBLE)
+        .by(this::signOut);
   }
 
   private Session signIn(Call call) {
@@ -138,7 +142,7 @@ final class SessionCalls {
     return null;
   }
 
-  private @Nullable Object signOut(Call call) {
+  private @Nullable Object signOut(Call call) throws InterruptedException {
     if (call.caller().tokenId().isEmpty()) {
       throw Failure.forbidden("To delete a key, use DELETE /api/v1/keys/{id}");
     }

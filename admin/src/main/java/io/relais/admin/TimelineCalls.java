@@ -1,23 +1,37 @@
 package io.relais.admin;
 
 import io.relais.api.Role;
+import io.relais.api.TimelineEntry;
 import io.relais.broker.History;
-import io.relais.broker.trace.TimelineEntry;
 import io.relais.broker.trace.Watch;
 import java.io.IOException;
-import java.util.List;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for the packets of a client: past ones, and new ones as a stream.
+/// API calls for the packets of a client: past ones, and new ones as a stream. All nodes are asked,
+/// because a client can move from one to another.
 final class TimelineCalls {
   static final int PAYLOAD_BYTES_MAX = 65_536;
 
+  private static final long FETCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final ListOrder<TimelineEntry> OLDEST_FIRST =
+      ListOrder.ascending(TimelineCalls::id);
+
   private final History history;
+  private final Questions questions;
+  private final Questions.Question<RemoteWatches.Fetch, RemoteWatches.Batch> elsewhere;
   private final EventStream.Places places =
       new EventStream.Places(20, "timelines are already being followed");
 
-  TimelineCalls(History history) {
+  TimelineCalls(History history, Questions questions, RemoteWatches watches) {
     this.history = history;
+    this.questions = questions;
+    this.elsewhere =
+        questions.define(
+            "timeline", RemoteWatches.Fetch.class, RemoteWatches.Batch.class, watches::fetch);
   }
 
   void addTo(Operations operations) {
@@ -26,8 +40,8 @@ final class TimelineCalls {
             "/api/v1/clients/{clientId}/timeline",
             Role.OPERATOR,
             "Show what a client did recently, oldest first")
-        .givesPageOf(io.relais.api.TimelineEntry.class)
-        .ofClient()
+        .givesPageOf(TimelineEntry.class)
+        .of(Place.paged(TimelineEntry.class, OLDEST_FIRST))
         .by(this::timeline);
     operations
         .get(
@@ -36,23 +50,21 @@ final class TimelineCalls {
             "Follow what a client does, as server-sent events; it does not have to be connected")
         .query("payloadBytes", int.class, "Bytes to show of each payload, up to 65536; default 0")
         .givesOther("text/event-stream")
-        .ofClient()
         .by(this::live);
   }
 
   private Object timeline(Call call) {
-    String cursor = call.cursor();
-    List<TimelineEntry> behind =
+    return OLDEST_FIRST.page(
         Answers.await(history.timeline(call.path("clientId"))).stream()
-            .filter(entry -> cursor == null || id(entry).compareTo(cursor) > 0)
-            .limit(call.limit() + 1L)
-            .toList();
-    return Pages.first(behind, call, TimelineCalls::id, entry -> WaitingEntries.told(entry, 0));
+            .map(entry -> WaitingEntries.told(entry, 0, questions.nameInCluster())),
+        call);
   }
 
-  /// These IDs are sorted by time.
+  /// These IDs are sorted by time. The entries of one connection never have the same time.
   private static String id(TimelineEntry entry) {
-    return "%019d.%03d".formatted(entry.micros(), entry.loop());
+    return "%019d %s %s"
+        .formatted(
+            ChronoUnit.MICROS.between(Instant.EPOCH, entry.time()), entry.node(), entry.address());
   }
 
   private @Nullable Object live(Call call) throws IOException, InterruptedException {
@@ -63,26 +75,46 @@ final class TimelineCalls {
     Watch watch = Watch.client(clientId, payloadBytes, waiting);
     try (var _ = places.take(call)) {
       var _ = Answers.await(history.watch(watch));
-      send(call, payloadBytes, waiting);
+      send(call, new RemoteWatches.Fetch(UUID.randomUUID(), clientId, payloadBytes), waiting);
     } finally {
       var _ = history.unwatch(watch);
     }
     return null;
   }
 
-  private static void send(Call call, int payloadBytes, WaitingEntries waiting)
+  private void send(Call call, RemoteWatches.Fetch fetch, WaitingEntries waiting)
       throws IOException, InterruptedException {
+    // All nodes watch before the stream begins.
+    Gathered<RemoteWatches.Batch> others = elsewhere.askOthers(fetch, Questions.PATIENTLY);
+    long droppedElsewhere = 0;
     try (EventStream events = EventStream.begin(call, "watching")) {
-      for (TimelineEntry entry = waiting.next(EventStream.LOOK_NANOS);
-          events.goesOn();
-          entry = waiting.next(EventStream.LOOK_NANOS)) {
-        if (entry != null) {
-          events.send("packet", WaitingEntries.told(entry, payloadBytes));
+      while (events.goesOn()) {
+        for (RemoteWatches.Batch batch : others.answers()) {
+          for (TimelineEntry entry : batch.entries()) {
+            events.send("packet", entry);
+          }
+          droppedElsewhere += batch.dropped();
         }
-        events.tellDropped(waiting.dropped());
-        if (waiting.isEmpty()) {
-          events.flush();
-        }
+        events.tellMissing(others.missing());
+        events.tellDropped(waiting.dropped() + droppedElsewhere);
+        events.flush();
+        sendOwn(events, fetch.payloadBytes(), waiting);
+        others = elsewhere.askOthers(fetch, Questions.BRIEFLY);
+      }
+    }
+  }
+
+  /// Sends the entries of this node until it is time to ask the others again.
+  private void sendOwn(EventStream events, int payloadBytes, WaitingEntries waiting)
+      throws IOException, InterruptedException {
+    long endNanos = System.nanoTime() + FETCH_NANOS;
+    for (long left; (left = endNanos - System.nanoTime()) > 0; ) {
+      var entry = waiting.next(left);
+      if (entry != null) {
+        events.send("packet", WaitingEntries.told(entry, payloadBytes, questions.nameInCluster()));
+      }
+      if (waiting.isEmpty()) {
+        events.flush();
       }
     }
   }

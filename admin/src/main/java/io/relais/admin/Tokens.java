@@ -203,8 +203,9 @@ final class Tokens {
     unkept.remove(tokenId);
   }
 
-  void close(String tokenId) {
+  void close(String tokenId) throws InterruptedException {
     if (unkept.remove(tokenId) == null) {
+      Majority.require(store);
       sessions.drop(tokenId);
     }
   }

@@ -1,21 +1,18 @@
 package io.relais.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.relais.admin.http.Exchange;
+import io.relais.api.Items;
 import io.relais.api.Json;
 import io.relais.api.Role;
 import io.relais.api.TimelineEntry;
 import io.relais.api.Trace;
 import io.relais.api.TraceRequest;
 import io.relais.protocol.Topics;
-import java.io.BufferedReader;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,10 +28,14 @@ final class TraceCalls {
   private static final int BUFFER_BYTES = 64 * 1024;
 
   private final Traces traces;
+  private final WholeTraces whole;
+  private final Questions questions;
   private final Audit audit;
 
-  TraceCalls(Traces traces, Audit audit) {
+  TraceCalls(Traces traces, Audit audit, Questions questions) {
     this.traces = traces;
+    this.whole = new WholeTraces(traces, questions);
+    this.questions = questions;
     this.audit = audit;
   }
 
@@ -42,7 +43,8 @@ final class TraceCalls {
     operations
         .get("/api/v1/traces", Role.OPERATOR, "List traces, by name")
         .givesPageOf(Trace.class)
-        .by(call -> Pages.of(traces.names(), call, traces::get));
+        .byNode()
+        .by(this::list);
     operations
         .post(
             "/api/v1/traces",
@@ -55,6 +57,7 @@ final class TraceCalls {
     operations
         .get("/api/v1/traces/{name}", Role.OPERATOR, "Show a trace")
         .gives(Trace.class)
+        .byNode()
         .by(this::one);
     operations
         .get(
@@ -63,6 +66,7 @@ final class TraceCalls {
             "Download a trace, one line for each entry")
         .query("format", String.class, "json (a TimelineEntry on each line) or text; default json")
         .givesOther("application/x-ndjson")
+        .byNode()
         .by(this::download);
     operations
         .post("/api/v1/traces/{name}/stop", Role.OPERATOR, "Stop a trace, and keep its recording")
@@ -74,6 +78,12 @@ final class TraceCalls {
             Role.OPERATOR,
             "Remove a trace; stop it first if it is running")
         .by(this::remove);
+  }
+
+  private Object list(Call call) {
+    Items<Trace> all = whole.list(questions.chosen(call));
+    Items<Trace> page = ListOrder.ascending(Trace::name).page(all.items().stream(), call);
+    return new Items<>(page.items(), page.next(), all.missing());
   }
 
   private Object start(Call call) throws IOException {
@@ -133,14 +143,15 @@ final class TraceCalls {
             0,
             0,
             call.caller().name(),
-            traces.node());
-    traces.start(trace);
-    audit.note(call, null, trace);
-    return trace;
+            traces.node(),
+            null);
+    Trace started = whole.start(trace);
+    audit.note(call, null, started);
+    return started;
   }
 
-  private Object one(Call call) {
-    Trace trace = traces.get(call.path("name"));
+  private Trace one(Call call) {
+    Trace trace = whole.get(call.path("name"), questions.chosen(call));
     if (trace == null) {
       throw notFound(call);
     }
@@ -160,54 +171,35 @@ final class TraceCalls {
             "format",
             "is '" + format + "', but must be json or text")
         .throwIfAny();
-    try (InputStream lines = traces.read(call.path("name"))) {
-      if (lines == null) {
-        throw notFound(call);
-      }
-      audit.note(call, null, null); // it may hold what clients said to each other
-      Exchange exchange = call.exchange();
-      exchange
-          .getResponseHeaders()
-          .set("Content-Type", text ? "text/plain; charset=utf-8" : "application/x-ndjson");
-      exchange.getResponseHeaders().set("Cache-Control", "no-store");
-      exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-      exchange.sendResponseHeaders(200, 0);
-      try (OutputStream out = exchange.getResponseBody()) {
-        if (text) {
-          writeText(lines, out);
-        } else {
-          lines.transferTo(out);
-        }
-      }
+    String name = call.path("name");
+    String chosen = questions.chosen(call);
+    List<String> nodes =
+        whole.nodesOf(name).stream().filter(one -> chosen == null || chosen.equals(one)).toList();
+    if (nodes.isEmpty()) {
+      throw notFound(call);
+    }
+    audit.note(call, null, null); // it may hold what clients said to each other
+    Exchange exchange = call.exchange();
+    exchange
+        .getResponseHeaders()
+        .set("Content-Type", text ? "text/plain; charset=utf-8" : "application/x-ndjson");
+    exchange.sendResponseHeaders(200, 0);
+    try (var out = new BufferedOutputStream(exchange.getResponseBody(), BUFFER_BYTES)) {
+      whole.write(name, nodes, text ? TimelineEntry::line : Json.MAPPER::writeValueAsString, out);
     }
     return null;
   }
 
-  private static void writeText(InputStream from, OutputStream out) throws IOException {
-    var lines = new BufferedReader(new InputStreamReader(from, UTF_8), BUFFER_BYTES);
-    for (String line; (line = lines.readLine()) != null; ) {
-      if (!line.endsWith("}")) {
-        return; // the last one is still being written
-      }
-      TimelineEntry entry = Json.MAPPER.readValue(line, TimelineEntry.class);
-      out.write((entry.line() + "\n").getBytes(UTF_8));
-    }
-  }
-
   private Object stop(Call call) {
-    Trace ended = traces.stop(call.path("name"));
-    if (ended == null) {
-      throw notFound(call);
-    }
+    whole.stop(call.path("name"));
+    Trace ended = one(call);
     audit.note(call, null, ended);
     return ended;
   }
 
-  private @Nullable Object remove(Call call) throws IOException {
-    Trace before = traces.remove(call.path("name"));
-    if (before == null) {
-      throw notFound(call);
-    }
+  private @Nullable Object remove(Call call) {
+    Trace before = one(call);
+    traces.remove(before.name());
     audit.note(call, before, null);
     return null;
   }

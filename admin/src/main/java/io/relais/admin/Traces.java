@@ -24,10 +24,10 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /// directory, which only its owner can read, and a document that describes it. With `store:
 /// memory`, it is on the heap.
 ///
-/// In a cluster, all nodes have the documents, but each has only the files of its own traces.
+/// In a cluster, each node records its own part of a trace, with its own file and document.
+/// [WholeTraces] puts the parts together.
 ///
 /// Owner: its lock. Each running trace has a virtual thread that writes its file. Limits:
 /// [#KEPT_MAX] traces, [#RUNNING_MAX] running at a time, each with up to [#BYTES_MAX]. They are
@@ -53,7 +54,7 @@ final class Traces implements AutoCloseable {
   static final String RUNNING = "running";
 
   private static final Logger LOG = LoggerFactory.getLogger(Traces.class);
-  private static final String FINISHED = "finished";
+  static final String FINISHED = "finished";
   private static final String SUFFIX = ".jsonl";
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int BUFFER_BYTES = 64 * 1024;
@@ -114,7 +115,9 @@ final class Traces implements AutoCloseable {
           continue;
         }
         byte[] line =
-            (Json.MAPPER.writeValueAsString(WaitingEntries.told(entry, begun.payloadBytes()))
+            (Json.MAPPER.writeValueAsString(
+                        WaitingEntries.told(
+                            entry, begun.payloadBytes(), broker.store().isShared() ? node() : null))
                     + "\n")
                 .getBytes(UTF_8);
         if (bytes + line.length > begun.maxBytes()) {
@@ -172,19 +175,26 @@ final class Traces implements AutoCloseable {
     return !broker.store().isShared() || node().equals(trace.node());
   }
 
+  /// The ID of the document for the part of this node. A trace from before the cluster keeps its
+  /// ID.
+  private String id(String name) {
+    Trace plain = shelf.get(name);
+    return !broker.store().isShared() || plain != null && isOwn(plain) ? name : name + "@" + node();
+  }
+
   /// Ends traces that were running when the node stopped. Deletes files without a document, and
   /// documents without a file.
   private void restore() {
-    for (String name : List.copyOf(shelf.ids())) {
-      Trace trace = shelf.get(name);
-      Path file = file(name);
+    for (String id : List.copyOf(shelf.ids())) {
+      Trace trace = shelf.get(id);
       if (trace == null || !isOwn(trace)) {
         continue;
       }
+      Path file = file(trace.name());
       if (file == null || !Files.exists(file)) {
-        shelf.drop(name);
+        shelf.drop(id);
       } else if (trace.state().equals(RUNNING)) {
-        shelf.put(name, ended(trace, file));
+        shelf.put(id, ended(trace, file));
       }
     }
     removeForgotten();
@@ -193,11 +203,11 @@ final class Traces implements AutoCloseable {
   /// Stops and deletes recordings whose traces were removed, possibly through another node.
   private synchronized void removeForgotten() {
     for (String name : running.keySet()) {
-      if (!shelf.ids().contains(name)) {
+      if (!shelf.ids().contains(id(name))) {
         end(name, "removed");
       }
     }
-    onHeap.keySet().removeIf(name -> !shelf.ids().contains(name));
+    onHeap.keySet().removeIf(name -> !shelf.ids().contains(id(name)));
     Path there = folder;
     if (there == null || !Files.isDirectory(there)) {
       return;
@@ -205,7 +215,7 @@ final class Traces implements AutoCloseable {
     try (Stream<Path> files = Files.list(there)) {
       for (Path file : files.toList()) {
         String name = String.valueOf(file.getFileName()).replace(SUFFIX, "");
-        if (!shelf.ids().contains(name)) {
+        if (!shelf.ids().contains(id(name))) {
           Files.delete(file);
         }
       }
@@ -230,7 +240,7 @@ final class Traces implements AutoCloseable {
     }
   }
 
-  private static Trace with(
+  static Trace with(
       Trace trace,
       String state,
       @Nullable Instant endedAt,
@@ -255,7 +265,8 @@ final class Traces implements AutoCloseable {
         bytes,
         dropped,
         trace.by(),
-        trace.node());
+        trace.node(),
+        null);
   }
 
   private @Nullable Path file(String name) {
@@ -269,18 +280,27 @@ final class Traces implements AutoCloseable {
 
   synchronized void start(Trace trace) throws IOException {
     String name = trace.name();
-    if (shelf.get(name) != null) {
+    removeForgotten();
+    List<Trace> others =
+        stored().stream()
+            .filter(
+                one ->
+                    !one.name().equals(name)
+                        || isOwn(one)
+                        || !one.startedAt().equals(trace.startedAt()))
+            .toList();
+    if (others.stream().anyMatch(one -> one.name().equals(name))) {
       throw Failure.conflict("The trace '" + name + "' already exists");
     }
     if (running.size() >= RUNNING_MAX) {
       throw Failure.conflict(RUNNING_MAX + " traces are running; stop one first, or wait");
     }
-    if (shelf.size() >= KEPT_MAX) {
+    if (others.stream().map(Trace::name).distinct().count() >= KEPT_MAX) {
       throw Failure.conflict(KEPT_MAX + " traces are stored; delete one first");
     }
     var recording = new Recording(trace, open(name));
     try {
-      if (!shelf.create(name, trace)) {
+      if (!shelf.create(id(name), trace)) {
         throw Failure.conflict("There is a trace '" + name + "' already");
       }
     } catch (RuntimeException e) {
@@ -319,10 +339,11 @@ final class Traces implements AutoCloseable {
   private void finish(Recording recording, String endedBy) {
     var _ = broker.history().unwatch(recording.watch);
     String name = recording.begun.name();
-    if (!endedBy.equals("removed")) {
+    if (!endedBy.equals("removed") && shelf.ids().contains(id(name))) {
       try {
         shelf.put(
-            name, recording.now(FINISHED, Instant.now().truncatedTo(ChronoUnit.MILLIS), endedBy));
+            id(name),
+            recording.now(FINISHED, Instant.now().truncatedTo(ChronoUnit.MILLIS), endedBy));
       } catch (Failure e) {
         LOG.debug("The end of the trace '{}' was not recorded: {}", name, e.getMessage());
       }
@@ -330,43 +351,45 @@ final class Traces implements AutoCloseable {
     running.remove(name, recording);
   }
 
-  NavigableSet<String> names() {
-    return shelf.ids();
+  /// The parts of all nodes, as their documents describe them.
+  List<Trace> stored() {
+    return shelf.ids().stream().map(shelf::get).filter(Objects::nonNull).toList();
   }
 
-  @Nullable Trace get(String name) {
+  /// The parts of this node, with the current counts.
+  List<Trace> own() {
+    return stored().stream()
+        .filter(this::isOwn)
+        .map(one -> get(one.name()))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  private @Nullable Trace get(String name) {
     Recording recording = running.get(name);
-    return recording == null ? shelf.get(name) : recording.now(RUNNING, null, null);
+    return recording == null ? shelf.get(id(name)) : recording.now(RUNNING, null, null);
   }
 
-  private @Nullable Trace getOwn(String name) {
+  /// Some bytes of the JSON lines that this node has recorded; none at the end.
+  byte[] read(String name, long from, int most) throws IOException {
     Trace trace = get(name);
-    if (trace != null && !isOwn(trace)) {
-      throw Failure.conflict(
-          "The trace '%s' is on the node %s; ask that node".formatted(name, trace.node()));
+    if (trace == null) {
+      return new byte[0];
     }
-    return trace;
+    Path file = file(trace.name());
+    ByteArrayOutputStream memory = onHeap.getOrDefault(name, new ByteArrayOutputStream());
+    try (InputStream in =
+        file == null
+            ? new ByteArrayInputStream(memory.toByteArray())
+            : Files.newInputStream(file)) {
+      in.skipNBytes(from);
+      return in.readNBytes(most);
+    }
   }
 
-  /// The recorded JSON lines; null if the trace does not exist.
-  @Nullable InputStream read(String name) throws IOException {
-    if (getOwn(name) == null) {
-      return null;
-    }
-    Path file = file(name);
-    if (file != null) {
-      return Files.newInputStream(file);
-    }
-    ByteArrayOutputStream memory = onHeap.get(name);
-    return memory == null ? null : new ByteArrayInputStream(memory.toByteArray());
-  }
-
-  /// Stops a trace, if it is running, and keeps it.
-  ///
-  /// @return null if it does not exist
-  synchronized @Nullable Trace stop(String name) {
+  /// Stops the part of this node, if it is running, and keeps it.
+  synchronized void stop(String name) {
     end(name, "stopped");
-    return getOwn(name);
   }
 
   private void end(String name, String why) {
@@ -376,44 +399,28 @@ final class Traces implements AutoCloseable {
     }
   }
 
-  /// Stops a trace, if it is running, and deletes it.
-  ///
-  /// @return the deleted trace, or null if it did not exist
-  synchronized @Nullable Trace remove(String name) throws IOException {
-    Recording recording = running.get(name);
-    if (recording != null) {
-      recording.stop("removed");
-    }
-    Trace before = recording == null ? shelf.get(name) : recording.now(RUNNING, null, null);
-    if (before == null) {
-      return null;
-    }
-    Path file = file(name);
-    if (file != null) {
-      Files.deleteIfExists(file);
-    }
-    onHeap.remove(name);
-    shelf.drop(name);
-    return before;
+  /// Stops and deletes all parts of a trace. The other nodes notice that their documents are gone.
+  synchronized void remove(String name) {
+    end(name, "removed");
+    shelf.dropAll(
+        shelf.ids().stream().filter(id -> id.equals(name) || id.startsWith(name + "@")).toList());
+    removeForgotten();
   }
 
   /// Deletes old traces.
   void sweep(Instant now) {
-    List<String> old = new ArrayList<>();
-    for (String name : names()) {
-      Trace trace = get(name);
-      Instant ended = trace == null ? null : trace.endedAt();
-      if (ended != null && ended.plus(KEPT).isBefore(now)) {
-        old.add(name);
-      }
+    Map<String, Boolean> old = new TreeMap<>();
+    for (Trace part : stored()) {
+      Instant ended =
+          Objects.requireNonNullElse(part.endedAt(), part.startedAt().plusSeconds(part.seconds()));
+      old.merge(part.name(), ended.plus(KEPT).isBefore(now), Boolean::logicalAnd);
     }
-    for (String name : old) {
-      try {
-        var _ = remove(name);
-      } catch (IOException e) {
-        LOG.warn("Cannot remove the trace '{}': {}", name, e.toString());
-      }
-    }
+    old.forEach(
+        (name, isOld) -> {
+          if (isOld && broker.store().hasQuorum()) {
+            remove(name);
+          }
+        });
   }
 
   @Override

@@ -41,6 +41,7 @@ final class UserCalls {
     operations
         .get("/api/v1/authentication", Role.OPERATOR, "List the sources that check credentials")
         .givesPageOf(AuthenticationSource.class)
+        .of(Place.summed(AuthenticationSource.class, AuthenticationSource::name, Sums::of))
         .by(
             call ->
                 new Items<>(

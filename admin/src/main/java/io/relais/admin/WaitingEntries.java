@@ -36,7 +36,7 @@ final class WaitingEntries implements Consumer<TimelineEntry> {
     }
   }
 
-  private static int size(TimelineEntry entry) {
+  static int size(TimelineEntry entry) {
     byte[] payload = entry.payload();
     return ENTRY_BYTES + entry.text().length() + (payload == null ? 0 : payload.length);
   }
@@ -61,7 +61,9 @@ final class WaitingEntries implements Consumer<TimelineEntry> {
   /// The entry in the format of the API.
   ///
   /// @param payloadBytesMax how many bytes of the payload to include; 0: none
-  static io.relais.api.TimelineEntry told(TimelineEntry entry, int payloadBytesMax) {
+  /// @param node null: there is no cluster
+  static io.relais.api.TimelineEntry told(
+      TimelineEntry entry, int payloadBytesMax, @Nullable String node) {
     byte[] given = payloadBytesMax == 0 ? null : entry.payload();
     Payloads.Told payload =
         given == null
@@ -86,7 +88,8 @@ final class WaitingEntries implements Consumer<TimelineEntry> {
         entry.topic(),
         entry.text(),
         text,
-        encoding);
+        encoding,
+        node);
   }
 
   static Instant time(long micros) {

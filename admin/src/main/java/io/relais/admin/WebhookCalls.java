@@ -12,8 +12,10 @@ import java.util.List;
 /// API calls for webhooks.
 final class WebhookCalls {
   private final List<io.relais.broker.webhook.Webhook> webhooks;
+  private final String node;
 
-  WebhookCalls(List<io.relais.broker.webhook.Webhook> webhooks) {
+  WebhookCalls(List<io.relais.broker.webhook.Webhook> webhooks, String node) {
+    this.node = node;
     this.webhooks = webhooks;
   }
 
@@ -21,10 +23,11 @@ final class WebhookCalls {
     operations
         .get("/api/v1/webhooks", Role.VIEWER, "List webhooks and whether they work")
         .givesPageOf(Webhook.class)
-        .by(call -> new Items<>(webhooks.stream().map(WebhookCalls::told).toList(), null));
+        .of(Place.listed(Webhook.class))
+        .by(call -> new Items<>(webhooks.stream().map(this::told).toList(), null));
   }
 
-  private static Webhook told(io.relais.broker.webhook.Webhook one) {
+  private Webhook told(io.relais.broker.webhook.Webhook one) {
     WebhookState state = one.state();
     return new Webhook(
         one.settings().name(),
@@ -38,6 +41,7 @@ final class WebhookCalls {
         state.droppedFailed(),
         state.droppedRefused(),
         state.lastError(),
-        state.lastErrorMillis() == 0 ? null : Instant.ofEpochMilli(state.lastErrorMillis()));
+        state.lastErrorMillis() == 0 ? null : Instant.ofEpochMilli(state.lastErrorMillis()),
+        node);
   }
 }

@@ -20,7 +20,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -32,6 +35,9 @@ import tools.jackson.databind.JsonNode;
 ///
 /// Owner: any thread, once it has a token.
 public final class ApiClient implements AutoCloseable {
+  /// In a cluster, this header names the node that has received the request.
+  public static final String NODE_HEADER = "Relais-Node";
+
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration LONG_PATIENCE = Duration.ofMinutes(5);
   private static final String DATA = "data:";
@@ -40,6 +46,9 @@ public final class ApiClient implements AutoCloseable {
   private final URI base;
   private final HttpClient http;
   private @Nullable String token;
+  private volatile @Nullable String node;
+  private volatile boolean cluster;
+  private final Set<String> missing = new ConcurrentSkipListSet<>();
 
   /// @param base like `http://127.0.0.1:18083`
   public ApiClient(URI base) {
@@ -61,6 +70,21 @@ public final class ApiClient implements AutoCloseable {
   public ApiClient withToken(String said) {
     token = said;
     return this;
+  }
+
+  /// @param name the only node of the cluster that calls ask from now on; null: all nodes
+  public void askOnly(@Nullable String name) {
+    node = name;
+  }
+
+  /// Whether the last answer came from a cluster.
+  public boolean isCluster() {
+    return cluster;
+  }
+
+  /// The nodes that were missing in any answer so far.
+  public List<String> missing() {
+    return List.copyOf(missing);
   }
 
   /// Signs in; calls have the session's token from now on.
@@ -91,7 +115,13 @@ public final class ApiClient implements AutoCloseable {
     if (response.statusCode() >= 300) {
       throw failure(response.statusCode(), response.body());
     }
-    return response.body().length == 0 ? null : Json.MAPPER.readTree(response.body());
+    cluster = response.headers().firstValue(NODE_HEADER).isPresent();
+    if (response.body().length == 0) {
+      return null;
+    }
+    JsonNode answer = Json.MAPPER.readTree(response.body());
+    answer.path("missing").forEach(name -> missing.add(name.asString()));
+    return answer;
   }
 
   /// Sends a file as it is.
@@ -112,7 +142,10 @@ public final class ApiClient implements AutoCloseable {
   }
 
   private HttpRequest.Builder request(String method, String path, @Nullable Object body) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path));
+    String only = node;
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(
+            base.resolve(only == null ? path : path(path, Map.of("node", only))));
     if (token != null) {
       request.header("Authorization", "Bearer " + token);
     }

@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 /// @param clientId who did not get it, or the filter of a shared group; null: nobody in particular
 /// @param publisher its client id; null: the broker itself
 public record Drop(
+    String id,
     Instant time,
     String reason,
     String topic,
     @Nullable String clientId,
     @Nullable String publisher,
     int qos,
-    int payloadBytes) {}
+    int payloadBytes,
+    String node) {}

@@ -1,12 +1,18 @@
 package io.relais.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /// How metrics were.
 ///
 /// @param stepSeconds between points
-public record History(int stepSeconds, List<Series> series) {
+/// @param missing nodes of the cluster that did not answer; null: none
+public record History(
+    int stepSeconds,
+    List<Series> series,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {
   public History {
     series = List.copyOf(series);
   }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param endsAt null: not as long as the client is connected, or never
 /// @param queuedMessages with those in flight
 /// @param will whether a will waits
+/// @param node to which the client is connected; null: it is offline
 public record KeptSession(
     String clientId,
     boolean connected,
@@ -17,4 +18,5 @@ public record KeptSession(
     int subscriptions,
     int queuedMessages,
     long queuedBytes,
-    boolean will) {}
+    boolean will,
+    @Nullable String node) {}

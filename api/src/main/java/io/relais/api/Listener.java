@@ -12,4 +12,5 @@ public record Listener(
     String bind,
     String address,
     boolean allowAnonymous,
-    int connections) {}
+    int connections,
+    String node) {}

@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 ///   yet)
 /// @param address where it is reached by other nodes; of a single node where its API is
 /// @param lag how many log entries the node has not applied yet; null: it does not answer
+/// @param leaderChanges how often the node has seen a new leader since it started. Null, like the
+///   figures after it: the node does not answer, or has not measured it
+/// @param replicationMillisP99 how long changes of this node took in the last 10 s until a majority
+///   had them and the node had applied them
 public record Node(
     String id,
     @Nullable String version,
@@ -18,4 +22,9 @@ public record Node(
     @Nullable String address,
     int connections,
     long uptimeSeconds,
-    @Nullable Long lag) {}
+    @Nullable Long lag,
+    @Nullable Long leaderChanges,
+    @Nullable Double replicationMillisP99,
+    @Nullable Double messagesReceivedPerSecond,
+    @Nullable Double messagesSentPerSecond,
+    @Nullable Double cpuPercent) {}

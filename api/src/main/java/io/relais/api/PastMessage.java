@@ -19,7 +19,8 @@ public record PastMessage(
     @Nullable Integer packetId,
     int payloadBytes,
     String outcome,
-    @Nullable List<Step> steps) {
+    @Nullable List<Step> steps,
+    String node) {
 
   /// @param afterMicroseconds since the message came
   public record Step(long afterMicroseconds, String step, String outcome, String detail) {}

@@ -1,5 +1,6 @@
 package io.relais.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,8 +9,13 @@ import org.jspecify.annotations.Nullable;
 /// @param checkedSubscriptions that stand now
 /// @param checkedPublishes messages of late, as far as they were noted down
 /// @param truncated not all was looked at, or more would change than is given
+/// @param missing nodes of the cluster that did not answer; null: none
 public record RulesTried(
-    int checkedSubscriptions, int checkedPublishes, boolean truncated, List<AccessChange> changes) {
+    int checkedSubscriptions,
+    int checkedPublishes,
+    boolean truncated,
+    List<AccessChange> changes,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {
   public RulesTried {
     changes = List.copyOf(changes);
   }

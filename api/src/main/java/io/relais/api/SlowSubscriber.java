@@ -19,4 +19,5 @@ public record SlowSubscriber(
     int inFlightMessages,
     long queueGrowth,
     double queueGrowthPerSecond,
-    Instant lastAt) {}
+    Instant lastAt,
+    String node) {}

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param filter as the client wrote it
 /// @param subscriptionId of MQTT 5.0; null: none
+/// @param node to which the client is connected; null: it is offline
 public record Subscription(
     String clientId,
     String filter,
@@ -13,4 +14,5 @@ public record Subscription(
     boolean noLocal,
     boolean retainAsPublished,
     int retainHandling,
-    @Nullable Integer subscriptionId) {}
+    @Nullable Integer subscriptionId,
+    @Nullable String node) {}

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param text the packet in words, or a sentence
 /// @param payload its beginning; null: not asked for
 /// @param encoding of the payload
+/// @param node where it happened; null: there is no cluster
 public record TimelineEntry(
     Instant time,
     String clientId,
@@ -27,7 +28,8 @@ public record TimelineEntry(
     @Nullable String topic,
     String text,
     @Nullable String payload,
-    @Nullable Encoding encoding) {
+    @Nullable Encoding encoding,
+    @Nullable String node) {
 
   /// As a line for people, without control characters.
   public String line() {
@@ -37,7 +39,10 @@ public record TimelineEntry(
           case OUT -> "<";
           case NOTE -> "-";
         };
-    String who = clientId + (address.isEmpty() ? "" : " " + address);
+    String who =
+        (node == null ? "" : "[" + node + "] ")
+            + clientId
+            + (address.isEmpty() ? "" : " " + address);
     String line = "%s %s %s %s".formatted(time, who, arrow, text);
     String all = payload == null ? line : line + " " + payload;
     return all.replaceAll("\\p{Cntrl}", "\uFFFD");

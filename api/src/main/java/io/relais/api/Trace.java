@@ -1,6 +1,8 @@
 package io.relais.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A recording of what a client, a user, an address did, or of what became of messages.
@@ -12,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param bytes of the recording so far
 /// @param dropped entries that came faster than they could be written
 /// @param by the account or key that began it
-/// @param node the node that records. Only this node can stop the trace and return the recording.
-///   Null: an older version created the trace
+/// @param node the node that records; null: several do
+/// @param missing nodes of the cluster that did not answer; null: none
 public record Trace(
     String name,
     @Nullable String clientId,
@@ -31,4 +33,5 @@ public record Trace(
     long bytes,
     long dropped,
     String by,
-    @Nullable String node) {}
+    @Nullable String node,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {}

@@ -26,4 +26,5 @@ public record Webhook(
     long droppedFailed,
     long droppedRefused,
     @Nullable String lastError,
-    @Nullable Instant lastErrorAt) {}
+    @Nullable Instant lastErrorAt,
+    String node) {}

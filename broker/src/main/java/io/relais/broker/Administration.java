@@ -53,7 +53,7 @@ public final class Administration {
     desk = new Desk(services);
     clients = new Clients(services, desk);
     subscriptions = new Subscriptions(services, desk, clients);
-    messages = new Messages(services, desk, subscriptions);
+    messages = new Messages(services, desk);
     history = new History(services, desk);
     access = new AccessControl(services, desk);
     measurements = new Measurements(services, desk, counters, listenerCounters);

@@ -146,23 +146,12 @@ public final class Clients {
   }
 
   /// The node to which a client is connected; null: it is offline or unknown.
-  public CompletableFuture<@Nullable String> nodeOf(String clientId) {
-    return services.directory().get(clientId) != null
-        ? CompletableFuture.completedFuture(services.store().node())
-        : desk.keptSessions(List.of(clientId))
-            .thenApply(
-                kept -> {
-                  KeptSession session = kept.get(clientId);
-                  return session == null ? null : session.owner();
-                });
+  public @Nullable String nodeOf(String clientId) {
+    return services.nodeOf(clientId);
   }
 
   public int connectedCount() {
     return services.directory().size();
-  }
-
-  public boolean isConnected(String clientId) {
-    return services.directory().get(clientId) != null;
   }
 
   /// Closes a client's connection.
@@ -208,8 +197,10 @@ public final class Clients {
     Predicate<String> all =
         id ->
             services.store().hasSession(id)
+                // A cluster also stores which node has a transient session.
+                && (!services.store().isShared() || services.store().isPersistent(id))
                 && wanted.test(id)
-                && (connected == null || connected == isConnected(id));
+                && (connected == null || connected == (nodeOf(id) != null));
     List<String> ids = ids(all, after, limit + 1);
     List<String> some = ids.subList(0, Math.min(limit, ids.size()));
     String next = ids.size() > limit ? some.getLast() : null;

@@ -49,12 +49,12 @@ final class Desk implements AutoCloseable {
     return answer;
   }
 
-  /// Reads the state after everything that was submitted before.
+  /// Reads the state. In a cluster, commands without an outcome may not be in it yet.
   <T> CompletableFuture<T> askState(Function<KeptState, T> question) {
     var answer = new CompletableFuture<T>();
     execute(
         () -> {
-          lane.look(question, answer::complete);
+          lane.lookNow(question, answer::complete);
           lane.flush();
         });
     return answer;

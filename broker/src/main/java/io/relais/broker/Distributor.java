@@ -93,6 +93,7 @@ final class Distributor {
 
   /// Sends a message of another node to the subscribers on this one.
   void distributeFromNode(Route route) {
+    delivery.follow(PublishTracing.resume(loop, delivery, route));
     tap(route, false);
     sendToLoops(route, false);
   }
@@ -233,14 +234,14 @@ final class Distributor {
 
   /// Publishes a message of the broker that is not stored, such as an event.
   void publish(Message own) {
-    Route route = begin(own, false);
+    Route route = begin(own, false, true);
     distribute(route, choose(route), false);
     delivery.end();
   }
 
   /// Publishes a message of the broker after it was stored.
   void publishStored(Message own, ChosenMembers chosen) {
-    distribute(begin(own, true), chosen, true);
+    distribute(begin(own, true, true), chosen, true);
     delivery.end();
   }
 
@@ -249,7 +250,7 @@ final class Distributor {
   /// @param queued shared groups that already have it in their queue
   /// @param once whether this node does what must happen only once
   void publishFromState(Message own, List<SubscriptionFilter> queued, boolean once) {
-    Route route = begin(own, true);
+    Route route = begin(own, true, once);
     ChosenMembers chosen = once ? choose(route, queued) : ChosenMembers.NOBODY;
     distributeHere(route, chosen, true, once);
     sendToChosenNodes(chosen);
@@ -262,7 +263,7 @@ final class Distributor {
   /// @param unknown whether that node did not know a group, so that a member on this one gets it
   void publishFromNode(
       Message stored, List<SubscriptionFilter> chosen, Predicate<SubscriptionFilter> unknown) {
-    Route route = begin(stored, true);
+    Route route = begin(stored, true, false);
     List<Subscription> members = new ArrayList<>(route.groups().length);
     for (SharedGroup group : route.groups()) {
       Subscription member =
@@ -288,11 +289,16 @@ final class Distributor {
   }
 
   /// Makes a message the loop's current one.
-  private Route begin(Message own, boolean stored) {
+  ///
+  /// @param once whether this node does what must happen only once in a cluster
+  private Route begin(Message own, boolean stored, boolean once) {
     loop.updateTime();
     Route route = loop.routes().of(own.topic(), own.topicBytes());
     delivery.begin(own, loop.nowMillis());
-    delivery.follow(PublishTracing.beginOwn(loop, delivery, route, stored));
+    delivery.follow(
+        once
+            ? PublishTracing.beginOwn(loop, delivery, route, stored)
+            : PublishTracing.resume(loop, delivery, route));
     return route;
   }
 

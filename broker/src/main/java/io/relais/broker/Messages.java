@@ -17,26 +17,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread.
 public final class Messages {
-  /// What happened to a message that an operator has published.
-  ///
-  /// @param matched the number of matching sessions, including those of disconnected clients, and
-  ///   one for each shared group
-  public record Published(int matched, AckLevel level) {}
-
   private final Services services;
   private final Desk desk;
-  private final Subscriptions subscriptions;
 
-  Messages(Services services, Desk desk, Subscriptions subscriptions) {
+  Messages(Services services, Desk desk) {
     this.services = services;
     this.desk = desk;
-    this.subscriptions = subscriptions;
   }
 
   /// Publishes a message. Access rules do not apply.
   ///
   /// @return fails with [Administration.Refused] if the store refuses the message
-  public CompletableFuture<Published> publish(Message message) {
+  public CompletableFuture<AckLevel> publish(Message message) {
     DelayedTopic delayed = DelayedTopic.parse(message.topic());
     if (delayed != null) {
       return delay(message, delayed);
@@ -47,18 +39,14 @@ public final class Messages {
     if (Topics.isReserved(message.topic())) {
       return refused(ReasonCode.NOT_AUTHORIZED, "only the broker publishes there");
     }
-    return subscriptions
-        .recipients(message.topic())
-        .thenCompose(
-            recipients ->
-                send(message).thenApply(level -> new Published(recipients.count(), level)));
+    return send(message);
   }
 
-  private static CompletableFuture<Published> refused(ReasonCode reason, String why) {
+  private static CompletableFuture<AckLevel> refused(ReasonCode reason, String why) {
     return CompletableFuture.failedFuture(new Administration.Refused(reason, why));
   }
 
-  private CompletableFuture<Published> delay(Message message, DelayedTopic delayed) {
+  private CompletableFuture<AckLevel> delay(Message message, DelayedTopic delayed) {
     long millis = delayed.seconds() * 1000;
     long dueMillis = services.store().logTimeMillis() + millis;
     return desk.submit(
@@ -66,7 +54,7 @@ public final class Messages {
         .thenApply(
             outcome -> {
               Administration.Refused.throwIf(outcome);
-              return new Published(0, AckLevel.of(services.store()));
+              return AckLevel.of(services.store());
             });
   }
 

@@ -44,6 +44,7 @@ final class PublishTracing {
       if (route.isEmpty()) {
         trace.add("match", "no-subscriber", "no subscription matches '" + route.topic() + "'");
       }
+      otherNodes(trace, route);
       if (message.retain()) {
         trace.add("retain", "kept", "stored as the retained message of '" + route.topic() + "'");
       }
@@ -62,10 +63,30 @@ final class PublishTracing {
       return null;
     }
     MessageTrace trace = begin(loop, message, route, 0);
+    otherNodes(trace, route);
     if (stored && route.hasPersistents()) {
       trace.queued();
     }
     return trace;
+  }
+
+  /// Continues the trace of a message of another node.
+  ///
+  /// @return null if nobody watches its topic
+  static @Nullable MessageTrace resume(Loop loop, Delivery message, Route route) {
+    return route.watches().length == 0
+        ? null
+        : loop.traces().resume(publish(message, 0), route.watches());
+  }
+
+  private static void otherNodes(MessageTrace trace, Route route) {
+    if (route.hasOtherNodes()) {
+      trace.delivered();
+      trace.add(
+          "deliver",
+          "sent",
+          "offered to the subscribers on " + String.join(", ", route.otherNodes()));
+    }
   }
 
   private static MessageTrace begin(Loop loop, Delivery message, Route route, int packetId) {
@@ -192,7 +213,7 @@ final class PublishTracing {
       if (subscriptions.isEmpty()) {
         continue;
       }
-      boolean connected = services.directory().get(one.getKey()) != null;
+      boolean connected = services.nodeOf(one.getKey()) != null;
       int most = subscriptions.stream().mapToInt(StoredSubscription::qos).max().orElse(0);
       int qos = Math.min(most, trace.qos());
       if (qos == 0 && connected) {

@@ -7,6 +7,8 @@ import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The subscribers of a topic. It is valid until one of the two subscription trees changes.
@@ -67,6 +69,18 @@ record Route(
   /// Whether clients of other nodes subscribe to the topic.
   boolean hasOtherNodes() {
     return nodes.length > 0 || remoteGroups.length > 0;
+  }
+
+  /// The names of these nodes.
+  Set<String> otherNodes() {
+    Set<String> names = new TreeSet<>();
+    for (RemoteNode node : nodes) {
+      names.add(node.name);
+    }
+    for (RemoteGroup group : remoteGroups) {
+      group.elsewhere().forEach(members -> names.add(members.node().name));
+    }
+    return names;
   }
 
   boolean isEmpty() {

@@ -11,6 +11,7 @@ import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// Everything that the connections of a broker share. Immutable.
 ///
@@ -82,5 +83,14 @@ record Services(
                 });
       }
     }
+  }
+
+  /// The node to which a client is connected; null: it is offline or unknown.
+  @Nullable String nodeOf(String clientId) {
+    if (directory().get(clientId) != null) {
+      return store().node();
+    }
+    String owner = store().ownerOf(clientId);
+    return store().node().equals(owner) ? null : owner;
   }
 }

@@ -262,8 +262,21 @@ public final class Subscriptions {
 
   // ---- by topic
 
+  /// The other nodes that have subscribers for a topic.
+  public Set<String> otherNodes(String topic) {
+    return services
+        .loops()
+        .getFirst()
+        .router()
+        .route(topic, Message.topicBytes(topic))
+        .otherNodes();
+  }
+
   /// Who would get a message on this topic.
-  public CompletableFuture<Recipients> recipients(String topic) {
+  ///
+  /// @param withStored selects, by client ID, the stored sessions to add to the clients of this
+  ///   node
+  public CompletableFuture<Recipients> recipients(String topic, Predicate<String> withStored) {
     Route route = services.loops().getFirst().router().route(topic, Message.topicBytes(topic));
     Map<String, List<StoredSubscription>> found = new LinkedHashMap<>();
     CompletableFuture<Map<String, List<StoredSubscription>>> all =
@@ -283,7 +296,14 @@ public final class Subscriptions {
         desk.askState(state -> state.matching(topic)),
         (connected, stored) -> {
           Map<String, List<StoredSubscription>> sessions = new LinkedHashMap<>(connected);
-          stored.sessions().forEach(sessions::putIfAbsent);
+          stored
+              .sessions()
+              .forEach(
+                  (id, matching) -> {
+                    if (withStored.test(id)) {
+                      sessions.putIfAbsent(id, matching);
+                    }
+                  });
           Set<SubscriptionFilter> groups = new HashSet<>(stored.groups());
           for (SharedGroup group : route.groups()) {
             groups.add(group.filter);

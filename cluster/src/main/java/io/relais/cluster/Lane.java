@@ -48,6 +48,10 @@ public interface Lane {
   /// It must be quick, because the applier waits for it.
   <T> void look(Function<KeptState, T> question, Consumer<T> answer);
 
+  /// Like [#look], but in a cluster it does not wait for commands that are on their way. So it also
+  /// works without a majority.
+  <T> void lookNow(Function<KeptState, T> question, Consumer<T> answer);
+
   void flush();
 
   /// Whether so many requests are waiting that connections should stop reading from publishers.

@@ -22,6 +22,7 @@ final class NodeState {
   final State state;
   final LateEffects effects = new LateEffects();
   final SyncTimes syncs = new SyncTimes();
+  final Replication replication = new Replication();
   private volatile long startMillis;
   private final long startNanos;
 

@@ -330,6 +330,7 @@ final class ReplicatedOrder implements Order {
         LOG.warn(
             "No node leads the cluster: nothing is acknowledged until a majority agrees on one");
       } else {
+        own.replication.onLeader(now);
         LOG.info("{} leads the cluster", now.equals(node) ? "This node" : now);
       }
     }
@@ -419,8 +420,8 @@ final class ReplicatedOrder implements Order {
     return isAwaited || hasRead;
   }
 
-  /// Takes the requests that have arrived. Pages of queues are read at once, even if an entry is on
-  /// its way.
+  /// Takes the requests that have arrived. Some questions are answered at once, even if an entry is
+  /// on its way.
   ///
   /// @return whether any were
   private boolean gather() {
@@ -430,7 +431,7 @@ final class ReplicatedOrder implements Order {
     }
     List<Request> pages = new ArrayList<>();
     for (Request request : fresh) {
-      if (request instanceof Read<?> read && read.isOfQueue) {
+      if (request instanceof Read<?> read && read.isImmediate) {
         pages.add(request);
       } else {
         gathered.add(request);
@@ -563,6 +564,7 @@ final class ReplicatedOrder implements Order {
     if (isRepeated) {
       beginAgain(waiting);
     } else {
+      own.replication.onApplied(System.nanoTime() - waiting.madeNanos);
       own.ask(waiting.requests);
       sent = null;
       requests.onApplied(waiting.requests);

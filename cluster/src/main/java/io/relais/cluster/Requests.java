@@ -174,21 +174,21 @@ final class Requests {
   }
 
   /// A question about the state. It is answered after the commands of its batch, so it sees
-  /// everything that was submitted before. In a cluster, a page of a session's queue does not wait
-  /// for these commands.
+  /// everything that was submitted before. In a cluster, an immediate question does not wait for
+  /// these commands.
   static final class Read<T> extends Request {
     private final Function<? super State, T> question;
     private final Consumer<T> listener;
-    final boolean isOfQueue; // of a session, whose reader goes on where it was
+    final boolean isImmediate;
     private @Nullable T found;
 
     private Read(
         LoopLane lane,
-        boolean isOfQueue,
+        boolean isImmediate,
         Function<? super State, T> question,
         Consumer<T> listener) {
       super(lane);
-      this.isOfQueue = isOfQueue;
+      this.isImmediate = isImmediate;
       this.question = question;
       this.listener = listener;
     }
@@ -262,6 +262,11 @@ final class Requests {
     @Override
     public <T> void look(Function<KeptState, T> question, Consumer<T> answer) {
       read(question, answer);
+    }
+
+    @Override
+    public <T> void lookNow(Function<KeptState, T> question, Consumer<T> answer) {
+      gathered.add(new Read<>(this, true, question, answer));
     }
 
     private <T> void read(Function<? super State, T> question, Consumer<T> answer) {

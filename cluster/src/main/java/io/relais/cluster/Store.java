@@ -123,6 +123,16 @@ public final class Store implements AutoCloseable {
     return own.state.hasSession(clientId);
   }
 
+  /// Whether the client has a session that outlives its connection. Any thread.
+  public boolean isPersistent(String clientId) {
+    return own.state.isPersistent(clientId);
+  }
+
+  /// The node that has claimed the session of a client; null: none. Any thread.
+  public @Nullable String ownerOf(String clientId) {
+    return own.state.ownerOf(clientId);
+  }
+
   /// The subscriptions of persistent sessions. Any thread.
   public DurableSubscriptions durable() {
     return own.state.durable();
@@ -204,6 +214,11 @@ public final class Store implements AutoCloseable {
   /// Any thread.
   public SyncTimes syncs() {
     return own.syncs;
+  }
+
+  /// Any thread.
+  public Replication replication() {
+    return own.replication;
   }
 
   /// Copies the store while it is in use. Any thread. This takes as long as the disk needs.

@@ -241,12 +241,13 @@ public final class Relais implements AutoCloseable {
         configuration.admin().password(),
         version,
         Settings.tls(configuration.admin().tls()),
-        () -> listeners.serving().stream().map(Relais::told).toList(),
+        () ->
+            listeners.serving().stream().map(one -> told(one, configuration.node().id())).toList(),
         live,
         Watched.of(live, onDisk));
   }
 
-  private static Listener told(Serving serving) {
+  private static Listener told(Serving serving, String node) {
     ListenerConfiguration listener = serving.listener();
     return new Listener(
         listener.name(),
@@ -256,7 +257,8 @@ public final class Relais implements AutoCloseable {
             ? new HostPort(internet.getAddress().getHostAddress(), internet.getPort()).toString()
             : listener.bind(),
         listener.allowAnonymous(),
-        serving.connections());
+        serving.connections(),
+        node);
   }
 
   /// The address of the API.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// All sessions by client id, in memory and in the tables. How they begin and end is up to
 /// [SessionLifecycle].
 ///
-/// Owner: the applier. Any thread may ask [#isKept] and [#clientIds].
+/// Owner: the applier. Any thread may ask [#isKept], [#isPersistent], [#ownerOf] and [#clientIds].
 final class Sessions {
   private final Batch batch;
   private final Usage usage;
@@ -72,6 +72,16 @@ final class Sessions {
 
   boolean isKept(String clientId) {
     return byClient.containsKey(clientId);
+  }
+
+  boolean isPersistent(String clientId) {
+    StoredSession session = byClient.get(clientId);
+    return session != null && session.persistent;
+  }
+
+  @Nullable String ownerOf(String clientId) {
+    StoredSession session = byClient.get(clientId);
+    return session == null ? null : session.owner;
   }
 
   Set<String> clientIds() {

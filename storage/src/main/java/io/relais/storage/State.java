@@ -323,6 +323,14 @@ public final class State implements KeptState, AutoCloseable {
     return sessions.isKept(clientId);
   }
 
+  public boolean isPersistent(String clientId) {
+    return sessions.isPersistent(clientId);
+  }
+
+  public @Nullable String ownerOf(String clientId) {
+    return sessions.ownerOf(clientId);
+  }
+
   /// The clients with a session or a will, in no particular order. The set changes with the state.
   public Set<String> clientIds() {
     return sessions.clientIds();

@@ -35,7 +35,7 @@ final class StoredSession {
   final boolean persistent;
   final Queue queue;
   long epoch;
-  @Nullable String owner;
+  volatile @Nullable String owner;
   long incarnation;
   long expirySeconds;
   int window = 1;

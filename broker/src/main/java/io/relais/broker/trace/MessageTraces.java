@@ -61,6 +61,11 @@ public final class MessageTraces {
     return trace;
   }
 
+  /// For a message that another node remembers. Only the watches get its steps on this node.
+  public MessageTrace resume(TracedPublish publish, Watch[] watches) {
+    return new MessageTrace(timeline, publish, watches);
+  }
+
   public MessageTrace refused(TracedPublish publish, Watch[] watches) {
     leftOfRefused = Math.max(0, leftOfRefused - 1);
     var trace = new MessageTrace(timeline, publish, watches);

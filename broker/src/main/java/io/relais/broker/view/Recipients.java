@@ -16,9 +16,4 @@ public record Recipients(
   /// @param connected whether the client is connected now
   public record Recipient(
       String clientId, List<StoredSubscription> subscriptions, boolean connected) {}
-
-  /// How many sessions get it. Each group counts as one.
-  public int count() {
-    return sessionCount + groups.size();
-  }
 }

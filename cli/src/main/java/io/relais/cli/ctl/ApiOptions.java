@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +57,12 @@ final class ApiOptions {
   @Option(names = "--json", description = "Print the answer of the API as JSON.")
   boolean json;
 
+  @Option(
+      names = "--node",
+      paramLabel = "NODE",
+      description = "In a cluster, ask only this node. Not for data that all nodes share.")
+  @Nullable String node;
+
   private @Nullable String password;
 
   /// What asks in one run of the program.
@@ -71,12 +78,12 @@ final class ApiOptions {
     String key = System.getenv("RELAIS_KEY");
     try (var api = client()) {
       if (key != null && user == null) {
-        work.with(api.withToken(key));
+        run(work, api.withToken(key));
         return 0;
       }
       Session session = api.signIn(user == null ? "admin" : user, password());
       try {
-        work.with(api);
+        run(work, api);
       } catch (IOException | RuntimeException e) {
         if (session.passwordChangeRequired() && !command.name().equals("password")) {
           command
@@ -90,6 +97,26 @@ final class ApiOptions {
       }
       api.call("DELETE", "/api/v1/session", null);
       return 0;
+    }
+  }
+
+  private void run(Work work, ApiClient api) throws IOException {
+    api.askOnly(node);
+    try {
+      work.with(api);
+    } finally {
+      api.askOnly(null);
+    }
+    warnOfMissing(api.missing());
+  }
+
+  private void warnOfMissing(List<String> nodes) {
+    if (!nodes.isEmpty()) {
+      PrintWriter err = command.commandLine().getErr();
+      err.println(
+          "relais: %s did not answer, so this is incomplete; see 'relais ctl cluster status'"
+              .formatted(String.join(", ", nodes)));
+      err.flush();
     }
   }
 
@@ -112,6 +139,14 @@ final class ApiOptions {
         (kind, data) -> {
           if (kind.equals("end")) {
             why[0] = ": " + Json.MAPPER.readTree(data).path("reason").asString("");
+          } else if (kind.equals("missing")) {
+            warnOfMissing(
+                Json.MAPPER
+                    .readTree(data)
+                    .path("missing")
+                    .valueStream()
+                    .map(JsonNode::asString)
+                    .toList());
           } else {
             event.accept(kind, data);
           }
@@ -175,7 +210,16 @@ final class ApiOptions {
   /// Prints the first items of a list as a table of these fields.
   int list(String path, Map<String, ? extends @Nullable Object> query, int most, String... columns)
       throws IOException {
-    return run(api -> print(Lists.first(api, path, query, most), columns));
+    return run(
+        api -> {
+          Lists.First first = Lists.first(api, path, query, most);
+          List<String> shown = new ArrayList<>(List.of(columns));
+          if (api.isCluster()
+              && first.items().valueStream().anyMatch(one -> one.hasNonNull("node"))) {
+            shown.add(1, "node");
+          }
+          print(first, shown.toArray(String[]::new));
+        });
   }
 
   /// Prints the beginning of a list, and says so where it is not all.

@@ -274,7 +274,7 @@ final class InsightCommands {
   @Command(
       name = "metrics",
       mixinStandardHelpOptions = true,
-      description = "Shows the metrics of the node.")
+      description = "Shows the metrics of the node, or of the whole cluster.")
   static final class Metrics implements Callable<Integer> {
     @Mixin ApiOptions options = new ApiOptions();
 

@@ -1,6 +1,7 @@
 package io.relais.systemtests.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.api.Json;
 import io.relais.systemtests.EmbeddedRelais;
@@ -104,6 +105,13 @@ public final class Api implements AutoCloseable {
 
   public Answer get(String path) {
     return send("GET", path, null);
+  }
+
+  /// Asks until no node of the cluster is missing. On a busy machine, a node can be late.
+  public Answer whole(String path) {
+    return await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> get(path).is(200), answer -> !answer.content().has("missing"));
   }
 
   public Answer post(String path, String body) {

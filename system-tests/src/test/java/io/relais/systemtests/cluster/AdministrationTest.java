@@ -91,13 +91,13 @@ class AdministrationTest {
     clientsHere.open(MQTT_5).connect(id + "-here");
 
     for (Api node : List.of(here, there)) {
-      JsonNode listed = node.get("/api/v1/clients?filter=" + id).get("items");
+      JsonNode listed = node.whole("/api/v1/clients?filter=" + id).get("items");
       assertThat(listed).hasSize(2);
       assertThat(listed.get(0).get("node").stringValue()).isEqualTo("n3");
       assertThat(listed.get(0).get("address").stringValue()).startsWith("127.0.0.1:");
       assertThat(listed.get(1).get("node").stringValue()).isEqualTo("n1");
       assertThat(node.get("/api/v1/clients/" + id).text("protocol")).isEqualTo("5.0");
-      assertThat(node.get("/api/v1/subscriptions?clientId=" + id).get("items")).hasSize(1);
+      assertThat(node.whole("/api/v1/subscriptions?clientId=" + id).get("items")).hasSize(1);
     }
     assertThat(here.get("/api/v1/clients?node=n3&filter=" + id).get("items")).hasSize(1);
 
@@ -214,17 +214,6 @@ class AdministrationTest {
     return StreamSupport.stream(api.get("/api/v1/alarms").get("items").spliterator(), false)
         .map(one -> one.get("name").stringValue() + " of " + one.get("node").stringValue())
         .toList();
-  }
-
-  @Test
-  void a_trace_is_listed_everywhere_and_read_where_it_was_recorded() {
-    here.post("/api/v1/traces", json("{'name': 'one', 'topic': 'a'}")).is(201);
-
-    await().until(() -> there.get("/api/v1/traces/one").status() == 200);
-    assertThat(there.get("/api/v1/traces/one/download").is(409).body()).contains("n1");
-    here.get("/api/v1/traces/one/download").is(200);
-    there.delete("/api/v1/traces/one").is(204);
-    await().until(() -> here.get("/api/v1/traces/one").status() == 404);
   }
 
   /// What a webhook gets.

@@ -31,6 +31,7 @@ class EveryPageTest {
   static final List<String> PAGES =
       List.of(
           "/",
+          "/nodes",
           "/clients",
           "/clients/boiler-1",
           "/clients/boiler-1?tab=queue",

@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Pages of several nodes become pages of one list.
-class AllNodesTest {
-  private static final Place.Everywhere<String> WORDS =
-      new Place.Everywhere<>(String.class, word -> word, (one, other) -> one);
+class ListOrderTest {
+  private static final ListOrder<String> WORDS = ListOrder.ascending(word -> word);
 
   @Test
   void page_after_page_brings_each_item_once() {
@@ -40,8 +39,7 @@ class AllNodesTest {
       do {
         String from = after;
         Items<String> page =
-            AllNodes.merge(
-                WORDS, nodes.stream().map(node -> page(node, from, limit)).toList(), limit, null);
+            WORDS.merge(nodes.stream().map(node -> page(node, from, limit)).toList(), limit, null);
         assertThat(page.items()).hasSizeLessThanOrEqualTo(limit);
         found.addAll(page.items());
         after = page.next() == null ? null : decoded(page.next());

@@ -1,0 +1,34 @@
+package io.relais.admin;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// What several nodes have answered to the same question.
+///
+/// @param byNode the answers, sorted by the name of the node
+/// @param refused the errors that nodes have answered instead
+/// @param missing the nodes without an answer, including those with an error; null: none
+record Gathered<A>(
+    SortedMap<String, A> byNode,
+    SortedMap<String, Failure> refused,
+    @Nullable List<String> missing) {
+
+  List<A> answers() {
+    return List.copyOf(byNode.values());
+  }
+
+  Gathered<A> with(String node, A answer) {
+    var all = new TreeMap<>(byNode);
+    all.put(node, answer);
+    return new Gathered<>(all, refused, missing);
+  }
+
+  <B> Gathered<B> map(Function<A, B> change) {
+    var all = new TreeMap<String, B>();
+    byNode.forEach((node, answer) -> all.put(node, change.apply(answer)));
+    return new Gathered<>(all, refused, missing);
+  }
+}

@@ -1,0 +1,262 @@
+package io.relais.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.api.Direction;
+import io.relais.api.Items;
+import io.relais.api.TimelineEntry;
+import io.relais.api.Trace;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Makes one trace of the parts that the nodes record with [Traces].
+///
+/// Owner: any thread that may wait. Limits: a download holds [#PIECE_BYTES] and one line for each
+/// node.
+final class WholeTraces {
+  private static final int PIECE_BYTES = 512 << 10;
+
+  private record Parts(List<Trace> all) {}
+
+  private record Piece(String name, long from) {}
+
+  private final Traces traces;
+  private final Questions questions;
+  private final Questions.Question<Trace, Boolean> start;
+  private final Questions.Question<String, Boolean> stop;
+  private final Questions.Question<Boolean, Parts> parts;
+  private final Questions.Question<Piece, byte[]> read;
+
+  WholeTraces(Traces traces, Questions questions) {
+    this.traces = traces;
+    this.questions = questions;
+    start =
+        questions.define(
+            "start-trace",
+            Trace.class,
+            Boolean.class,
+            trace -> {
+              traces.start(on(questions.self(), trace, null));
+              return true;
+            });
+    stop =
+        questions.define(
+            "stop-trace",
+            String.class,
+            Boolean.class,
+            name -> {
+              traces.stop(name);
+              return true;
+            });
+    parts = questions.define("traces", Boolean.class, Parts.class, _ -> new Parts(traces.own()));
+    read = questions.define("read-trace", Piece.class, byte[].class, this::readHere);
+  }
+
+  Trace start(Trace trace) throws IOException {
+    traces.start(trace);
+    Gathered<Boolean> others = start.askOthers(trace, Questions.PATIENTLY);
+    return on(others.byNode().isEmpty() ? trace.node() : null, trace, others.missing());
+  }
+
+  void stop(String name) {
+    traces.stop(name);
+    var _ = stop.askOthers(name, Questions.PATIENTLY); // a part that goes on is listed as running
+  }
+
+  /// All traces, by name.
+  ///
+  /// @param node only the parts of this node; null: all parts
+  Items<Trace> list(@Nullable String node) {
+    Gathered<Parts> current =
+        parts.askOthers(true, Questions.BRIEFLY).with(questions.self(), new Parts(traces.own()));
+    List<Trace> all = new ArrayList<>();
+    current.answers().forEach(one -> all.addAll(one.all));
+    for (Trace part : traces.stored()) {
+      if (!current.byNode().containsKey(nodeOf(part))) {
+        all.add(ofSilentNode(part));
+      }
+    }
+    Map<String, Trace> whole = new TreeMap<>();
+    for (Trace part : all) {
+      if (node == null || node.equals(nodeOf(part))) {
+        whole.merge(part.name(), part, WholeTraces::sum);
+      }
+    }
+    return new Items<>(List.copyOf(whole.values()), null, current.missing());
+  }
+
+  @Nullable Trace get(String name, @Nullable String node) {
+    Items<Trace> all = list(node);
+    return all.items().stream()
+        .filter(one -> one.name().equals(name))
+        .map(one -> on(one.node(), one, all.missing()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private String nodeOf(Trace part) {
+    return questions.nameInCluster() == null
+        ? questions.self()
+        : Objects.requireNonNullElse(part.node(), "unknown");
+  }
+
+  /// A node that has died cannot say that its part has ended.
+  private static Trace ofSilentNode(Trace part) {
+    Instant end = part.startedAt().plusSeconds(part.seconds());
+    return part.endedAt() == null && end.isBefore(Instant.now())
+        ? Traces.with(part, Traces.FINISHED, end, "node", 0, 0, 0)
+        : part;
+  }
+
+  /// A trace ends with its last part. But if a part has hit a limit, that is the reason to tell.
+  private static Trace sum(Trace one, Trace other) {
+    Trace last =
+        one.endedAt() == null || other.endedAt() != null && one.endedAt().isAfter(other.endedAt())
+            ? one
+            : other;
+    String firstBy = (last == one ? other : one).endedBy();
+    boolean isCut = last.endedAt() != null && ("size".equals(firstBy) || "disk".equals(firstBy));
+    Trace sum =
+        Traces.with(
+            last,
+            last.state(),
+            last.endedAt(),
+            isCut ? firstBy : last.endedBy(),
+            one.entries() + other.entries(),
+            one.bytes() + other.bytes(),
+            one.dropped() + other.dropped());
+    return on(null, sum, null);
+  }
+
+  private static Trace on(@Nullable String node, Trace trace, @Nullable List<String> missing) {
+    return new Trace(
+        trace.name(),
+        trace.clientId(),
+        trace.username(),
+        trace.address(),
+        trace.topic(),
+        trace.seconds(),
+        trace.maxBytes(),
+        trace.payloadBytes(),
+        trace.state(),
+        trace.startedAt(),
+        trace.endedAt(),
+        trace.endedBy(),
+        trace.entries(),
+        trace.bytes(),
+        trace.dropped(),
+        trace.by(),
+        node,
+        missing);
+  }
+
+  // ---- downloading
+
+  /// The nodes that have a part of a trace.
+  List<String> nodesOf(String name) {
+    return traces.stored().stream()
+        .filter(one -> one.name().equals(name))
+        .map(this::nodeOf)
+        .toList();
+  }
+
+  /// Writes the entries of these nodes in the order of their times, one on each line.
+  void write(
+      String name, List<String> nodes, Function<TimelineEntry, String> line, OutputStream out)
+      throws IOException {
+    record Next(TimelineEntry entry, PartReader from) {}
+    var heads = new PriorityQueue<Next>(Comparator.comparing(next -> next.entry.time()));
+    Consumer<PartReader> advance =
+        part -> {
+          TimelineEntry entry = part.next();
+          if (entry != null) {
+            heads.add(new Next(entry, part));
+          }
+        };
+    nodes.forEach(node -> advance.accept(new PartReader(name, node)));
+    for (Next next; (next = heads.poll()) != null; ) {
+      out.write((line.apply(next.entry) + "\n").getBytes(UTF_8));
+      advance.accept(next.from);
+    }
+  }
+
+  private byte[] readHere(Piece piece) throws IOException {
+    return traces.read(piece.name, piece.from, PIECE_BYTES);
+  }
+
+  /// Reads the recording of one node, piece by piece.
+  private final class PartReader {
+    private final String name;
+    private final String node;
+    private byte[] piece = {};
+    private int at;
+    private long fetched;
+    private boolean isLastPiece;
+
+    PartReader(String name, String node) {
+      this.name = name;
+      this.node = node;
+    }
+
+    /// If the node fails, the last entry says so.
+    ///
+    /// @return null at the end. A line that is still being written is left out
+    @Nullable TimelineEntry next() {
+      var line = new ByteArrayOutputStream();
+      while (true) {
+        int from = at;
+        while (at < piece.length && piece[at] != '\n') {
+          at++;
+        }
+        line.write(piece, from, at - from);
+        if (at < piece.length) {
+          at++;
+          return Questions.READER.forType(TimelineEntry.class).readValue(line.toByteArray());
+        }
+        if (isLastPiece) {
+          return null;
+        }
+        try {
+          fetch();
+        } catch (IOException | Failure e) {
+          isLastPiece = true;
+          String text = "entries of the node '%s' are missing: %s".formatted(node, e.getMessage());
+          return new TimelineEntry(
+              Instant.now(),
+              "",
+              null,
+              "",
+              Direction.NOTE,
+              null,
+              0,
+              null,
+              null,
+              text,
+              null,
+              null,
+              node);
+        }
+      }
+    }
+
+    private void fetch() throws IOException {
+      var wanted = new Piece(name, fetched);
+      piece = node.equals(questions.self()) ? readHere(wanted) : read.ask(node, wanted);
+      at = 0;
+      fetched += piece.length;
+      isLastPiece = piece.length < PIECE_BYTES;
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.relais.cluster;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Measures how well the log of a cluster works for this node.
+///
+/// Owner: the applier. Any thread may read it.
+public final class Replication {
+  private final TimeCounts times = new TimeCounts();
+  private final AtomicLong entries = new AtomicLong();
+  private final AtomicLong nanos = new AtomicLong();
+  private final AtomicLong leaderChanges = new AtomicLong();
+  private @Nullable String leader;
+
+  Replication() {}
+
+  void onApplied(long tookNanos) {
+    times.add(tookNanos);
+    nanos.addAndGet(tookNanos);
+    entries.incrementAndGet();
+  }
+
+  void onLeader(String now) {
+    if (leader != null && !leader.equals(now)) {
+      leaderChanges.incrementAndGet();
+    }
+    leader = now;
+  }
+
+  /// The times from sending an entry to applying it.
+  public TimeCounts times() {
+    return times;
+  }
+
+  /// The number of entries that this node has sent and applied.
+  public long entries() {
+    return entries.get();
+  }
+
+  /// Their total time.
+  public long nanos() {
+    return nanos.get();
+  }
+
+  /// How often the leader has changed since this node started.
+  public long leaderChanges() {
+    return leaderChanges.get();
+  }
+}

@@ -1,0 +1,53 @@
+import { ownNode } from "../api/cluster";
+import type { Node } from "../api/types";
+import { t } from "../text";
+import { millis, num, percent, rate } from "../text/format";
+import { Badge, type Column, Name, State, Table, type Tone } from "../ui";
+
+const TONES: Record<string, Tone> = {
+  ready: "good",
+  starting: "warn",
+  draining: "warn",
+  "no-quorum": "bad",
+  gone: "bad",
+};
+
+/** A row for each node: its state, its load, and in a cluster how well it keeps up. */
+export function NodeTable({ nodes }: { nodes: readonly Node[] }) {
+  const words = t().nodes;
+  const columns: Column<Node>[] = [
+    { key: "id", title: t().common.node, cell: (one) => <Name of={one.id} /> },
+    {
+      key: "state",
+      title: t().common.state,
+      width: "8.5rem",
+      cell: (one) => <State tone={TONES[one.state]}>{words.states[one.state] ?? one.state}</State>,
+    },
+    {
+      key: "role",
+      title: words.role,
+      cell: (one) => <Badge tone={one.role === "leader" ? "accent" : undefined}>{words.roles[one.role] ?? one.role}</Badge>,
+    },
+    figure(words.clients, num, (one) => (one.version ? one.connections : null)),
+    figure(words.received, rate, (one) => one.messagesReceivedPerSecond),
+    figure(words.sent, rate, (one) => one.messagesSentPerSecond),
+    figure(t().overview.cpu, percent, (one) => one.cpuPercent),
+  ];
+  if (ownNode.value !== null) {
+    columns.push(
+      figure(words.lag, num, (one) => one.lag),
+      // 0 means that the node had nothing to replicate.
+      figure(words.replication, millis, (one) => one.replicationMillisP99 || null),
+      { ...figure(words.leaderChanges, num, (one) => one.leaderChanges), width: "11rem" },
+    );
+  }
+  return <Table label={t().frame.pages.nodes} columns={columns} rows={nodes} rowKey={(one) => one.id} />;
+}
+
+function figure(title: string, format: (value: number) => string, of: (one: Node) => number | null | undefined): Column<Node> {
+  const cell = (one: Node) => {
+    const value = of(one);
+    return typeof value === "number" ? format(value) : "–";
+  };
+  return { key: title, title, end: true, wide: true, cell };
+}
