@@ -344,7 +344,7 @@ function Messages() {
             {
               key: "time",
               title: t().common.time,
-              width: "7.5rem",
+              width: "132px",
               cell: (one) => (
                 <A href={here("message", one.id)}>
                   <Time of={one.time} exact />

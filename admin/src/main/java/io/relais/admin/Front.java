@@ -4,6 +4,7 @@ import io.relais.admin.http.Exchange;
 import io.relais.admin.http.Refusals;
 import io.relais.admin.http.WebServer;
 import io.relais.api.Json;
+import io.relais.api.Node;
 import io.relais.api.Role;
 import io.relais.broker.access.ByteBudget;
 import java.io.IOException;
@@ -144,7 +145,8 @@ final class Front implements WebServer.Handler {
         exchange,
         operation.status(),
         caller == null ? "" : caller.name(),
-        operation.result() instanceof Operation.Result.Many,
+        // The list of nodes is short, and may wait for one that hangs.
+        operation.result() instanceof Operation.Result.Many(Class<?> type) && type != Node.class,
         () -> nodes.handle(operation, call));
   }
 

@@ -41,6 +41,10 @@ final class Questions {
   static final ObjectReader READER =
       Json.MAPPER.reader().without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
+  /// Replaces [#BRIEFLY] for a node that was too late last time and has not answered since.
+  /// Otherwise a node that hangs would slow down every call.
+  private static final Duration BARELY = Duration.ofMillis(100);
+
   private static final Logger LOG = LoggerFactory.getLogger(Questions.class);
 
   private record Asked(String name, JsonNode content) {}
@@ -70,6 +74,7 @@ final class Questions {
           Json.MAPPER.writeValueAsBytes(new Asked(name, Json.MAPPER.valueToTree(question)));
       try {
         Answered answer = READER.forType(Answered.class).readValue(store.bus().ask(node, asked));
+        late.remove(node);
         if (answer.problem != null) {
           throw Failure.of(answer.problem);
         }
@@ -85,7 +90,7 @@ final class Questions {
 
     /// Asks the nodes at the same time.
     Gathered<A> askEach(Set<String> nodes, Q question, Duration patience) {
-      long endNanos = System.nanoTime() + patience.toNanos();
+      long startNanos = System.nanoTime();
       Map<String, Future<A>> asked = new TreeMap<>();
       for (String node : nodes) {
         var task = new FutureTask<>(() -> ask(node, question));
@@ -97,6 +102,8 @@ final class Questions {
       List<String> missing = new ArrayList<>();
       asked.forEach(
           (node, answer) -> {
+            Duration wait = patience.equals(BRIEFLY) && late.contains(node) ? BARELY : patience;
+            long endNanos = startNanos + wait.toNanos();
             try {
               answers.put(node, answer.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
             } catch (ExecutionException | TimeoutException e) {
@@ -104,6 +111,8 @@ final class Questions {
               missing.add(node);
               if (e.getCause() instanceof Failure failure) {
                 refused.put(node, failure);
+              } else if (e instanceof TimeoutException) {
+                late.add(node);
               }
             } catch (InterruptedException e) {
               Thread.currentThread().interrupt();
@@ -115,6 +124,7 @@ final class Questions {
   }
 
   private final Store store;
+  private final Set<String> late = ConcurrentHashMap.newKeySet();
   private final Map<String, Answerer<JsonNode, ?>> answerers = new ConcurrentHashMap<>();
 
   Questions(Store store) {

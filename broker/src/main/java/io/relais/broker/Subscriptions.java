@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// All subscriptions, for operators: by client, by filter, or by the topic of a message. Includes
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread. Limits: the caller chooses the size of pages.
 public final class Subscriptions {
+  private static final int CLIENTS_AT_ONCE = 5_000;
+
   private final Services services;
   private final Desk desk;
   private final Clients clients;
@@ -56,11 +59,33 @@ public final class Subscriptions {
       @Nullable String afterClient,
       @Nullable String afterFilter,
       int limit) {
-    // The last client of the previous page may have more.
-    List<String> ids = clients.ids(wanted, afterClient, limit);
+    return list(wanted, afterClient, afterFilter, limit, limit);
+  }
+
+  /// Some clients have no subscriptions, so this goes on until the page is full.
+  private CompletableFuture<List<SubscriptionState>> list(
+      Predicate<String> wanted,
+      @Nullable String afterClient,
+      @Nullable String afterFilter,
+      int limit,
+      int clientsAtOnce) {
+    List<String> ids = clients.ids(wanted, afterClient, clientsAtOnce);
+    boolean areAll = ids.size() < clientsAtOnce;
     if (afterClient != null && afterFilter != null && wanted.test(afterClient)) {
-      ids.addFirst(afterClient);
+      ids.addFirst(afterClient); // the last client of the previous page may have more
     }
+    return listOf(ids, afterClient, afterFilter, limit)
+        .thenComposeAsync(
+            found ->
+                areAll || found.size() == limit
+                    ? CompletableFuture.completedFuture(found)
+                    : list(wanted, ids.getLast(), null, limit - found.size(), CLIENTS_AT_ONCE)
+                        .thenApply(more -> Stream.concat(found.stream(), more.stream()).toList()),
+            Thread::startVirtualThread); // not on a loop, because it reads all client IDs
+  }
+
+  private CompletableFuture<List<SubscriptionState>> listOf(
+      List<String> ids, @Nullable String afterClient, @Nullable String afterFilter, int limit) {
     CompletableFuture<Map<String, List<StoredSubscription>>> connected =
         desk.askSessions(ids, session -> session.subscriptions().all());
     return connected.thenCombine(

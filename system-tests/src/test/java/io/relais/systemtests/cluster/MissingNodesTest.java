@@ -4,6 +4,7 @@ import static io.relais.systemtests.api.Api.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.cluster.ClusterView;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.RelaisProcess;
@@ -11,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,12 +56,20 @@ class MissingNodesTest {
   @Test
   void a_node_without_a_majority_shows_what_it_has_and_refuses_changes() {
     try (var cluster = new LoopbackCluster(data)) {
-      Api api = Api.ready(cluster.node("n1"));
+      String leader =
+          await().atMost(PATIENCE).until(() -> leader(cluster.node("n1")), name -> !name.isEmpty());
+      List<String> followers =
+          Stream.of("n1", "n2", "n3").filter(name -> !name.equals(leader)).toList();
+      Api api = Api.ready(cluster.node(followers.getFirst()));
       String retained = json("{'topic': 'a', 'payload': 'kept', 'retain': true}");
       api.post("/api/v1/publish", retained).is(200);
 
-      cluster.node("n2").close();
-      cluster.node("n3").close();
+      cluster.node(leader).close();
+      await()
+          .atMost(PATIENCE)
+          .until(() -> api.get("/api/v1/nodes").body().matches(".*leaderChanges\":[1-9].*"));
+      cluster.node(followers.getLast()).close();
+      await().atMost(PATIENCE).until(() -> api.get("/health/ready").status() == 503);
       await().atMost(PATIENCE).until(() -> api.get("/api/v1/alarms").body().contains("no-quorum"));
 
       Api.Answer refused =
@@ -71,6 +82,11 @@ class MissingNodesTest {
       assertThat(api.post("/api/v1/explain/connect", "{}").text("outcome")).isEqualTo("denied");
       api.get("/api/v1/store/backup").is(200);
     }
+  }
+
+  private static String leader(EmbeddedRelais node) {
+    ClusterView view = Objects.requireNonNull(node.administration().store().cluster());
+    return Objects.requireNonNullElse(view.leader(), "");
   }
 
   private String ctl(EmbeddedRelais node, String... arguments) throws Exception {

@@ -141,6 +141,17 @@ class OneApiTest {
   }
 
   @Test
+  void clients_without_subscriptions_do_not_end_the_list() {
+    for (int i = 0; i < 3; i++) {
+      connect(third, "a-idle-" + i);
+    }
+
+    connect(third, "a-subscriber").subscribe("a", 0);
+
+    assertThat(column("subscriptions?limit=1", "clientId")).containsExactly("a-subscriber");
+  }
+
+  @Test
   void the_drops_of_all_nodes_form_one_list() {
     persistent(third, "full", "full").close();
     soon(() -> assertThat(column("sessions?filter=full", "connected")).containsExactly("false"));
@@ -167,9 +178,13 @@ class OneApiTest {
     MqttSocket slow = connect(third, "slow");
     slow.subscribe("slow", 1);
 
-    connect(second, "fast").publish("slow", "never acknowledged", 1);
+    MqttSocket fast = connect(second, "fast");
 
-    soon(() -> assertThat(column("slow-subscribers", "clientId")).contains("slow"));
+    soon(
+        () -> {
+          fast.publish("slow", "never acknowledged", 1);
+          assertThat(column("slow-subscribers", "clientId")).contains("slow");
+        });
     slow.close();
     soon(() -> api.get("/api/v1/clients/slow").is(404));
     api.delete("/api/v1/slow-subscribers").is(204);
