@@ -233,6 +233,7 @@ final class MessageCalls {
     var stream = new Stream(places);
     try (var _ = places.take(call)) {
       broker.messages().tap(wanted, stream);
+      Answers.await(broker.messages().afterAllKnow());
       send(call, wanted, qosMax, stream);
     } finally {
       broker.messages().untap(wanted, stream);

@@ -117,6 +117,17 @@ public final class Messages {
     services.tree().add(filter, tap);
   }
 
+  /// Completes when messages from all nodes reach the taps of this one, and their earlier retained
+  /// messages are stored here.
+  public CompletableFuture<Boolean> afterAllKnow() {
+    var known = new CompletableFuture<Boolean>();
+    Loop loop = services.loops().getFirst();
+    RemoteNodes remote = services.remote();
+    remote.afterAllKnow(
+        false, loop, () -> remote.afterCatchingUp(loop, () -> known.complete(true)));
+    return known;
+  }
+
   public void untap(String filter, Tap tap) {
     services.tree().remove(filter, tap);
   }
