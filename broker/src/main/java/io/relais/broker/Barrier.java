@@ -46,8 +46,6 @@ final class Barrier {
   /// node answers.
   private static final long TAKE_OVER_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  private static final int CATCHING_UP_MAX = 100_000; // for each link
-
   /// What this node does before it answers another one. Any thread calls these methods, and any
   /// thread may run `then`.
   interface Duties {
@@ -76,6 +74,7 @@ final class Barrier {
     @Nullable Answer early; // becomes a lease when this node has applied its position
     List<Long> catchingUp = new ArrayList<>(); // requests that wait for the next flush
     boolean flushing;
+    long flushNanos; // when it began
   }
 
   /// @param stamp the time of the request, which also identifies it
@@ -330,10 +329,13 @@ final class Barrier {
       }
       case TAKE_OVER -> duties.release(frame.string(), () -> answer(other, link, stamp));
       case CATCH_UP -> {
-        if (link.catchingUp.size() < CATCHING_UP_MAX) { // else the other node gives up waiting
+        if (link.flushing && now() - link.flushNanos > PATIENCE_NANOS) {
+          answer(
+              other, link, stamp); // the store of this node hangs, which must not slow the others
+        } else {
           link.catchingUp.add(stamp);
+          flush(other, link);
         }
-        flush(other, link);
       }
       default -> throw new IllegalArgumentException(kind + " is not a frame of the barrier");
     }
@@ -349,6 +351,7 @@ final class Barrier {
     List<Long> stamps = link.catchingUp;
     link.catchingUp = new ArrayList<>();
     link.flushing = true;
+    link.flushNanos = now();
     duties.flush(() -> onFlushed(other, link, stamps));
   }
 

@@ -99,6 +99,7 @@ public final class Broker implements AutoCloseable {
             store,
             tree,
             remote,
+            effects.published(),
             dispatchers,
             directory,
             authentication,

@@ -406,10 +406,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /// Ends the connection if its client has waited for the store for too long. Without a majority of
   /// the cluster, the store does not answer. The client can then connect to another node.
   void onSilentStore(long silentMillis) {
+    Session session = claim.session();
+    if (session != null) {
+      session.inbound().onSilentStore();
+    }
     if (silentMillis >= CONNECT_STORE_MILLIS && claim.isTaking()) {
       life.refuse(ReasonCode.SERVER_UNAVAILABLE, NO_MAJORITY);
     } else if (silentMillis >= PUBLISH_STORE_MILLIS && life.phase() == Phase.OPEN) {
-      Session session = claim.session();
       if (session != null
           && (session.inbound().owesAcks() || reader.isPausedFor(PauseReason.ANSWER))) {
         life.disconnect(ReasonCode.SERVER_BUSY, NO_MAJORITY);

@@ -30,6 +30,7 @@ final class Distributor {
   private final ArrayList<Outbound> touched = new ArrayList<>();
   private final ArrayDeque<RemoteNode> sentTo = new ArrayDeque<>();
   private HandOff[] handOffs = {};
+  private long behind;
   private long stamp; // tells messages apart
 
   Distributor(Loop loop) {
@@ -62,15 +63,25 @@ final class Distributor {
     return false;
   }
 
+  /// From now on, other nodes deliver what this loop sends them only after the messages of the log
+  /// up to a position.
+  void sendBehind(long position) {
+    behind = position;
+  }
+
+  long behind() {
+    return behind;
+  }
+
   // ---- all loops
 
   /// Sends a message that was published on this node to its subscribers on all nodes.
   ///
-  /// @param stored persistent sessions on this node get the message from the store. With QoS 1 and
-  ///   2, the other nodes get it through the log
+  /// @param stored persistent sessions get the message from their queues, and other nodes through
+  ///   the log
   void distribute(Route route, ChosenMembers chosen, boolean stored) {
     distributeHere(route, chosen, stored, true);
-    if (!stored || delivery.qos() == 0) {
+    if (!stored) {
       for (RemoteNode node : route.nodes()) {
         send(node, null);
       }
@@ -89,6 +100,15 @@ final class Distributor {
     for (int i = 0; i < chosen.here().size(); i++) {
       distributeToMember(chosen.here().get(i), route);
     }
+  }
+
+  /// Sends a client's message after it was stored.
+  void distributeStored(
+      Message message, Route route, ChosenMembers chosen, @Nullable MessageTrace trace) {
+    delivery.begin(message, loop.nowMillis());
+    delivery.follow(trace);
+    distribute(route, chosen, true);
+    delivery.end();
   }
 
   /// Sends a message of another node to the subscribers on this one.

@@ -11,8 +11,10 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.PublishView;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.Command;
+import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the messages that a client publishes. [#accept] checks a message, [#judge] asks the
@@ -31,7 +33,7 @@ final class Inbound {
   private final String clientId;
   private final boolean v5;
   private final boolean persistent;
-  private final boolean shared; // with other nodes
+  private final @Nullable ClusterPaths paths; // null on a single node
   private final Connection connection;
   private final PublishedTopics topics;
   private final PublishAcks acks;
@@ -55,7 +57,7 @@ final class Inbound {
     this.clientId = session.clientId();
     this.v5 = version.isV5();
     this.persistent = session.isPersistent();
-    this.shared = services.store().isShared();
+    this.paths = services.store().isShared() ? new ClusterPaths(services, loop, connection) : null;
     this.connection = connection;
     this.topics = new PublishedTopics(session, services);
     this.acks = new PublishAcks(session, services, connection, out, version);
@@ -83,6 +85,13 @@ final class Inbound {
   /// Whether the client is waiting for acknowledgements.
   boolean owesAcks() {
     return !acks.isEmpty();
+  }
+
+  /// The cluster has had no majority for some seconds.
+  void onSilentStore() {
+    if (paths != null) {
+      paths.stopWaiting();
+    }
   }
 
   void onPubrel(int packetId) {
@@ -225,6 +234,11 @@ final class Inbound {
   // ---- sending
 
   private void publish(Delivery delivery, Route route, int packetId) {
+    if (paths != null && paths.wouldOvertake(delivery)) {
+      Message waiting = delivery.message();
+      paths.afterCrossing(() -> onCrossed(waiting, route));
+      return;
+    }
     delivery.follow(PublishTracing.begin(services, session, delivery, route, packetId));
     if (route.refusal() != null) {
       refuse(delivery.qos(), packetId, route.refusal().reason(), route.refusal().why());
@@ -235,18 +249,32 @@ final class Inbound {
     }
   }
 
+  private void onCrossed(Message waited, Route route) {
+    if (!session.isOpen()) {
+      loop.dropped(DropReason.SESSION_ENDED, null, waited, 0);
+      return;
+    }
+    Delivery delivery = loop.delivery();
+    delivery.begin(waited, loop.nowMillis());
+    publish(delivery, loop.router().renewed(route), 0);
+    delivery.end();
+  }
+
   /// Sends the message to connected subscribers. If it must be stored, also sends it to the store.
   private void send(Delivery delivery, Route route, int packetId) {
     int qos = delivery.qos();
     ChosenMembers members = distributor.choose(route);
     boolean survives = delivery.retain() || qos > 0 && route.durableQosMax() > 0;
-    boolean isComplete = !shared || qos == 0 || services.remote().isComplete(route, loop.router());
-    boolean toStore =
-        survives
-            || qos > 0 && (route.hasOtherNodes() || !isComplete) // the log reaches all nodes
-            || qos == 2 && persistent // whose packet id the store remembers
-            // If earlier messages wait for the store, later ones must not overtake them.
-            || onTheWay[qos] > 0 && (qos == 2 || route.durableQosMax() >= 0);
+    boolean toStore = survives || qos == 2 && persistent; // the store remembers the packet ID
+    boolean isComplete = true;
+    if (paths == null) {
+      // If earlier messages wait for the store, later ones must not overtake them.
+      toStore |= onTheWay[qos] > 0 && (qos == 2 || route.durableQosMax() >= 0);
+    } else {
+      isComplete = qos == 0 || services.remote().isComplete(route, loop.router());
+      toStore =
+          paths.takesLog(qos, route, toStore || qos > 0 && route.hasOtherNodes() || !isComplete);
+    }
     if (route.isEmpty()) {
       loop.counters().increment(Counter.PUBLISH_UNMATCHED);
     }
@@ -265,49 +293,51 @@ final class Inbound {
   }
 
   /// Sends the message to the store, which puts it into the queues of persistent sessions. With QoS
-  /// 2, the other subscribers also get it only after it is stored.
+  /// 2, and in a cluster, the other subscribers also get it only after it is stored.
   ///
   /// @param unmatched whether it is certain that the message has no subscribers
   private void store(
       Delivery delivery, Route route, ChosenMembers members, boolean unmatched, Owed owed) {
     Message message = delivery.message();
     int qos = message.qos();
-    if (qos < 2) {
-      distributor.distribute(route, members, true);
-    }
+    var append =
+        new Command.Append(
+            message,
+            clientId,
+            session.epoch(),
+            trackedId(owed),
+            members.served(services.store().node()));
+    Consumer<Outcome> stored =
+        outcome -> {
+          onTheWay[qos]--;
+          if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
+            if (qos == 2 && paths == null) {
+              distributor.distributeStored(message, route, members, owed.trace());
+            }
+            distributor.chooseWhereQueueEnded(message, members, appended);
+          }
+          onStored(outcome, message, unmatched, owed);
+        };
     onTheWay[qos]++;
-
-    loop.lane()
-        .submit(
-            new Command.Append(
-                message,
-                clientId,
-                session.epoch(),
-                trackedId(owed),
-                members.served(services.store().node())),
-            outcome -> {
-              onTheWay[qos]--;
-
-              if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
-                if (qos == 2) {
-                  distributeStored(message, route, members, owed);
-                }
-                distributor.chooseWhereQueueEnded(message, members, appended);
-              }
-              onStored(outcome, message, unmatched, owed);
-            });
+    if (paths != null) {
+      services
+          .applied()
+          .append(
+              loop,
+              append,
+              to -> to.distributeStored(message, route, members, owed.trace()),
+              stored,
+              () -> paths.onPassed(qos));
+    } else {
+      if (qos < 2) {
+        distributor.distribute(route, members, true);
+      }
+      loop.lane().submit(append, stored);
+    }
     PublishTracing.queues(services, loop, route, owed.trace());
     if (owed.isAhead()) {
       acks.acknowledgeAhead(owed, reason(unmatched));
     }
-  }
-
-  private void distributeStored(Message message, Route route, ChosenMembers members, Owed owed) {
-    Delivery delivery = loop.delivery();
-    delivery.begin(message, loop.nowMillis());
-    delivery.follow(owed.trace());
-    distributor.distribute(route, members, true);
-    delivery.end();
   }
 
   /// Sends a delayed message to the store, which publishes it later.

@@ -11,6 +11,7 @@ import io.relais.storage.State.RetainedPage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Publishes messages for operators, and shows them published, retained and delayed messages.
@@ -77,23 +78,34 @@ public final class Messages {
                 sent.complete(AckLevel.RECEIVED);
                 return;
               }
-              ChosenMembers chosen = loop.distributor().choose(message, route);
-              loop.lane()
-                  .submit(
-                      new Command.Append(
-                          message, null, 0, 0, chosen.served(services.store().node())),
-                      outcome -> {
-                        if (outcome instanceof Outcome.Appended stored) {
-                          loop.distributor().publishStored(message, chosen);
-                          loop.distributor().chooseWhereQueueEnded(message, chosen, stored);
-                          sent.complete(AckLevel.of(services.store()));
-                        } else if (outcome instanceof Outcome.Refused refused) {
-                          sent.completeExceptionally(
-                              new Administration.Refused(refused.reason(), refused.why()));
-                        }
-                      });
+              store(loop, message, loop.distributor().choose(message, route), sent);
             });
     return sent;
+  }
+
+  private void store(
+      Loop loop, Message message, ChosenMembers chosen, CompletableFuture<AckLevel> sent) {
+    boolean shared = services.store().isShared();
+    var append = new Command.Append(message, null, 0, 0, chosen.served(services.store().node()));
+    Consumer<Outcome> answer =
+        outcome -> {
+          if (outcome instanceof Outcome.Appended stored) {
+            if (!shared) {
+              loop.distributor().publishStored(message, chosen);
+            }
+            loop.distributor().chooseWhereQueueEnded(message, chosen, stored);
+            sent.complete(AckLevel.of(services.store()));
+          } else if (outcome instanceof Outcome.Refused refused) {
+            sent.completeExceptionally(new Administration.Refused(refused.reason(), refused.why()));
+          }
+        };
+    if (shared) {
+      services
+          .applied()
+          .append(loop, append, to -> to.publishStored(message, chosen), answer, () -> {});
+    } else {
+      loop.lane().submit(append, answer);
+    }
   }
 
   /// Publishes an event of the broker itself at QoS 0, if events are on.

@@ -15,10 +15,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Tells the loops what the applier has done. Sessions learn about new entries in their queues,
 /// with one task for each loop and batch. Loops also get wills, delayed messages, and messages from
@@ -26,19 +23,23 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: the applier's thread.
 final class NodeEffects implements Effects {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeEffects.class);
 
   /// The new queue entries for the sessions of one loop.
   private static final class Wakes implements Runnable {
+    private static final int ENTRY_BYTES = 64;
+
     final List<Session> sessions = new ArrayList<>();
     final List<QueueEntry> entries = new ArrayList<>();
     long[] epochs = new long[16];
+    long bytes;
 
     void add(Session session, long epoch, QueueEntry entry) {
       if (sessions.size() == epochs.length) {
         epochs = Arrays.copyOf(epochs, epochs.length * 2);
       }
       epochs[sessions.size()] = epoch;
+      boolean isNew = entries.isEmpty() || entries.getLast().message() != entry.message();
+      bytes += ENTRY_BYTES + (isNew ? entry.message().bytes() : 0);
       sessions.add(session);
       entries.add(entry);
     }
@@ -62,7 +63,10 @@ final class NodeEffects implements Effects {
   private final RemoteNodes remote;
   private final Wakes[] wakes;
 
-  private final List<Consumer<Distributor>> published = new ArrayList<>();
+  private final Inflow inflow = new Inflow();
+  private final AppliedMessages published;
+  private String sender = ""; // of the current entry
+
   private boolean isOwnEntry = true;
   private long chosenAt; // position of the last message for which this node was chosen; 0: none
   private final DocumentChanges documents;
@@ -79,6 +83,7 @@ final class NodeEffects implements Effects {
       Drops drops,
       InstantSource clock) {
     this.loops = loops;
+    this.published = new AppliedMessages(loops, inflow);
     this.tree = tree;
     this.remote = remote;
     this.wakes = new Wakes[loops.size()];
@@ -88,6 +93,10 @@ final class NodeEffects implements Effects {
     this.documents = documents;
     this.drops = drops;
     this.clock = clock;
+  }
+
+  AppliedMessages published() {
+    return published;
   }
 
   Counters counters() {
@@ -143,7 +152,13 @@ final class NodeEffects implements Effects {
   @Override
   public void published(Message message, List<SubscriptionFilter> groups) {
     boolean once = isOwnEntry;
-    published.add(to -> to.publishFromState(message, groups, once));
+    if (!once && message.qos() == 1 && !remote.isLinked(sender)) {
+      // That node cannot choose members of shared groups on this one.
+      published.add(
+          message, to -> to.publishFromNode(message, List.of(), group -> !groups.contains(group)));
+    } else {
+      published.add(message, to -> to.publishFromState(message, groups, once));
+    }
   }
 
   @Override
@@ -155,7 +170,7 @@ final class NodeEffects implements Effects {
     if (!chosen.isEmpty()) {
       chosenAt = position;
     }
-    published.add(to -> to.publishFromNode(message, chosen, unknown));
+    published.add(message, to -> to.publishFromNode(message, chosen, unknown));
   }
 
   @Override
@@ -166,7 +181,8 @@ final class NodeEffects implements Effects {
   }
 
   @Override
-  public void onEntry(boolean isOwn) {
+  public void onEntry(String node, boolean isOwn) {
+    sender = node;
     isOwnEntry = isOwn;
   }
 
@@ -204,36 +220,17 @@ final class NodeEffects implements Effects {
       changedUsers.clear();
       loops.forEach(loop -> loop.eachConnection(one -> one.admission().onUsersChanged(changed)));
     }
-    if (!published.isEmpty()) {
-      publish(List.copyOf(published));
-      published.clear();
-    }
+    published.flush();
     if (chosenAt != 0) {
       remote.tellReached(chosenAt);
       chosenAt = 0;
     }
     for (int i = 0; i < wakes.length; i++) {
       if (!wakes[i].sessions.isEmpty()) {
-        loops.get(i).eventLoop().execute(wakes[i]);
+        inflow.execute(loops.get(i), wakes[i].bytes, wakes[i]);
         wakes[i] = new Wakes();
       }
     }
-  }
-
-  /// One loop routes all messages of the log, so subscribers get them in the order of the log.
-  private void publish(List<Consumer<Distributor>> messages) {
-    Loop loop = loops.getFirst();
-    loop.eventLoop()
-        .execute(
-            () -> {
-              for (Consumer<Distributor> message : messages) {
-                try {
-                  message.accept(loop.distributor());
-                } catch (RuntimeException e) { // must not hold up the messages behind it
-                  LOG.error("A message is lost because of an internal error", e);
-                }
-              }
-            });
   }
 
   @Override

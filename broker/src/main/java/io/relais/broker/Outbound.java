@@ -85,7 +85,7 @@ final class Outbound {
     this.timer = new SendTimer(session);
     this.backlog = new Backlog(session, services);
     this.queue = new QueueSender(session, this, out, version, window, timer);
-    this.retained = new RetainedSender(session, this, services.remote());
+    this.retained = new RetainedSender(session, this);
   }
 
   void open(Outcome.Claimed claimed) {

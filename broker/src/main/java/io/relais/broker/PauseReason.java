@@ -9,6 +9,8 @@ enum PauseReason {
   POLICY,
   /// Too many messages of the client are unacknowledged.
   ACKS,
+  /// In a cluster: the client's next message would overtake earlier ones.
+  ORDER,
   /// The store or another loop cannot keep up.
   RELIEF,
   /// The client does not read.

@@ -5,7 +5,6 @@ import io.relais.cluster.peer.Bus;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.DropReason;
 import io.relais.storage.table.ByteWriter;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Another node of the cluster, as a receiver of messages that the log does not carry. Each loop
@@ -21,7 +20,7 @@ final class RemoteNode {
   private static final class Batch {
     ByteWriter messages = new ByteWriter(4 * 1024);
     int count;
-    boolean hasRetained;
+    long behind; // the last position that was sent in a Frame.AFTER
     // Of the first message, as a sample if the batch is dropped:
     String topic = "";
     @Nullable String publisher;
@@ -34,12 +33,9 @@ final class RemoteNode {
   long awaited; // the last position of a Frame.AFTER; only the link uses it
 
   private final Bus bus;
-  private final LongSupplier applied;
   private final Batch[] batches;
 
-  /// @param applied the position of the last command that this node has applied
-  RemoteNode(String name, Bus bus, LongSupplier applied, int loops) {
-    this.applied = applied;
+  RemoteNode(String name, Bus bus, int loops) {
     this.name = name;
     this.bus = bus;
     this.batches = new Batch[loops];
@@ -63,7 +59,6 @@ final class RemoteNode {
       batch.payloadBytes = message.payloadBytes();
     }
     batch.count++;
-    batch.hasRetained |= message.retain();
     batch.messages.sized(group == null ? "" : group.text());
     message.writeForNode(batch.messages);
     if (batch.messages.length() >= BATCH_BYTES) {
@@ -79,10 +74,9 @@ final class RemoteNode {
       return;
     }
     batch.count = 0; // before sending, so that the next message begins a batch even if this fails
-    if (batch.hasRetained) {
-      // A retained "online" must not overtake the will "offline" that it replaces.
-      batch.hasRetained = false;
-      bus.send(name, Frame.AFTER.begin().u8(applied.getAsLong()).copy(), false);
+    if (batch.behind < loop.distributor().behind()) {
+      batch.behind = loop.distributor().behind();
+      bus.send(name, Frame.AFTER.begin().u8(batch.behind).copy(), false);
     }
     if (!bus.send(name, batch.messages.copy(), true)) {
       loop.dropped(

@@ -23,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,13 +34,11 @@ import org.slf4j.LoggerFactory;
 /// before it has the message, another one is chosen.
 ///
 /// Owner: the links of the [Bus], each for its own node. Other threads may call the methods under
-/// *any thread*. Limits: if more than [#ARRIVED_KIB_MAX] wait for the loops, the links are not
-/// read.
+/// *any thread*. Limits: while the [Inflow] is full, the links are not read.
 final class RemoteNodes implements Bus.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteNodes.class);
 
   private static final int FILTERS_BYTES = 64 * 1024;
-  private static final int ARRIVED_KIB_MAX = 16 * 1024;
 
   /// How long the filters of a node are kept after its link has broken. Its clients may still be
   /// there, so the messages that they miss count as dropped.
@@ -61,7 +58,7 @@ final class RemoteNodes implements Bus.Receiver {
   private final Map<String, RemoteNode> nodes =
       new ConcurrentHashMap<>(); // of the last link to each
   private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
-  private final Semaphore arrived = new Semaphore(ARRIVED_KIB_MAX);
+  private final Inflow inflow = new Inflow();
 
   /// The nodes whose subscriptions this one knows.
   private final Set<String> known = ConcurrentHashMap.newKeySet();
@@ -169,14 +166,14 @@ final class RemoteNodes implements Bus.Receiver {
 
   /// Each node publishes its own values there.
   private static boolean isForOthers(String filter) {
-    return !filter.startsWith("$SYS");
+    return !filter.equals("$SYS") && !filter.startsWith("$SYS/");
   }
 
   // ---- the links
 
   @Override
   public void opened(String name) {
-    RemoteNode before = nodes.put(name, new RemoteNode(name, bus, barrier::applied, loops.size()));
+    RemoteNode before = nodes.put(name, new RemoteNode(name, bus, loops.size()));
     if (before != null) {
       tree.removeFilters(before);
     }
@@ -254,6 +251,11 @@ final class RemoteNodes implements Bus.Receiver {
     return node;
   }
 
+  /// Whether this node and another one know the subscriptions of each other. Any thread.
+  boolean isLinked(String node) {
+    return known.contains(node);
+  }
+
   /// Whether it is certain that no member of a shared group is connected to another node. Any
   /// thread.
   boolean isWithoutMembers(SubscriptionFilter group) {
@@ -296,6 +298,11 @@ final class RemoteNodes implements Bus.Receiver {
     } else {
       then.run();
     }
+  }
+
+  /// See [Barrier#applied].
+  long applied() {
+    return barrier.applied();
   }
 
   /// See [Barrier#onApplied].
@@ -361,17 +368,7 @@ final class RemoteNodes implements Bus.Receiver {
   /// Messages from one loop of another node go to one loop here, so they stay in order.
   private void deliver(byte[] frame) {
     Loop loop = loops.get((frame[1] & 0xFF) % loops.size());
-    int size = Math.min(ARRIVED_KIB_MAX, (frame.length + 1023) / 1024);
-    arrived.acquireUninterruptibly(size);
-    loop.eventLoop()
-        .execute(
-            () -> {
-              try {
-                deliver(frame, loop);
-              } finally {
-                arrived.release(size);
-              }
-            });
+    inflow.execute(loop, frame.length, () -> deliver(frame, loop));
   }
 
   private static void deliver(byte[] frame, Loop loop) {

@@ -28,16 +28,13 @@ final class RetainedSender {
   private final Loop loop;
   private final Outbound outbound;
   private final ArrayDeque<Scan> scans = new ArrayDeque<>(0);
-  private final RemoteNodes remote;
   private boolean reading;
-  private boolean sawNewer; // since the last page was requested
 
   // Topics with a newer retained message that arrived while a page was being read. There are few of
   // them, because publishers have to wait if the store is slow.
   private final Set<String> overtaken = new HashSet<>(0);
 
-  RetainedSender(Session session, Outbound outbound, RemoteNodes remote) {
-    this.remote = remote;
+  RetainedSender(Session session, Outbound outbound) {
     this.session = session;
     this.loop = session.loop();
     this.outbound = outbound;
@@ -53,7 +50,6 @@ final class RetainedSender {
 
   /// The client gets a new retained message, so an older one in the current page is out of date.
   void onNewer(String topic) {
-    sawNewer = true;
     if (reading) {
       overtaken.add(topic);
     }
@@ -99,15 +95,6 @@ final class RetainedSender {
     reading = true;
     overtaken.clear(); // the store has those already
     Scan scan = scans.remove();
-    if (sawNewer) { // from another node, it can arrive before the store here has it
-      sawNewer = false;
-      remote.afterCatchingUp(loop, () -> readPage(scan, read));
-    } else {
-      readPage(scan, read);
-    }
-  }
-
-  private void readPage(Scan scan, Runnable read) {
     StoredSubscription subscription = scan.subscription;
     if (session.isPersistent() && subscription.qos() > 0) {
       loop.lane()

@@ -229,19 +229,17 @@ final class SessionSubscriptions {
         withRetained.add(subscription);
       }
     }
-    Runnable answer =
-        () -> {
-          if (session.isOpen()) {
-            answer(reasons, withRetained, done);
-          }
-        };
-    // A message that is published on another node after the SUBACK must reach this client. What was
-    // retained there before that node knew the filter must be in the store here.
-    RemoteNodes remote = services.remote();
-    remote.afterAllKnow(
-        session.isPersistent(),
-        loop,
-        withRetained.isEmpty() ? answer : () -> remote.afterCatchingUp(loop, answer));
+    // A message that is published on another node after the SUBACK must reach this client.
+    services
+        .remote()
+        .afterAllKnow(
+            session.isPersistent(),
+            loop,
+            () -> {
+              if (session.isOpen()) {
+                answer(reasons, withRetained, done);
+              }
+            });
   }
 
   private void answer(

@@ -2,6 +2,8 @@ package io.relais.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.DefaultEventLoop;
+import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.count.Drops;
 import io.relais.broker.rate.RateSettings;
@@ -11,8 +13,10 @@ import io.relais.cluster.peer.Bus;
 import io.relais.storage.Message;
 import io.relais.storage.table.HeapTables;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +64,10 @@ class LoopTest {
   private final Loop second = loop(1);
 
   private Loop loop(int index) {
+    return loop(index, channel.eventLoop());
+  }
+
+  private Loop loop(int index, EventLoop thread) {
     var settings =
         new NodeSettings(
             "loops",
@@ -68,7 +76,7 @@ class LoopTest {
             RateSettings.OFF,
             TraceLimits.STANDARD,
             List.of());
-    return new Loop(index, channel.eventLoop(), store, router, new Drops(), settings);
+    return new Loop(index, thread, store, router, new Drops(), settings);
   }
 
   private static Message message(int payloadBytes) {
@@ -87,7 +95,7 @@ class LoopTest {
   void a_turn_that_fails_is_not_the_last_one() {
     var bus = new FailingBus();
     first.distributor().start(List.of(first, second));
-    tree.add("a", new RemoteNode("other", bus, () -> 0, 2));
+    tree.add("a", new RemoteNode("other", bus, 2));
     first.distributor().publish(message(1));
     channel.runPendingTasks();
     assertThat(bus.hasFailed).isTrue();
@@ -113,5 +121,26 @@ class LoopTest {
     channel.runPendingTasks();
 
     assertThat(handOff.isFull()).isFalse();
+  }
+
+  @Test
+  void the_applier_waits_while_a_loop_is_far_behind() throws InterruptedException {
+    var inflow = new Inflow();
+    var busy = new CompletableFuture<Boolean>();
+    var thread = new DefaultEventLoop();
+    Loop slow = loop(0, thread);
+    inflow.execute(slow, 32 << 20, busy::join);
+
+    Thread applier = Thread.ofPlatform().start(() -> inflow.execute(slow, 1, () -> {}));
+
+    try {
+      assertThat(applier.join(Duration.ofMillis(100))).isFalse();
+      busy.complete(true);
+      assertThat(applier.join(Duration.ofSeconds(30))).isTrue();
+    } finally {
+      busy.complete(true);
+      thread.shutdownGracefully();
+      slow.close();
+    }
   }
 }

@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 public interface Lane {
   void submit(Command command, Consumer<Outcome> outcome);
 
+  /// The same in a cluster, for a caller that needs the order of the log.
+  ///
+  /// @param applied also gets the outcome, on the applier's thread, before the next command is
+  ///   applied. It is not called if the command never enters the log
+  void submit(Command command, Consumer<Outcome> applied, Consumer<Outcome> outcome);
+
   /// Submits a command without a waiting client. It causes no sync. Its outcome comes with the next
   /// sync, perhaps after those of later commands.
   void submitLater(Command command, Consumer<Outcome> outcome);

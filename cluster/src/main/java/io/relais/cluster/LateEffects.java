@@ -107,9 +107,9 @@ final class LateEffects implements Effects {
   }
 
   @Override
-  public void onEntry(boolean isOwn) {
+  public void onEntry(String node, boolean isOwn) {
     if (target != null) {
-      target.onEntry(isOwn);
+      target.onEntry(node, isOwn);
     }
   }
 

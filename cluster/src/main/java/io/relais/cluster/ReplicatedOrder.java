@@ -546,7 +546,7 @@ final class ReplicatedOrder implements Order {
     long now = entry.logTimeMillis();
     boolean isRepeated = ((Outcome.Begun) state.apply(entry.begin(), now)).repeated();
     if (!isRepeated) {
-      own.effects.onEntry(isOwn);
+      own.effects.onEntry(entry.begin().node(), isOwn);
       own.applyWhatIsDue(state.logTimeMillis());
       apply(entry.commands(), now, isOwn ? waiting : null);
     }
@@ -603,6 +603,7 @@ final class ReplicatedOrder implements Order {
           if (from.requests.get(request++) instanceof Submission submission
               && !submission.refused) {
             submission.outcome = outcome;
+            submission.applied.accept(outcome);
             break;
           }
         }
@@ -610,15 +611,14 @@ final class ReplicatedOrder implements Order {
     }
   }
 
-  /// Sends a message of another node to the transient sessions on this one. The loops have already
-  /// sent the messages of this node. But if another node was chosen for one, it may die before it
+  /// Sends a message of another node to the transient sessions on this one. A message of this node
+  /// is sent by whoever submitted it. But if another node was chosen for one, it may die before it
   /// has the message.
   private void publish(Command command, Outcome outcome, boolean isOwn) {
     if (!(command instanceof Command.Append append)
         || !(outcome
             instanceof Outcome.Appended(int _, boolean duplicate, List<SubscriptionFilter> queued))
-        || duplicate
-        || append.message().qos() == 0) { // the direct links carry QoS 0
+        || duplicate) {
       return;
     }
     List<Served> served = append.served();

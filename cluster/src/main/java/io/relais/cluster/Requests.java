@@ -138,6 +138,9 @@ final class Requests {
     private final Consumer<Outcome> listener;
     private final boolean awaited;
 
+    /// In a cluster: runs on the applier's thread.
+    Consumer<Outcome> applied = _ -> {};
+
     /// Set by the applier.
     Outcome outcome = Outcome.DONE;
 
@@ -221,6 +224,13 @@ final class Requests {
     @Override
     public void submit(Command command, Consumer<Outcome> outcome) {
       gathered.add(new Submission(this, command, outcome, true));
+    }
+
+    @Override
+    public void submit(Command command, Consumer<Outcome> applied, Consumer<Outcome> outcome) {
+      var submission = new Submission(this, command, outcome, true);
+      submission.applied = applied;
+      gathered.add(submission);
     }
 
     @Override

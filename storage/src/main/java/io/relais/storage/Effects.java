@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// What the node must do after commands were applied. The applier's thread calls these methods in
-/// order, so they must not block. After each batch, when it is stored safely, it calls `flush`.
+/// order, so they must not block. Only `flush` may wait, if the loops are far behind. After each
+/// batch, when it is stored safely, it calls `flush`.
 public interface Effects {
   /// A session has a new entry in its queue. If the sequence is [QueueEntry#NOT_QUEUED], the
   /// message is not stored, and only a connected client gets it.
@@ -38,8 +39,8 @@ public interface Effects {
   /// @param groups the shared groups that have it in their queue
   void published(Message message, List<SubscriptionFilter> groups);
 
-  /// A client of another node has published a message of QoS 1 or 2. Connected subscribers on this
-  /// node must get it, apart from persistent sessions, which have it in their queues.
+  /// A client of another node has published a message. Connected subscribers on this node must get
+  /// it, apart from persistent sessions, which have it in their queues.
   ///
   /// @param position of the command, which is the same on all nodes
   /// @param chosen the shared groups for which that node has chosen this one. If no member is left
@@ -60,7 +61,9 @@ public interface Effects {
 
   /// Whether the next effects come from commands of this node. If not, another node does what must
   /// happen only once in a cluster.
-  default void onEntry(boolean isOwn) {}
+  ///
+  /// @param node has sent the commands
+  default void onEntry(String node, boolean isOwn) {}
 
   /// A connection has lost its session, because another one has claimed it or an operator has ended
   /// it. On a single node, the connection has usually ended before. In a cluster, it may be on

@@ -41,8 +41,7 @@ final class Messages {
     this.effects = effects;
   }
 
-  /// @param sender the publisher's node; null on a single node
-  Outcome append(Command.Append c, @Nullable String sender) {
+  Outcome append(Command.Append c) {
     StoredSession publisher = sessions.owned(c.clientId(), c.epoch());
     if (publisher == null && c.epoch() != 0) {
       // The client publishes it again elsewhere. By now it may have published newer ones, too, and
@@ -50,13 +49,12 @@ final class Messages {
       return Sessions.moved(c.clientId());
     }
     if (publisher == null || c.receivedId() == 0) {
-      // Clients of other nodes get QoS 0 through direct links.
-      return keep(c.message(), c.served(), c.message().qos() == 0 ? sender : null);
+      return keep(c.message(), c.served());
     }
     if (publisher.hasReceived(c.receivedId())) {
       return Outcome.Appended.DUPLICATE; // [MQTT-4.3.3-10]
     }
-    Outcome outcome = keep(c.message(), c.served(), null);
+    Outcome outcome = keep(c.message(), c.served());
     if (outcome instanceof Outcome.Appended) {
       sessions.receive(publisher, c.receivedId());
     }
@@ -67,7 +65,7 @@ final class Messages {
   /// everybody else.
   void publish(Message message) {
     publishedBytes += message.bytes();
-    Outcome outcome = keep(message, List.of(), null);
+    Outcome outcome = keep(message, List.of());
     if (outcome instanceof Outcome.Refused refused) {
       effects.dropped("", message, refused.cause());
     }
@@ -90,8 +88,7 @@ final class Messages {
   // ---- one message
 
   /// @param served shared groups with a chosen member do not get the message in their queue
-  /// @param onlyNode only sessions on this node get the message; null: all do
-  private Outcome keep(Message message, List<Command.Served> served, @Nullable String onlyNode) {
+  private Outcome keep(Message message, List<Command.Served> served) {
     List<Match> matches = subscriptions.match(message);
     List<SharedQueue> groups =
         message.qos() == 0 ? List.of() : without(served, subscriptions.queues(message.topic()));
@@ -127,7 +124,7 @@ final class Messages {
       retained.put(message, pooledId, before);
     }
     for (Match match : matches) {
-      deliver(message, pooledId, match, onlyNode);
+      deliver(message, pooledId, match);
     }
     for (SharedQueue group : groupsWithRoom) {
       var entry =
@@ -160,9 +157,9 @@ final class Messages {
     return groups.isEmpty() ? List.of() : groups.stream().map(group -> group.filter).toList();
   }
 
-  private void deliver(Message message, long pooledId, Match match, @Nullable String onlyNode) {
+  private void deliver(Message message, long pooledId, Match match) {
     StoredSession session = match.session;
-    if (session == null || onlyNode != null && !onlyNode.equals(session.owner)) {
+    if (session == null) {
       return;
     }
     int qos = Math.min(message.qos(), match.qos);

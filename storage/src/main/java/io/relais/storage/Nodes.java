@@ -4,7 +4,6 @@ import io.relais.storage.table.ByteReader;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// The nodes that the state knows: the last incarnation of each, and the last batch that it sent.
 ///
@@ -23,8 +22,6 @@ final class Nodes {
   private final Batch batch;
   private final Map<String, Last> byName = new HashMap<>();
 
-  private @Nullable String sender;
-
   Nodes(Batch batch) {
     this.batch = batch;
   }
@@ -41,11 +38,6 @@ final class Nodes {
     return byName.getOrDefault(node, Last.NONE).incarnation;
   }
 
-  /// The node that has sent the current batch; null on a single node.
-  @Nullable String sender() {
-    return sender;
-  }
-
   Set<String> names() {
     return byName.keySet();
   }
@@ -60,7 +52,6 @@ final class Nodes {
 
   /// @return false: this batch was applied before, or comes from an earlier incarnation
   boolean begin(Command.BeginBatch c) {
-    sender = c.node();
     Last last = byName.getOrDefault(c.node(), Last.NONE);
     boolean isNext =
         c.incarnation() > last.incarnation

@@ -154,7 +154,7 @@ public final class State implements KeptState, AutoCloseable {
         c.filters().forEach(filter -> exclusive.free(c.clientId(), c.node(), filter));
         yield Outcome.DONE;
       }
-      case Command.Append c -> messages.append(c, nodes.sender());
+      case Command.Append c -> messages.append(c);
       case Command.Delay c -> delayed.delay(c);
       case Command.DropDelayed c -> delayed.drop(c);
       case Command.PubrelReceived c -> messages.onPubrel(c);

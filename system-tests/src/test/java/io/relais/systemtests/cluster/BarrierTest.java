@@ -11,6 +11,7 @@ import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a client has done on one node holds for the next client on another node.
 class BarrierTest {
@@ -196,5 +199,82 @@ class BarrierTest {
       assertThat(text(subscriber.receive())).isEqualTo("once");
       subscriber.expectNothingFrom(publisher);
     }
+  }
+
+  @Test
+  void retained_messages_from_different_nodes_arrive_in_the_order_in_which_they_are_stored() {
+    MqttSocket subscriber = connected(1).subscribe("state", 1);
+    MqttSocket near = connected(1);
+    cluster.log.lag("n2");
+
+    connected(0).publishRetained("state", "old", 1);
+    near.publishRetained("state", "new", 0).expectSilence();
+    cluster.log.heal("n2");
+
+    assertThat(List.of(text(subscriber.receive()), text(subscriber.receive())))
+        .containsExactly("old", "new");
+  }
+
+  @Test
+  void a_subscriber_on_a_node_that_lags_ends_with_the_newest_retained_message() {
+    MqttSocket subscriber = connected(1);
+    cluster.log.lag("n2");
+    connected(0).publishRetained("state", "new", 0).publishRetained("other", "x", 1);
+
+    subscriber.subscribe("state", 0);
+    cluster.log.heal("n2");
+
+    assertThat(text(subscriber.receive())).isEqualTo("new");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void messages_stay_in_order_while_they_change_between_the_log_and_the_direct_path(int qos) {
+    int count = 1_000;
+    List<MqttSocket> subscribers = List.of(connected(0), connected(0), connected(qos == 0 ? 1 : 0));
+    subscribers.forEach(subscriber -> subscriber.subscribe("t", 0));
+    MqttSocket publisher = connected(0);
+
+    for (int i = 0; i < count; i++) {
+      publisher.send(
+          new Packet.Publish(
+              false,
+              qos,
+              i % 300 == 10,
+              "t",
+              qos * (i + 1),
+              Properties.NONE,
+              ("m" + i).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    for (MqttSocket subscriber : subscribers) {
+      for (int i = 0; i < count; i++) {
+        assertThat(text(subscriber.receive())).isEqualTo("m" + i);
+      }
+    }
+    if (qos == 0) {
+      assertThat(cluster.log.contains("m300")).as("the publisher stays in the log").isFalse();
+    }
+  }
+
+  @Test
+  void a_will_reaches_a_group_behind_a_broken_link() {
+    MqttSocket member = connected(1).subscribe("$share/g/t", 1);
+    MqttSocket device = connected(0, how -> how.will("t", "will", 1, false));
+    cluster.bus.cut("n1", "n2");
+    member.subscribe("other", 0); // now its node has noticed
+
+    device.cut();
+
+    assertThat(text(member.receive())).isEqualTo("will");
+  }
+
+  @Test
+  void only_sys_topics_stay_on_their_node() {
+    MqttSocket subscriber = connected(1).subscribe("$SYSTEM/x", 0);
+
+    connected(0).publish("$SYSTEM/x", "far", 0);
+
+    assertThat(text(subscriber.receive())).isEqualTo("far");
   }
 }
