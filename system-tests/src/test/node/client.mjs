@@ -1,5 +1,5 @@
 // MQTT.js under the orders of the system tests: one line in, one command; words are separated by tabs and encoded in
-// Base64. NUMBER open|subscribe|publish|close HANDLE ... is answered by NUMBER ok, NUMBER refused CODE or
+// Base64. NUMBER open|roam|subscribe|publish|close HANDLE ... is answered by NUMBER ok, NUMBER refused CODE or
 // NUMBER failed TEXT; what arrives is told as `message HANDLE TOPIC QOS RETAIN PAYLOAD`.
 import { createInterface } from 'node:readline';
 import { readFileSync } from 'node:fs';
@@ -35,6 +35,10 @@ function open(handle, host, port, transport, version, id, persistent, authority,
   if (will.length > 0) {
     options.will = { topic: will[0], payload: will[1], qos: Number(will[2]), retain: will[3] === '1' };
   }
+  connect(handle, options, done);
+}
+
+function connect(handle, options, done) {
   const client = mqtt.connect(options);
   clients.set(handle, client);
   client.on('message', (topic, payload, packet) => {
@@ -68,6 +72,12 @@ function obey(number, command, handle, words) {
       const login = text(7) === '1' ? [text(8), text(9)] : [];
       const will = text(10) === '1' ? [text(11), words[12], text(13), text(14)] : [];
       open(handle, host, port, transport, version, id, persistent, authority, login, will, done);
+      break;
+    }
+    case 'roam': {
+      // A persistent session that MQTT.js continues at any of these ports.
+      const servers = words.map((port) => ({ host: '127.0.0.1', port: Number(String(port)) }));
+      connect(handle, { servers, protocol: 'mqtt', clientId: handle, clean: false, resubscribe: false, reconnectOnConnackError: true }, done);
       break;
     }
     case 'subscribe':

@@ -106,6 +106,7 @@ public final class AdminServer implements AutoCloseable {
     new SessionCalls(accounts, tokens, audit, loopback && settings.firstPassword() == null)
         .addTo(operations);
     new NodeCalls(members, settings.listeners()).addTo(operations);
+    new ClusterCalls(broker.store(), audit).addTo(operations);
     new ClientCalls(broker, audit).addTo(operations);
     new MessageCalls(broker, audit, audience).addTo(operations);
     new AccessCalls(accounts, tokens, new Scopes(operations.all()), authorization, audit)

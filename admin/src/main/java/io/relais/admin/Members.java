@@ -66,8 +66,11 @@ final class Members implements Pulse.Watcher {
     broker.store().tellAbout(() -> Json.MAPPER.writeValueAsString(own()));
   }
 
-  /// [#READY], `starting` or `no-quorum`.
+  /// [#READY], `starting`, `draining` or `no-quorum`.
   String state() {
+    if (broker.store().isDraining()) {
+      return "draining";
+    }
     return !ready.getAsBoolean() ? "starting" : broker.store().hasQuorum() ? READY : "no-quorum";
   }
 

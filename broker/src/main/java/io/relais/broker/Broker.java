@@ -164,6 +164,11 @@ public final class Broker implements AutoCloseable {
     }
   }
 
+  /// Tells all clients to use another node of the cluster. Does not wait for them.
+  public void sendClientsAway() {
+    loops.forEach(loop -> loop.eachConnection(one -> one.life().sendAway()));
+  }
+
   /// Changes the settings. They apply to new connections, because CONNACK has told the connected
   /// clients the old ones.
   public void change(BrokerSettings settings) {

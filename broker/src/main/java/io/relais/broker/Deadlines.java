@@ -15,6 +15,10 @@ final class Deadlines implements Wheel.Timed {
   /// How long the client may take to close the connection after our last packet.
   private static final long CLOSE_MILLIS = 2_000;
 
+  /// The same while somebody waits for the store to release the session, as a client does that is
+  /// sent to another node.
+  private static final long RELEASE_MILLIS = 5_000;
+
   /// How long we handle the remaining packets of a client that has closed the connection. Rate
   /// limits may delay them.
   private static final long LEFT_INPUT_MILLIS = 10_000;
@@ -102,7 +106,8 @@ final class Deadlines implements Wheel.Timed {
           connection.reader().hasEnded()
               ? endBeganMillis + LEFT_INPUT_MILLIS
               : Math.min(keepAliveEndsMillis(), loginEndsMillis);
-      case CLOSING -> endBeganMillis + CLOSE_MILLIS;
+      case CLOSING ->
+          endBeganMillis + (connection.claim().isAwaited() ? RELEASE_MILLIS : CLOSE_MILLIS);
       case CLOSED -> Long.MAX_VALUE;
     };
   }

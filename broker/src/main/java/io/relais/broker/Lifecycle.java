@@ -2,8 +2,10 @@ package io.relais.broker;
 
 import io.netty.channel.Channel;
 import io.relais.broker.count.Counter;
+import io.relais.cluster.ClusterControl;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.Command;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +20,9 @@ import org.slf4j.LoggerFactory;
 /// Owner: the connection's loop.
 final class Lifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
+
+  /// How long a client that is sent away waits for the store, which may have no majority.
+  private static final long RELEASE_MILLIS = 3_000;
 
   /// A connection never returns to an earlier phase, but may skip one.
   enum Phase {
@@ -114,16 +119,54 @@ final class Lifecycle {
 
   private void disconnect(ReasonCode reason, @Nullable String why, Command.Parting parting) {
     if (phase == Phase.OPEN) {
-      connection.replies().disconnect(reason, why);
+      connection.replies().disconnect(reason, why, Properties.builder());
       closeAfterSending(reason, parting);
     } else {
       closeNow(reason, parting, -1);
     }
   }
 
+  /// This node drains. Tells the client to use another one. Its will is published only if it does
+  /// not come back in time.
+  void sendAway() {
+    ClusterControl cluster = services.store().control();
+    String other = cluster == null ? null : cluster.otherServer();
+    Properties.Builder properties = Properties.builder();
+    if (other != null) {
+      properties.add(Property.SERVER_REFERENCE, other);
+    }
+    String why = "this node is draining";
+    if (phase == Phase.OPEN) {
+      Runnable tell =
+          () -> {
+            if (phase == Phase.CLOSING) {
+              connection.replies().disconnect(ReasonCode.USE_ANOTHER_SERVER, why, properties);
+              connection.deadlines().onEndBegan();
+              finishSending();
+            }
+          };
+      // Tell the client only when the store has released the session. A claim from another node
+      // that came first would count as a takeover, and publish the will.
+      var anyway = loop.eventLoop().schedule(tell, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
+      connection
+          .claim()
+          .whenEnded(
+              () -> {
+                if (anyway.cancel(false)) {
+                  tell.run();
+                }
+              });
+      beginToClose(ReasonCode.USE_ANOTHER_SERVER, Command.Parting.BY_SERVER);
+    } else if (phase == Phase.OPENING) {
+      refuse(ReasonCode.USE_ANOTHER_SERVER, why, properties);
+    }
+  }
+
   /// The broker stops.
   void shutDown() {
-    disconnect(ReasonCode.SERVER_SHUTTING_DOWN, null, Command.Parting.BY_SERVER);
+    if (!isOver() || !services.store().isDraining()) { // else it still reads where to go
+      disconnect(ReasonCode.SERVER_SHUTTING_DOWN, null, Command.Parting.BY_SERVER);
+    }
   }
 
   /// Closes the connection of a 3.x client, because its message was refused. An acknowledgement of
@@ -255,9 +298,17 @@ final class Lifecycle {
     if (isOver()) {
       return;
     }
+    beginToClose(reason, parting);
+    finishSending();
+  }
+
+  private void beginToClose(@Nullable ReasonCode reason, Command.Parting parting) {
     leave(reason, parting, -1);
     connection.deadlines().onEndBegan();
     connection.reader().discard();
+  }
+
+  private void finishSending() {
     connection.outbox().finish();
     if (connection.reader().isCutOff()) {
       onClosed();

@@ -75,6 +75,8 @@ final class Opening {
     Packet.Will will = connect.will();
     if (settings.redirectTo() != null) {
       redirect(settings.redirectTo(), settings.redirectForGood());
+    } else if (services.store().isDraining()) {
+      life.sendAway();
     } else if (services.connectionCount().get() > settings.connectionsMax()) {
       life.refuse(
           ReasonCode.QUOTA_EXCEEDED,

@@ -85,15 +85,14 @@ final class Replies {
   }
 
   /// Sends DISCONNECT, if this MQTT version has it.
-  void disconnect(ReasonCode reason, @Nullable String why) {
+  void disconnect(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
     // DISCONNECT has no reason code for a ban.
     ReasonCode said = reason == ReasonCode.BANNED ? ReasonCode.ADMINISTRATIVE_ACTION : reason;
     if (version.isV5() && said.mayStandIn(PacketType.DISCONNECT)) {
-      Properties properties =
-          why == null
-              ? Properties.NONE
-              : Properties.builder().add(Property.REASON_STRING, why).build();
-      answer(new Packet.Disconnect(said, properties));
+      if (why != null) {
+        properties.add(Property.REASON_STRING, why);
+      }
+      answer(new Packet.Disconnect(said, properties.build()));
     } else if (why != null) {
       trace.note("is disconnected: " + why);
     }

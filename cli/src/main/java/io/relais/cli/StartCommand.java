@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +39,7 @@ final class StartCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    shortenDnsCache();
     Loaded loaded = options.load();
     StderrLog.setLevel(loaded.configuration().log().level());
     Logger log = LoggerFactory.getLogger("io.relais.Start");
@@ -74,6 +76,15 @@ final class StartCommand implements Callable<Integer> {
     return Failures.FAILED;
   }
 
+  /// By default, Java remembers an address for 30 seconds. Nodes in containers change theirs with
+  /// each start. This must run before the first name is looked up.
+  private static void shortenDnsCache() {
+    if (Security.getProperty("networkaddress.cache.ttl") == null) {
+      Security.setProperty("networkaddress.cache.ttl", "3");
+      Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    }
+  }
+
   /// Ends the JVM itself: after a signal its own exit code would be 128 and the signal's number,
   /// and a clean end is 0.
   ///
@@ -87,13 +98,13 @@ final class StartCommand implements Callable<Integer> {
   }
 
   private static void halt(@Nullable Throwable failure, PrintWriter err) {
+    boolean isBroken = failure != null && !Relais.isRemoval(failure);
     if (failure != null) {
-      err.println(
-          "relais: stopped, because it can no longer store what it acknowledges: "
-              + failure.getMessage());
+      String why = isBroken ? "stopped, because it can no longer store what it acknowledges: " : "";
+      err.println("relais: " + why + failure.getMessage());
       err.flush();
     }
-    Runtime.getRuntime().halt(failure == null ? 0 : Failures.FAILED);
+    Runtime.getRuntime().halt(isBroken ? Failures.FAILED : 0);
   }
 
   private static String dashboard(Relais node) {

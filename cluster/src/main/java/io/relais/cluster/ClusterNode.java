@@ -5,8 +5,9 @@ import io.relais.cluster.log.RaftLog;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.Peers;
-import io.relais.cluster.peer.Peers.Presence;
-import io.relais.cluster.peer.Peers.Standing;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Presence.Standing;
+import io.relais.cluster.peer.Roster;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
 import io.relais.storage.table.StoreFailure;
@@ -14,14 +15,13 @@ import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.UUID;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -42,38 +42,46 @@ public final class ClusterNode {
   private static final long LOOKS_EACH_MILLIS = 100;
   private static final long ASKS_EACH_MILLIS = 300;
 
+  /// A removed node runs this much longer, because it may have to answer the call that removed it.
+  private static final long FAREWELL_MILLIS = 1_000;
+
   private final ClusterSettings settings;
-  private final Map<String, String> members; // all nodes with their addresses, as configured
+  private final KnownMembers members;
   private final Checkpoints checkpoints;
   private final Path tables;
   private final Path logFolder;
   private final Peers peers;
-  private volatile @Nullable Membership membership; // null: no cluster yet
+  private final ClusterSearch search;
+  private volatile @Nullable ClusterControl control;
   private volatile @Nullable RaftLog log;
   private volatile BooleanSupplier isDiskFull = () -> false;
 
-  private ClusterNode(ClusterSettings settings) throws IOException {
+  private ClusterNode(ClusterSettings settings, Consumer<Throwable> failed) throws IOException {
     this.settings = settings;
-    this.members = settings.writtenMembers();
     this.tables = settings.data().resolve("state");
     this.logFolder = settings.data().resolve("log");
-    Membership known = Membership.read(logFolder);
-    this.membership = known == null ? null : known.check(settings.data(), settings.node(), members);
+    this.members = new KnownMembers(settings, logFolder, failed);
     this.checkpoints = new Checkpoints(settings.data().resolve("checkpoints"));
     this.peers =
         new Peers(
-            settings.node(), settings.bind(), settings.members(), settings.tls(), new Duties());
+            settings.node(),
+            settings.bind(),
+            members.roster().addresses(),
+            settings.tls(),
+            new Duties());
+    this.search = new ClusterSearch(settings, peers);
+    members.followBy(roster -> peers.setMembers(roster.addresses()));
   }
 
   /// Opens the store. Returns when this node has caught up with the others, which needs a majority.
   ///
   /// @param open opens the tables in a folder
-  /// @param failed called if the node must stop
+  /// @param failed called if the node must stop, for example with [NodeRemoved]
   /// @throws IOException if this node cannot be part of the cluster. The message says why
   public static Store open(
       ClusterSettings settings, Function<Path, Tables> open, Consumer<Throwable> failed)
       throws IOException, InterruptedException {
-    var node = new ClusterNode(settings);
+    var node = new ClusterNode(settings, failed);
     var watch = new StartWatch(settings, node::situation);
     try {
       return node.open(open, failed);
@@ -103,19 +111,33 @@ public final class ClusterNode {
 
   private Store open(Function<Path, Tables> open, Consumer<Throwable> failed)
       throws IOException, InterruptedException {
-    Membership own = membership;
+    Membership own = members.membership();
     if (own != null && own.phase() == Phase.JOINING) {
       LOG.info("This node was stopped while it joined the cluster. It joins again");
-      membership = null;
+      members.forget();
       DataDirectory.delete(tables);
       own = null;
     }
     if (own == null) {
       own = findCluster(open);
+      members.set(own);
+    } else {
+      search.requireNoOtherCluster(own);
     }
-    own.write(logFolder);
-    membership = own;
     awaitSameTime();
+    Membership found = own;
+    Thread asking = Thread.ofVirtual().name("relais-join").unstarted(() -> becomeMember(found));
+    try {
+      return catchUp(own, asking, open, failed);
+    } finally {
+      asking.interrupt();
+    }
+  }
+
+  /// @param asking is started when the log is open, and ends when this node votes
+  private Store catchUp(
+      Membership own, Thread asking, Function<Path, Tables> open, Consumer<Throwable> failed)
+      throws IOException, InterruptedException {
     while (true) {
       if (checkpoints.isNewestDownloaded()) {
         RaftLog.empty(logFolder);
@@ -128,19 +150,25 @@ public final class ClusterNode {
         checkpoints.restoreInto(tables);
       }
       var state = new NodeState(open.apply(tables));
+      members.learn(state.state.documents());
       var requests = new Requests();
-      Membership joined = own;
       var order =
           new ReplicatedOrder(
               settings.node(),
               state,
               requests,
-              replica -> openLog(joined, replica, failed),
+              replica -> openLog(own, replica, failed),
               checkpoints,
               peers,
+              members,
               settings.diskReserveBytes());
+      var opened =
+          new ClusterControl(settings, members, peers, Objects.requireNonNull(log), requests);
+      control = opened;
       isDiskFull = order::isOwnDiskFull;
-      Thread asking = Thread.ofVirtual().name("relais-join").start(() -> becomeMember(joined));
+      if (asking.getState() == Thread.State.NEW) {
+        asking.start();
+      }
       boolean isOpen = false;
       try {
         if (order.join()) {
@@ -148,16 +176,17 @@ public final class ClusterNode {
           if (own.phase() == Phase.CREATING) {
             awaitMajority();
           }
-          own = own.in(Phase.MEMBER);
-          own.write(logFolder);
-          membership = own;
+          members.onJoined();
+          members.whenRemoved(
+              () -> failed.accept(new NodeRemoved(settings.data())),
+              CompletableFuture.delayedExecutor(FAREWELL_MILLIS, TimeUnit.MILLISECONDS));
+          warnIfListDiffers();
           isOpen = true;
-          return new Store(settings.node(), state, requests, order, peers.bus(), failed);
+          return new Store(settings.node(), state, requests, order, peers.bus(), opened, failed);
         }
         // A checkpoint of another node has arrived. Start again with it.
       } finally {
         if (!isOpen) {
-          asking.interrupt();
           order.abandon();
           state.state.close();
         }
@@ -165,13 +194,36 @@ public final class ClusterNode {
     }
   }
 
+  private void warnIfListDiffers() {
+    Roster roster = members.roster();
+    if (settings.discovery() == null
+        && !roster.addresses().equals(settings.configured().addresses())) {
+      LOG.warn(
+          "The members of the cluster are {}. Write them into cluster.members, so that this node finds them if it loses its data",
+          roster);
+    }
+  }
+
   /// Waits until a majority has about the same time as this node. A clock that is far ahead would
   /// make sessions and messages expire on all nodes. While a node runs, its clock does not matter.
   private void awaitSameTime() throws InterruptedException {
-    while (2 * (1 + peers.present().values().stream().filter(Presence::hasSameTime).count())
-        <= members.size()) {
+    while (!hasSameTime()) {
       TimeUnit.MILLISECONDS.sleep(LOOKS_EACH_MILLIS);
     }
+  }
+
+  private boolean hasSameTime() {
+    Map<String, Presence> present = peers.present();
+    Map<String, Roster.Seat> seats = members.roster().seats();
+    // The member that was added last may never have started.
+    Map.Entry<String, Roster.Seat> last =
+        Collections.max(seats.entrySet(), Comparator.comparingLong(one -> one.getValue().since()));
+    boolean counts =
+        last.getValue().since() == 0
+            || last.getKey().equals(settings.node())
+            || present.containsKey(last.getKey());
+    long same = 1 + present.values().stream().filter(Presence::hasSameTime).count();
+    return 2 * same > seats.size() - (counts ? 0 : 1);
   }
 
   private RaftLog openLog(
@@ -183,7 +235,7 @@ public final class ClusterNode {
                 settings.node(),
                 logFolder,
                 ClusterSettings.logAddress(settings.bind()),
-                settings.logAddresses(),
+                () -> ClusterSettings.logAddresses(members.roster()),
                 settings.tls(),
                 own.phase() == Phase.CREATING ? List.of(settings.node()) : List.of(),
                 settings.patience(),
@@ -196,67 +248,19 @@ public final class ClusterNode {
 
   // ---- creating or joining a cluster
 
-  /// Finds the cluster, or creates it. Creating it needs all nodes, because one of them may have
-  /// data.
+  /// Finds the cluster, or creates it.
   private Membership findCluster(Function<Path, Tables> open)
       throws IOException, InterruptedException {
-    boolean hasData = standing() == Standing.ALONE;
-    while (true) {
-      Map<String, Presence> others = new TreeMap<>(peers.present());
-      for (Map.Entry<String, Presence> other : others.entrySet()) {
-        checkOther(other.getKey(), other.getValue(), hasData);
+    boolean hasData = standing(null) == Standing.ALONE;
+    Membership found = search.find(hasData);
+    clear();
+    if (found.phase() == Phase.CREATING) {
+      if (hasData) {
+        keepStateOfSingleNode(open);
       }
-      for (Presence other : others.values()) {
-        if (other.standing() == Standing.MEMBER) {
-          clear();
-          return membership(Phase.JOINING, UUID.fromString(other.cluster()));
-        }
-      }
-      if (others.size() == members.size() - 1 && (hasData || isFirst(others))) {
-        clear();
-        if (hasData) {
-          keepStateOfSingleNode(open);
-        }
-        LOG.info("This node creates the cluster, and the others join it");
-        return membership(Phase.CREATING, UUID.randomUUID());
-      }
-      TimeUnit.MILLISECONDS.sleep(LOOKS_EACH_MILLIS);
+      LOG.info("This node creates the cluster, and the others join it");
     }
-  }
-
-  private void checkOther(String other, Presence presence, boolean hasData) throws IOException {
-    String own = written(members);
-    if (!presence.members().equals(own)) {
-      throw new IOException(
-          "cluster.members must be the same on all nodes. On this node it is %s, on '%s' it is %s"
-              .formatted(own, other, presence.members()));
-    }
-    if (hasData && presence.standing() != Standing.EMPTY) {
-      throw new IOException(
-          "The data directory %s contains the data of a single node, but the node '%s' %s. Only one node can bring data into a new cluster. Give this node an empty data directory"
-              .formatted(
-                  settings.data().toAbsolutePath().normalize(),
-                  other,
-                  presence.standing() == Standing.ALONE
-                      ? "has such data, too"
-                      : "already belongs to a cluster"));
-    }
-  }
-
-  private static String written(Map<String, String> members) {
-    List<String> all = new ArrayList<>();
-    new TreeMap<>(members).forEach((name, at) -> all.add(name + "=" + at));
-    return String.join(", ", all);
-  }
-
-  /// Whether this node creates the cluster because no node has data and its name comes first.
-  private boolean isFirst(Map<String, Presence> others) {
-    return others.values().stream().allMatch(other -> other.standing() == Standing.EMPTY)
-        && new TreeSet<>(members.keySet()).first().equals(settings.node());
-  }
-
-  private Membership membership(Phase phase, UUID cluster) {
-    return new Membership(phase, cluster, settings.node(), members);
+    return found;
   }
 
   /// Deletes what an earlier cluster left.
@@ -292,7 +296,7 @@ public final class ClusterNode {
   private boolean accepts(String other) {
     String refusal;
     try {
-      refusal = peers.join(other);
+      refusal = peers.ask(other, Peers.Change.JOIN, settings.node());
     } catch (IOException e) {
       refusal = e.toString();
     }
@@ -304,13 +308,12 @@ public final class ClusterNode {
   /// nothing that only its first node has.
   private void awaitMajority() throws InterruptedException {
     RaftLog own = log;
-    while (own != null && own.status().voters().size() <= members.size() / 2) {
+    while (own != null && own.status().voters().size() <= members.roster().names().size() / 2) {
       TimeUnit.MILLISECONDS.sleep(LOOKS_EACH_MILLIS);
     }
   }
 
-  private Standing standing() {
-    Membership own = membership;
+  private Standing standing(@Nullable Membership own) {
     if (own != null) {
       return own.phase() == Phase.JOINING ? Standing.EMPTY : Standing.MEMBER;
     }
@@ -323,22 +326,25 @@ public final class ClusterNode {
   }
 
   private StartWatch.Situation situation() {
-    return new StartWatch.Situation(membership, hasLeader(), peers.present());
+    return new StartWatch.Situation(
+        members.membership(), search.waitsFor(), hasLeader(), peers.present());
   }
 
   /// Answers requests of other nodes.
   private final class Duties implements Peers.Duties {
-    private final ReentrantLock joining = new ReentrantLock();
-
     @Override
     public Presence presence() {
-      Membership own = membership;
+      Membership own = members.membership();
+      ClusterControl running = control;
       return new Presence(
-          standing(),
+          settings.node(),
+          standing(own),
           own == null ? "" : own.cluster().toString(),
           hasLeader(),
           isDiskFull.getAsBoolean(),
-          written(members),
+          own == null ? settings.configured() : own.roster(),
+          running != null && running.isServing(),
+          running == null ? "" : running.clientAddress(),
           0);
     }
 
@@ -357,38 +363,25 @@ public final class ClusterNode {
       return "";
     }
 
-    /// One at a time, because each changes the members.
     @Override
-    public String onJoin(String node) {
-      if (!joining.tryLock()) {
-        return "another node joins now";
-      }
-      try {
-        return add(node);
-      } finally {
-        joining.unlock();
-      }
+    public String onChange(Peers.Change change, String member) {
+      ClusterControl running = control;
+      return running == null
+          ? "The node '" + settings.node() + "' is still starting"
+          : running.onChange(change, member);
     }
 
-    private String add(String node) {
+    @Override
+    public void onRoster(Roster roster) {
+      members.learn(roster);
+    }
+
+    @Override
+    public void onMoved(String member) {
       RaftLog own = log;
-      if (own == null || !settings.node().equals(own.leader())) {
-        return "this node is not the leader";
+      if (own != null) {
+        own.reconnect(member);
       }
-      List<String> voters = new ArrayList<>(own.status().voters());
-      try {
-        if (voters.remove(node)) {
-          own.setMembers(voters); // the log that it had is lost, and must not count
-        }
-        LOG.info("{} joins the cluster and copies its data", node);
-        voters.add(node);
-        own.setMembers(voters);
-      } catch (RuntimeException e) {
-        LOG.debug("{} could not become a member", node, e);
-        return e.toString(); // it asks again
-      }
-      LOG.info("{} is a member of the cluster", node);
-      return "";
     }
 
     @Override

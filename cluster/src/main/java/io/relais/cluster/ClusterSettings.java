@@ -1,6 +1,7 @@
 package io.relais.cluster;
 
 import io.relais.cluster.peer.NodeTls;
+import io.relais.cluster.peer.Roster;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param node the name of this node
 /// @param bind the address where it listens for the others
-/// @param members the names of all nodes, with their addresses
+/// @param address the address where the others reach it
+/// @param configured the nodes that create the cluster, or that are asked for it
+/// @param discovery a DNS name with the addresses of all nodes; null: there is none
 /// @param tls null: the connections between the nodes are not encrypted
 /// @param data the data directory
 /// @param patience how long the others wait for a silent leader, at least
@@ -20,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 public record ClusterSettings(
     String node,
     InetSocketAddress bind,
-    Map<String, InetSocketAddress> members,
+    InetSocketAddress address,
+    Roster configured,
+    @Nullable InetSocketAddress discovery,
     @Nullable NodeTls tls,
     Path data,
     Duration patience,
@@ -28,24 +33,16 @@ public record ClusterSettings(
   /// The log uses its own port: the port of the node plus this number.
   public static final int LOG_PORT_OFFSET = 100;
 
-  public ClusterSettings {
-    members = Map.copyOf(members);
-    if (!members.containsKey(node)) {
-      throw new IllegalArgumentException("The node '" + node + "' is not among the members");
-    }
-  }
-
-  /// The members as the configuration writes them, `HOST:PORT` by name.
-  Map<String, String> writtenMembers() {
-    Map<String, String> written = new LinkedHashMap<>();
-    members.forEach((name, at) -> written.put(name, at.getHostString() + ":" + at.getPort()));
-    return written;
+  /// The address of a node that is found by a DNS name, as Kubernetes names the pods of a service.
+  public static InetSocketAddress addressBelow(InetSocketAddress discovery, String node) {
+    return InetSocketAddress.createUnresolved(
+        node + "." + discovery.getHostString(), discovery.getPort());
   }
 
   /// The addresses for the log.
-  Map<String, InetSocketAddress> logAddresses() {
+  static Map<String, InetSocketAddress> logAddresses(Roster roster) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
-    members.forEach((name, at) -> addresses.put(name, logAddress(at)));
+    roster.addresses().forEach((name, at) -> addresses.put(name, logAddress(at)));
     return addresses;
   }
 

@@ -1,13 +1,12 @@
 package io.relais.cluster;
 
+import io.relais.cluster.peer.Roster;
 import io.relais.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// @param cluster a random id from the creation of the cluster. Nodes with different ids do not
 ///   accept each other's entries
 /// @param node the name of the node that this data belongs to
-/// @param members all nodes with their addresses, as configured at the last start
-record Membership(Phase phase, UUID cluster, String node, Map<String, String> members) {
+/// @param roster the newest members that the node has heard of
+record Membership(Phase phase, UUID cluster, String node, Roster roster) {
   private static final String FILE = "cluster";
-  private static final String FORMAT = "relais cluster 1";
+  private static final String FORMAT = "relais cluster 2";
 
   /// How far the node has come.
   enum Phase {
@@ -29,15 +28,18 @@ record Membership(Phase phase, UUID cluster, String node, Map<String, String> me
     /// It is copying the log of the others. After an interruption it starts again from nothing.
     JOINING,
     /// It has all data and votes.
-    MEMBER
-  }
-
-  Membership {
-    members = Map.copyOf(members);
+    MEMBER,
+    /// It was removed from the cluster. Its data must not be used again.
+    REMOVED
   }
 
   Membership in(Phase next) {
-    return new Membership(next, cluster, node, members);
+    return new Membership(next, cluster, node, roster);
+  }
+
+  Membership with(Roster newer) {
+    boolean stays = Objects.equals(newer.seats().get(node), roster.seats().get(node));
+    return new Membership(stays ? phase : Phase.REMOVED, cluster, node, newer);
   }
 
   static boolean isIn(Path logFolder) {
@@ -56,13 +58,9 @@ record Membership(Phase phase, UUID cluster, String node, Map<String, String> me
       if (!lines.getFirst().equals(FORMAT)) {
         throw new IllegalArgumentException("the first line is not '" + FORMAT + "'");
       }
-      Map<String, String> members = new TreeMap<>();
-      for (String line : lines.subList(4, lines.size())) {
-        int equals = line.indexOf('=');
-        members.put(line.substring(0, equals), line.substring(equals + 1));
-      }
+      Roster roster = Roster.decode(String.join("\n", lines.subList(4, lines.size())));
       return new Membership(
-          Phase.valueOf(lines.get(1)), UUID.fromString(lines.get(2)), lines.get(3), members);
+          Phase.valueOf(lines.get(1)), UUID.fromString(lines.get(2)), lines.get(3), roster);
     } catch (RuntimeException e) {
       throw new IOException(
           "The file %s is damaged: %s. If the other nodes work, empty the data directory, and this node copies their data"
@@ -72,34 +70,32 @@ record Membership(Phase phase, UUID cluster, String node, Map<String, String> me
   }
 
   void write(Path logFolder) throws IOException {
-    List<String> lines = new ArrayList<>(List.of(FORMAT, phase.name(), cluster.toString(), node));
-    new TreeMap<>(members).forEach((name, at) -> lines.add(name + "=" + at));
+    List<String> lines = List.of(FORMAT, phase.name(), cluster.toString(), node, roster.encode());
     PrivateFiles.createFolder(logFolder);
     PrivateFiles.write(logFolder.resolve(FILE), String.join("\n", lines) + "\n");
   }
 
-  /// Checks the configuration against this membership. Nodes can be added to the list.
+  /// Checks the configuration against this membership.
   ///
-  /// @return the membership with the list of now
-  /// @throws IOException if the data belongs to another node, or a node was removed or moved
-  Membership check(Path data, String nodeNow, Map<String, String> membersNow) throws IOException {
+  /// @throws IOException if the data belongs to another node, or this node was removed or moved
+  void check(ClusterSettings settings) throws IOException {
+    Path data = settings.data();
+    String nodeNow = settings.node();
     if (!node.equals(nodeNow)) {
       throw new IOException(
           "The data directory %s belongs to the node '%s', but this node is '%s' (node.id). Give each node its own data directory"
               .formatted(data.toAbsolutePath().normalize(), node, nodeNow));
     }
-    for (Map.Entry<String, String> member : new TreeMap<>(members).entrySet()) {
-      String now = membersNow.get(member.getKey());
-      if (!member.getValue().equals(now)) {
-        throw new IOException(
-            "cluster.members %s, but the cluster has %s. Write it as before"
-                .formatted(
-                    now == null
-                        ? "does not contain '" + member.getKey() + "'"
-                        : "has %s=%s".formatted(member.getKey(), now),
-                    member.getKey() + "=" + member.getValue()));
-      }
+    Roster.Seat seat = roster.seats().get(node);
+    if (seat == null || phase == Phase.REMOVED) {
+      throw new NodeRemoved(data);
     }
-    return new Membership(phase, cluster, node, membersNow);
+    String known = Roster.written(seat.address());
+    String now = Roster.written(settings.address());
+    if (!known.equals(now)) {
+      throw new IOException(
+          "The configuration has %s=%s, but the cluster knows this node at %s. Write it as before. To move a node, remove it from the cluster and add it again"
+              .formatted(node, now, known));
+    }
   }
 }

@@ -6,7 +6,7 @@ import io.relais.cluster.Requests.Submission;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.Peers;
-import io.relais.cluster.peer.Peers.Presence;
+import io.relais.cluster.peer.Presence;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
@@ -19,7 +19,6 @@ import io.relais.storage.StoreLimits;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.StoreFailure;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,12 +57,6 @@ final class ReplicatedOrder implements Order {
   /// How long the node tries to send its last entries when it stops. Without a majority, this
   /// cannot succeed.
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-  /// If the leader does not hear from a node for this time, the node loses its sessions. Its
-  /// clients may be on other nodes, and their wills are due.
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
-
-  private static final long LOOKS_FOR_SILENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// A new checkpoint is created after this many bytes of entries, or after this time if there was
   /// an entry.
@@ -112,6 +105,8 @@ final class ReplicatedOrder implements Order {
   private volatile boolean fetched; // a checkpoint of another node, which is to be opened
   private final @Nullable Checkpoints checkpoints; // null: entries are never forgotten
   private final @Nullable Peers peers;
+  private final @Nullable KnownMembers members;
+  private final AbsentNodes absent;
 
   private final DiskSpace space;
 
@@ -127,7 +122,6 @@ final class ReplicatedOrder implements Order {
   private @Nullable String leader; // as it was last told
   private long bytesSinceCheckpoint;
   private long checkpointNanos = System.nanoTime();
-  private long lookedForSilentNanos = System.nanoTime();
   private final AtomicReference<@Nullable CompletableFuture<Position>> wantedCheckpoint =
       new AtomicReference<>();
 
@@ -139,6 +133,7 @@ final class ReplicatedOrder implements Order {
       ReplicatedLog.Source log,
       @Nullable Checkpoints checkpoints,
       @Nullable Peers peers,
+      @Nullable KnownMembers members,
       long reserveBytes) {
     this.node = node;
     this.own = own;
@@ -146,8 +141,10 @@ final class ReplicatedOrder implements Order {
     this.requests = requests;
     this.checkpoints = checkpoints;
     this.peers = peers;
+    this.members = members;
     this.space = new DiskSpace(own.tables, reserveBytes);
     this.log = log.open(new LogReader());
+    this.absent = new AbsentNodes(node, state, this.log, members);
   }
 
   /// Passes entries from the thread of the log to the applier.
@@ -293,12 +290,21 @@ final class ReplicatedOrder implements Order {
       // Also while entries of others come without end.
       boolean isBusy = sendGathered(isClosing) || sendAgainIfLost() || lookAround();
       if (next == null && !isBusy) {
-        if (isClosing && sent == null) {
+        if (isClosing && (sent == null || isLeftAlone())) {
           break;
         }
         requests.await(gathered.isEmpty() ? IDLE_NANOS : COMPANY_NANOS);
       }
     }
+  }
+
+  /// Whether it is useless to wait for the log, for example because all nodes stop together.
+  private boolean isLeftAlone() {
+    return members != null
+        && peers != null
+        && (members.isRemoved()
+            || silentMillis() > TimeUnit.NANOSECONDS.toMillis(RESEND_NANOS)
+                && 2 * (1 + peers.present().size()) <= log.status().voters().size());
   }
 
   @Override
@@ -319,7 +325,7 @@ final class ReplicatedOrder implements Order {
       throw new StoreFailure(
           "This node fell so far behind the others that it must start again from their state");
     }
-    return makeWantedCheckpoint() || requestCheckpointIfDue() || giveUpSilentNodes();
+    return makeWantedCheckpoint() || requestCheckpointIfDue() || giveUpAbsentNodes();
   }
 
   private void tellWhoLeads() {
@@ -361,27 +367,12 @@ final class ReplicatedOrder implements Order {
     return true;
   }
 
-  /// On the leader: takes away the sessions of nodes that are silent. First it gives the node a new
-  /// incarnation. So if the node is still alive, the others ignore what it sends.
-  private boolean giveUpSilentNodes() {
-    if (sent != null || System.nanoTime() - lookedForSilentNanos < LOOKS_FOR_SILENT_NANOS) {
-      return false;
+  private boolean giveUpAbsentNodes() {
+    List<Command> commands = sent == null ? absent.look() : List.of();
+    if (!commands.isEmpty()) {
+      send(commands);
     }
-    lookedForSilentNanos = System.nanoTime();
-    for (String silent : log.silent(SILENCE_MAX)) {
-      List<String> clients = state.ownedBefore(silent, Long.MAX_VALUE);
-      if (!clients.isEmpty()) {
-        long next = state.incarnation(silent) + 1;
-        int some = Math.min(clients.size(), Command.DISOWNED_MAX);
-        LOG.warn("{} is silent: its {} clients are taken for gone", silent, clients.size());
-        send(
-            List.of(
-                new Command.NodeUp(silent, next),
-                new Command.Disown(silent, next, List.copyOf(clients.subList(0, some)))));
-        return true;
-      }
-    }
-    return false;
+    return !commands.isEmpty();
   }
 
   // ---- sending
@@ -598,6 +589,10 @@ final class ReplicatedOrder implements Order {
     for (Command command : commands) {
       Outcome outcome = state.apply(command, now);
       publish(command, outcome, from != null);
+      if (members != null && KnownMembers.isChange(command)) {
+        members.learn(state.documents());
+        bytesSinceCheckpoint = CHECKPOINT_BYTES; // so that a new member has little to replay
+      }
       if (from != null) {
         while (request < from.requests.size()) {
           if (from.requests.get(request++) instanceof Submission submission
@@ -666,7 +661,7 @@ final class ReplicatedOrder implements Order {
     return new ClusterView(
         status.leader(),
         status.voters(),
-        log.silent(SILENCE_MAX),
+        log.silent(AbsentNodes.SILENCE_MAX),
         peers == null ? Map.of() : peers.addresses(),
         status.committed(),
         status.given() - arrived.size());

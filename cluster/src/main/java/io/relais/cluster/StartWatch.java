@@ -1,8 +1,8 @@
 package io.relais.cluster;
 
 import io.relais.cluster.Membership.Phase;
-import io.relais.cluster.peer.Peers.Presence;
-import io.relais.cluster.peer.Peers.Standing;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Presence.Standing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,9 +31,11 @@ final class StartWatch {
   /// What is known at a moment.
   ///
   /// @param own null: the node has not found a cluster yet
+  /// @param search why it has not found one
   /// @param hasLeader whether the cluster has a leader
   /// @param others the nodes that answer
-  record Situation(@Nullable Membership own, boolean hasLeader, Map<String, Presence> others) {}
+  record Situation(
+      @Nullable Membership own, String search, boolean hasLeader, Map<String, Presence> others) {}
 
   private final ClusterSettings settings;
   private final Supplier<Situation> now;
@@ -83,6 +85,9 @@ final class StartWatch {
 
   /// Only a cluster with a leader counts: otherwise a single wrong node could stop all the others.
   private @Nullable IOException refusal(Membership own, Map<String, Presence> others) {
+    if (own.phase() == Phase.REMOVED) {
+      return new NodeRemoved(settings.data());
+    }
     for (Map.Entry<String, Presence> other : others.entrySet()) {
       Presence presence = other.getValue();
       if (presence.hasLeader() && !presence.cluster().equals(own.cluster().toString())) {
@@ -97,14 +102,14 @@ final class StartWatch {
   }
 
   private void log(Situation situation) {
-    Set<String> silent = new TreeSet<>(settings.members().keySet());
-    silent.remove(settings.node());
-    silent.removeAll(situation.others.keySet());
     Membership own = situation.own;
     if (own == null) {
-      LOG.info("A new cluster starts when all nodes are running. Waiting for {}", silent);
+      LOG.info(situation.search);
       return;
     }
+    Set<String> silent = new TreeSet<>(own.roster().names());
+    silent.remove(settings.node());
+    silent.removeAll(situation.others.keySet());
     if (situation.hasLeader) {
       LOG.info("Copying the data of the cluster");
       return;
@@ -127,12 +132,14 @@ final class StartWatch {
                 presence.clockAheadMillis() / 1_000);
           }
         });
-    if (silent.isEmpty()) {
+    if (silent.isEmpty() && empty.isEmpty()) {
+      LOG.info("Waiting to hear from a leader");
+    } else if (silent.isEmpty()) {
       LOG.info("The nodes join the cluster one by one. Not yet: {}", empty);
     } else {
       LOG.warn("Waiting for a majority of the nodes. Not running: {}", silent);
     }
-    int all = settings.members().size();
+    int all = own.roster().names().size();
     if (own.phase() == Phase.MEMBER && all - empty.size() <= all / 2) {
       LOG.error(
           "Most nodes have lost their data, so acknowledged messages may be lost. To continue with"

@@ -35,6 +35,7 @@ public final class Store implements AutoCloseable {
   private final Order order;
   private final Requests requests;
   private final Bus bus;
+  private final @Nullable ClusterControl control;
   private final Thread applier;
   private final boolean durable;
   private volatile boolean closing;
@@ -45,9 +46,11 @@ public final class Store implements AutoCloseable {
       Requests requests,
       Order order,
       Bus bus,
+      @Nullable ClusterControl control,
       Consumer<Throwable> failed) {
     this.node = node;
     this.bus = bus;
+    this.control = control;
     this.own = own;
     this.order = order;
     this.requests = requests;
@@ -80,7 +83,13 @@ public final class Store implements AutoCloseable {
     var own = new NodeState(tables);
     var requests = new Requests();
     return new Store(
-        node, own, requests, new LocalOrder(node, own, requests, reserveBytes), Bus.NONE, failed);
+        node,
+        own,
+        requests,
+        new LocalOrder(node, own, requests, reserveBytes),
+        Bus.NONE,
+        null,
+        failed);
   }
 
   /// Opens the store of an embedded node that brings its own log, as tests do. It has neither
@@ -95,9 +104,9 @@ public final class Store implements AutoCloseable {
       throws InterruptedException {
     var own = new NodeState(tables);
     var requests = new Requests();
-    var order = new ReplicatedOrder(node, own, requests, log, null, null, 0);
+    var order = new ReplicatedOrder(node, own, requests, log, null, null, null, 0);
     order.join();
-    return new Store(node, own, requests, order, log.bus(), failed);
+    return new Store(node, own, requests, order, log.bus(), null, failed);
   }
 
   /// Starts to apply commands.
@@ -184,6 +193,16 @@ public final class Store implements AutoCloseable {
     if (peers != null) {
       peers.tellAbout(about);
     }
+  }
+
+  /// Changes the cluster. Null on a single node, and on a node that brings its own log.
+  public @Nullable ClusterControl control() {
+    return control;
+  }
+
+  /// Whether this node sends its clients to the other nodes. Any thread.
+  public boolean isDraining() {
+    return control != null && control.isDraining();
   }
 
   /// The links to the other nodes. A single node has none.

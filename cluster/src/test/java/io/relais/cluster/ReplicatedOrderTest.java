@@ -77,6 +77,7 @@ class ReplicatedOrderTest {
             replica -> ShortLog.open(first.copy(), replica),
             null,
             null,
+            null,
             0);
 
     assertThat(order.join()).isTrue();

@@ -6,10 +6,14 @@ import io.relais.broker.OpenListener;
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ListenerSettings;
 import io.relais.broker.listener.Transport;
+import io.relais.server.config.ClusterConfiguration;
 import io.relais.server.config.Configuration;
+import io.relais.server.config.HostPort;
 import io.relais.server.config.ListenerConfiguration;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +45,25 @@ final class Listeners {
 
   List<Relais.Serving> serving() {
     return open.stream().map(Open::serving).toList();
+  }
+
+  /// Where other nodes send their clients when they drain. Empty if there are only Unix sockets.
+  String clientAddress(String node, ClusterConfiguration cluster) {
+    if (cluster.clientAddress() != null) {
+      return cluster.clientAddress().toString();
+    }
+    List<Relais.Serving> all = new ArrayList<>(serving());
+    all.sort(Comparator.comparing(one -> one.listener().isLocal()));
+    for (Relais.Serving one : all) {
+      if (one.address() instanceof InetSocketAddress at) {
+        String host =
+            at.getAddress().isAnyLocalAddress()
+                ? Stores.address(node, cluster).getHostString()
+                : one.listener().hostPort().host();
+        return new HostPort(host, at.getPort()).toString();
+      }
+    }
+    return "";
   }
 
   /// Opens, changes and closes listeners to match the configuration. A listener that stays the same

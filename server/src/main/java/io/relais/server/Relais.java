@@ -12,9 +12,12 @@ import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.access.Policy;
 import io.relais.broker.webhook.Webhook;
+import io.relais.cluster.ClusterControl;
+import io.relais.cluster.NodeRemoved;
 import io.relais.cluster.Store;
 import io.relais.cluster.log.LogFailure;
 import io.relais.cluster.log.ReplicatedLog;
+import io.relais.server.config.ClusterConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.HostPort;
 import io.relais.server.config.InvalidConfiguration;
@@ -94,10 +97,16 @@ public final class Relais implements AutoCloseable {
     return failure instanceof LogFailure;
   }
 
+  /// Whether the node must stop only because an operator has removed it from its cluster.
+  public static boolean isRemoval(Throwable failure) {
+    return failure instanceof NodeRemoved;
+  }
+
   /// Starts a node and opens its listeners.
   ///
   /// @param given values that override those that were set with the API
-  /// @param failed called if the store fails. The process must then end
+  /// @param failed called if the store fails, or the node is removed from its cluster. The process
+  ///   must then end
   /// @throws IOException with the address or file that causes the problem. Then nothing is running
   public static Relais start(
       Loaded given, Extensions extensions, String version, Consumer<Throwable> failed)
@@ -140,6 +149,7 @@ public final class Relais implements AutoCloseable {
             (name, before, hash) -> renewHash(broker.administration(), name, before, hash));
     sources.onRemoved(broker.administration().access()::onUsersChanged);
     var listeners = new Listeners(broker);
+    ClusterControl control = store.control();
     LiveConfiguration live = null;
     AdminServer admin = null;
     try {
@@ -170,10 +180,19 @@ public final class Relais implements AutoCloseable {
       for (Webhook one : webhooks) {
         one.start(broker.administration().messages()::tap);
       }
+      if (control != null) {
+        control.awaitLinks();
+      }
       listeners.follow(configuration, configuration);
     } catch (IOException | RuntimeException e) {
       new Relais(broker, admin, closedAfter, listeners, live, false).close();
       throw e;
+    }
+    ClusterConfiguration cluster = configuration.cluster();
+    if (control != null && cluster != null) {
+      control.serve(
+          new ClusterControl.Service(
+              () -> listeners.clientAddress(store.node(), cluster), broker::sendClientsAway));
     }
     admin.ready();
     if (store.isShared()) {
@@ -288,9 +307,14 @@ public final class Relais implements AutoCloseable {
     return broker;
   }
 
-  /// Disconnects the clients and stops. This takes a few seconds at most.
+  /// Disconnects the clients and stops. A node of a cluster drains first. This takes a few seconds
+  /// at most.
   @Override
   public void close() {
+    ClusterControl control = broker.administration().store().control();
+    if (control != null) {
+      control.drainToStop();
+    }
     broker.administration().documentChanges().close();
     if (admin != null) {
       admin.close();

@@ -5,8 +5,10 @@ import io.relais.cluster.ClusterSettings;
 import io.relais.cluster.Store;
 import io.relais.cluster.log.LogFailure;
 import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.peer.Roster;
 import io.relais.server.config.ClusterConfiguration;
 import io.relais.server.config.Configuration;
+import io.relais.server.config.DiscoveryConfiguration;
 import io.relais.server.config.HostPort;
 import io.relais.server.config.Member;
 import io.relais.server.config.StoreKind;
@@ -110,19 +112,36 @@ final class Stores {
     for (Member member : cluster.members()) {
       members.put(member.name(), address(member.at()));
     }
-    HostPort bind = cluster.bind();
-    InetSocketAddress at = bind == null ? members.get(node) : address(bind);
-    if (at == null) {
-      throw new IllegalStateException("The configuration was checked to name this node");
+    DiscoveryConfiguration discovery = cluster.discovery();
+    if (discovery != null) {
+      discovery.founders(node).forEach(founder -> members.put(founder, address(founder, cluster)));
     }
+    InetSocketAddress own = address(node, cluster);
+    HostPort bind = cluster.bind();
     return new ClusterSettings(
         node,
-        at,
-        members,
+        bind == null ? own : address(bind),
+        own,
+        Roster.ofFounders(members),
+        discovery == null ? null : address(discovery.dns()),
         cluster.tls() == null ? null : ClusterCertificates.read(cluster.tls()),
         directory.path(),
         PATIENCE,
         reserveBytes);
+  }
+
+  /// Where the other nodes reach a configured node.
+  static InetSocketAddress address(String node, ClusterConfiguration cluster) {
+    DiscoveryConfiguration discovery = cluster.discovery();
+    if (discovery != null) {
+      return ClusterSettings.addressBelow(address(discovery.dns()), node);
+    }
+    return address(
+        cluster.members().stream()
+            .filter(one -> one.name().equals(node))
+            .findFirst()
+            .orElseThrow()
+            .at());
   }
 
   /// Resolved when it is connected to.

@@ -303,6 +303,11 @@ public final class State implements KeptState, AutoCloseable {
     return nodes.incarnation(node);
   }
 
+  /// The nodes that have an incarnation. Unlike [#nodes], this does not look at every session.
+  public Set<String> startedNodes() {
+    return Set.copyOf(nodes.names());
+  }
+
   /// All nodes that have been started or own something.
   public Set<String> nodes() {
     Set<String> names = new TreeSet<>(nodes.names());

@@ -72,6 +72,11 @@ final class ApiOptions {
 
   /// With the key of RELAIS_KEY, or a session that ends with the work.
   int run(Work work) throws IOException {
+    return run(work, false);
+  }
+
+  /// @param mayStopNode whether the work can stop the node, which then cannot end the session
+  int run(Work work, boolean mayStopNode) throws IOException {
     if (url.getHost() == null || !List.of("http", "https").contains(url.getScheme())) {
       throw wrong("--url is '" + url + "'; expected http://HOST:PORT or https://HOST:PORT");
     }
@@ -95,7 +100,14 @@ final class ApiOptions {
         signOut(api, e);
         throw e;
       }
-      api.call("DELETE", "/api/v1/session", null);
+      try {
+        api.call("DELETE", "/api/v1/session", null);
+      } catch (IOException | RuntimeException e) {
+        if (!mayStopNode) {
+          throw e;
+        }
+        say("Could not sign out at " + url + ". The session expires by itself.");
+      }
       return 0;
     }
   }

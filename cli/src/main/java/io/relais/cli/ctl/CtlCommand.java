@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
     description = "Manages a running node through its API.",
     subcommands = {
       NodeCommands.Nodes.class,
-      NodeCommands.Cluster.class,
+      ClusterCommands.class,
       NodeCommands.Listeners.class,
       ClientCommands.Clients.class,
       ClientCommands.Subscriptions.class,

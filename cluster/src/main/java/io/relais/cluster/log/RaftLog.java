@@ -1,6 +1,7 @@
 package io.relais.cluster.log;
 
 import io.relais.cluster.peer.NodeTls;
+import io.relais.cluster.peer.Roster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
@@ -43,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftLog implements ReplicatedLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
   private static final String SEGMENT = "log_"; // as Ratis names its files
-  private static final long TRANSFER_MILLIS = 5_000;
+  private static final long TRANSFER_MILLIS = 3_000; // the log takes no entries meanwhile
   private static final long CHECKPOINT_MILLIS = 60_000;
 
   /// @param cluster whose log this is; nodes of another one are not heard
@@ -63,7 +65,7 @@ public final class RaftLog implements ReplicatedLog {
       String node,
       Path folder,
       InetSocketAddress bind,
-      Map<String, InetSocketAddress> addresses,
+      Supplier<Map<String, InetSocketAddress>> addresses,
       @Nullable NodeTls tls,
       List<String> founders,
       Duration election,
@@ -126,14 +128,11 @@ public final class RaftLog implements ReplicatedLog {
   }
 
   private RaftPeer peer(String node) {
-    InetSocketAddress address = settings.addresses().get(node);
+    InetSocketAddress address = settings.addresses().get().get(node);
     if (address == null) {
       throw new IllegalArgumentException("There is no address for the node '" + node + "'");
     }
-    return RaftPeer.newBuilder()
-        .setId(node)
-        .setAddress(address.getHostString() + ":" + address.getPort())
-        .build();
+    return RaftPeer.newBuilder().setId(node).setAddress(Roster.written(address)).build();
   }
 
   @Override
@@ -248,6 +247,13 @@ public final class RaftLog implements ReplicatedLog {
                     calls.incrementAndGet(),
                     RaftPeerId.valueOf(to),
                     TRANSFER_MILLIS)));
+  }
+
+  /// Connects to a node again, because its name has another IP address now. Can take some seconds.
+  public void reconnect(String node) {
+    server
+        .getServerRpc()
+        .handleException(RaftPeerId.valueOf(node), new IOException(node + " has moved"), true);
   }
 
   private interface Question {

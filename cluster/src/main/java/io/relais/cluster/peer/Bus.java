@@ -39,7 +39,8 @@ public interface Bus {
     void closed(String node);
   }
 
-  /// The other nodes.
+  /// The other members at this moment. The set never changes, and is cheap to get. Any thread. A
+  /// new member is in it before this node applies the first entry that the member has proposed.
   Set<String> nodes();
 
   /// Starts to open links. Until then, other nodes are turned away.

@@ -22,10 +22,19 @@ final class Guests implements AutoCloseable {
   synchronized void enter(Socket socket, String kind, int most) {
     kinds.remove(socket);
     kinds.put(socket, kind);
-    List<Socket> same = kinds.keySet().stream().filter(one -> kind.equals(kinds.get(one))).toList();
+    List<Socket> same = all(kind);
     if (same.size() > most) {
       leave(same.getFirst());
     }
+  }
+
+  /// Closes all connections of a kind.
+  synchronized void leaveAll(String kind) {
+    all(kind).forEach(this::leave);
+  }
+
+  private List<Socket> all(String kind) {
+    return kinds.keySet().stream().filter(one -> kind.equals(kinds.get(one))).toList();
   }
 
   /// Closes a connection.

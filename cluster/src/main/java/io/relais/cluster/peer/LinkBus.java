@@ -2,9 +2,11 @@ package io.relais.cluster.peer;
 
 import io.relais.cluster.peer.Peers.Link;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +35,7 @@ final class LinkBus implements Bus {
   private static final class Other {
     final ReentrantLock inUse = new ReentrantLock();
     volatile @Nullable Waiting open;
+    boolean isDialed; // guarded by the bus
   }
 
   /// What waits to be written to a link.
@@ -40,6 +43,7 @@ final class LinkBus implements Bus {
     final Link link;
     final LinkedBlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
     final AtomicLong bytes = new AtomicLong();
+    volatile boolean greeted; // what the other node sends first has arrived
 
     /// There is no limit while the receiver sends what the other node must know first. Otherwise, a
     /// node with more than that could never open a link.
@@ -61,38 +65,62 @@ final class LinkBus implements Bus {
 
   private final String own;
   private final Dialer dialer;
-  private final Map<String, Other> others = new TreeMap<>();
+  // Former members stay, so that the links of one name never overlap.
+  private final Map<String, Other> others = new ConcurrentHashMap<>();
+  private volatile Set<String> nodes = Set.of();
   private volatile @Nullable Receiver receiver;
   private volatile UnaryOperator<byte[]> answers = question -> new byte[0];
   private volatile boolean closed;
 
-  LinkBus(String own, Set<String> all, Dialer dialer) {
+  LinkBus(String own, Dialer dialer) {
     this.own = own;
     this.dialer = dialer;
-    for (String node : all) {
-      if (!node.equals(own)) {
-        others.put(node, new Other());
-      }
-    }
+  }
+
+  /// Opens links to new members, and closes those of former ones.
+  synchronized void setNodes(Set<String> all) {
+    Set<String> now = new TreeSet<>(all);
+    now.remove(own);
+    now.forEach(node -> others.putIfAbsent(node, new Other()));
+    nodes = Collections.unmodifiableSet(now);
+    others.forEach(
+        (node, other) -> {
+          Waiting open = other.open;
+          if (!now.contains(node)) {
+            if (open != null) {
+              close(open.link);
+            }
+          } else if (receiver != null && own.compareTo(node) < 0 && !other.isDialed) {
+            other.isDialed = true;
+            Thread.ofVirtual().name("relais-bus-" + node).start(() -> dial(node, other));
+          }
+        });
   }
 
   @Override
   public Set<String> nodes() {
-    return others.keySet();
+    return nodes;
   }
 
   @Override
-  public void start(Receiver to) {
+  public synchronized void start(Receiver to) {
     receiver = to;
-    for (String node : others.keySet()) {
-      if (own.compareTo(node) < 0) {
-        Thread.ofVirtual().name("relais-bus-" + node).start(() -> dial(node));
-      }
-    }
+    setNodes(nodes);
   }
 
-  private void dial(String node) {
-    while (!closed) {
+  boolean isGreetedBy(String node) {
+    Other other = others.get(node);
+    Waiting open = other == null ? null : other.open;
+    return open != null && open.greeted;
+  }
+
+  private synchronized boolean keepsDialing(String node, Other other) {
+    other.isDialed = !closed && nodes.contains(node);
+    return other.isDialed;
+  }
+
+  private void dial(String node, Other other) {
+    while (keepsDialing(node, other)) {
       try {
         serve(node, dialer.dial(node));
       } catch (IOException e) {
@@ -120,15 +148,17 @@ final class LinkBus implements Bus {
       link.socket.setSoTimeout(SILENCE_MILLIS);
       var waiting = new Waiting(link);
       other.open = waiting;
-      if (closed) {
+      if (closed || !nodes.contains(node)) {
+        other.open = null;
         return;
       }
       Thread writer = Thread.ofVirtual().name("relais-bus-to-" + node).start(() -> write(waiting));
       LOG.debug("The link to {} is open", node);
       try {
         to.opened(node);
+        waiting.frames.add(SIGN_OF_LIFE); // the first one ends the greeting
         waiting.bytesMax = waiting.bytes.get() + BEHIND_BYTES_MAX;
-        read(node, link, to);
+        read(node, waiting, to);
       } catch (IOException e) {
         LOG.debug("The link to {} has broken: {}", node, e.toString());
       } finally {
@@ -141,11 +171,13 @@ final class LinkBus implements Bus {
     }
   }
 
-  private static void read(String node, Link link, Receiver to) throws IOException {
+  private static void read(String node, Waiting waiting, Receiver to) throws IOException {
     while (true) {
-      byte[] frame = link.read(FRAME_BYTES_MAX);
-      if (frame.length > 0) { // else a sign of life
+      byte[] frame = waiting.link.read(FRAME_BYTES_MAX);
+      if (frame.length > 0) {
         to.received(node, frame);
+      } else { // a sign of life
+        waiting.greeted = true;
       }
     }
   }

@@ -6,6 +6,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -13,8 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /// after [#STUCK_NANOS].
 public final class Peers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
-  private static final int MAGIC = 0x52_4C_43_31; // RLC1
+  private static final int MAGIC = 0x52_4C_43_32; // RLC2
   private static final int STRANGERS_MAX = 64;
   private static final int BACKLOG = 1_000; // so that a flood does not keep nodes out
   private static final int NAME_BYTES_MAX = 1_000;
@@ -44,42 +49,25 @@ public final class Peers implements AutoCloseable {
   private static final int ANSWER_MILLIS = 3_000;
   private static final int QUESTION_BYTES_MAX = 2 << 20;
   private static final int ANSWER_BYTES_MAX = 16 << 20;
-  private static final int JOIN_MILLIS = 60_000; // a majority must agree
+  private static final int CHANGE_MILLIS = 45_000; // a majority must agree
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final int CHECKS_EACH_MILLIS = 500;
   private static final int CHECK_MILLIS = 1_000; // after that, the node counts as silent
   private static final long WARNS_EACH_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /// What a node has when it starts.
-  public enum Standing {
-    /// No data.
-    EMPTY,
-    /// The state of a single node, from before it was in a cluster.
-    ALONE,
-    /// The log of a cluster.
-    MEMBER
-  }
-
-  /// What a node tells about itself to any node that asks.
-  ///
-  /// @param cluster the id of its cluster. Empty: it has none yet
-  /// @param hasLeader whether it knows a leader of that cluster
-  /// @param isDiskFull whether its disk is nearly full
-  /// @param members all nodes with their addresses, as configured there
-  /// @param clockAheadMillis how far its clock is ahead of that of the node that asks
-  public record Presence(
-      Standing standing,
-      String cluster,
-      boolean hasLeader,
-      boolean isDiskFull,
-      String members,
-      long clockAheadMillis) {
-    private static final long CLOCKS_DIFFER_MILLIS = 60_000;
-
-    public boolean hasSameTime() {
-      return Math.abs(clockAheadMillis) < CLOCKS_DIFFER_MILLIS;
-    }
+  /// What a node can ask another one to do. Each change concerns one member.
+  public enum Change {
+    /// To the leader: the member has no data, and wants to copy the log and vote.
+    JOIN,
+    /// To the leader.
+    REMOVE,
+    /// To the leader: the member should lead instead.
+    TRANSFER,
+    /// To the member itself.
+    DRAIN,
+    /// To the member itself: it should accept clients again.
+    RESUME
   }
 
   /// Answers the requests of other nodes.
@@ -91,10 +79,14 @@ public final class Peers implements AutoCloseable {
     /// @return why it is refused, or an empty string
     String onEntry(byte[] entry);
 
-    /// Another node wants to become a member, and has nothing.
-    ///
-    /// @return why it cannot, or an empty string if it is a member now
-    String onJoin(String node);
+    /// @return why the change is refused, or an empty string if it is done
+    String onChange(Change change, String member);
+
+    /// Another node of this cluster knows these members.
+    default void onRoster(Roster roster) {}
+
+    /// The host name of a member now stands for another IP address.
+    default void onMoved(String member) {}
 
     /// The folder of the newest checkpoint. Nobody changes it while it is being read. Null if there
     /// is none.
@@ -106,11 +98,12 @@ public final class Peers implements AutoCloseable {
   private enum Request {
     PRESENCE(STRANGERS_MAX),
     ENTRY(1),
-    JOIN(1),
+    CHANGE(8),
     CHECKPOINT(1),
     ABOUT(64),
     BUS(1),
-    QUESTION(64);
+    QUESTION(64),
+    ROSTER(STRANGERS_MAX);
 
     /// How many connections each node can have for this.
     final int connectionsMax;
@@ -163,7 +156,8 @@ public final class Peers implements AutoCloseable {
   }
 
   private final String node;
-  private final Map<String, InetSocketAddress> addresses;
+  private volatile Map<String, InetSocketAddress> addresses = Map.of();
+  private final Set<String> checked = new TreeSet<>(); // guarded by this
   private final @Nullable NodeTls tls;
   private final Duties duties;
   private final ServerSocket server;
@@ -189,9 +183,8 @@ public final class Peers implements AutoCloseable {
       throws IOException {
     this.tls = tls;
     this.node = node;
-    this.addresses = Map.copyOf(addresses);
     this.duties = duties;
-    this.bus = new LinkBus(node, addresses.keySet(), new Dialer());
+    this.bus = new LinkBus(node, new Dialer());
     this.server = new ServerSocket();
     server.setReuseAddress(true);
     try {
@@ -203,9 +196,23 @@ public final class Peers implements AutoCloseable {
               .formatted(bind.getHostString(), bind.getPort(), e.getMessage()),
           e);
     }
+    setMembers(addresses);
     Thread.ofVirtual().name("relais-peers").start(this::accept);
-    for (String other : addresses.keySet()) {
-      if (!other.equals(node)) {
+  }
+
+  /// Starts to talk to new members, and disconnects those that were removed. Does not wait.
+  public synchronized void setMembers(Map<String, InetSocketAddress> members) {
+    addresses = Map.copyOf(members);
+    bus.setNodes(members.keySet());
+    for (String other : checked) {
+      if (!members.containsKey(other)) {
+        present.remove(other);
+        close(entryLinks.remove(other));
+        guests.leaveAll(kind(other, Request.ENTRY));
+      }
+    }
+    for (String other : members.keySet()) {
+      if (!other.equals(node) && checked.add(other)) {
         Thread.ofVirtual().name("relais-peer-" + other).start(() -> checkOn(other));
       }
     }
@@ -214,13 +221,18 @@ public final class Peers implements AutoCloseable {
   /// Where the nodes reach each other, as `HOST:PORT`.
   public Map<String, String> addresses() {
     Map<String, String> written = new TreeMap<>();
-    addresses.forEach((name, at) -> written.put(name, at.getHostString() + ":" + at.getPort()));
+    addresses.forEach((name, at) -> written.put(name, Roster.written(at)));
     return written;
   }
 
   /// The links to the other nodes.
   public Bus bus() {
     return bus;
+  }
+
+  /// Whether the link to a node is open, and what the node sends first on it has arrived.
+  public boolean isLinked(String other) {
+    return bus.isGreetedBy(other);
   }
 
   // ---- which nodes are there
@@ -230,14 +242,28 @@ public final class Peers implements AutoCloseable {
     return Map.copyOf(present);
   }
 
+  /// Like [#present], but asks all nodes now. This takes a second or two if one is silent.
+  public Map<String, Presence> presentNow() {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      bus.nodes().forEach(other -> threads.execute(() -> check(other)));
+    }
+    return present();
+  }
+
   private void checkOn(String other) {
+    InetAddress before = null;
     try {
-      while (!closed) {
-        try {
-          present.put(other, presence(other));
-        } catch (IOException e) {
-          LOG.trace("{} does not answer: {}", other, e.toString());
-          present.remove(other);
+      while (keepsChecking(other)) {
+        check(other);
+        InetSocketAddress address = addresses.get(other);
+        InetAddress now = address == null ? null : resolve(address).getAddress();
+        if (now != null) {
+          if (before != null && !now.equals(before)) {
+            LOG.info("{} has moved to {}", other, now.getHostAddress());
+            close(entryLinks.remove(other));
+            duties.onMoved(other);
+          }
+          before = now;
         }
         Link link = entryLinks.get(other);
         if (link != null
@@ -252,30 +278,59 @@ public final class Peers implements AutoCloseable {
     }
   }
 
-  private Presence presence(String other) throws IOException {
-    Link link = open(other, Request.PRESENCE);
-    try (link.socket) {
-      link.socket.setSoTimeout(CHECK_MILLIS);
-      link.out.flush();
-      return new Presence(
-          Standing.valueOf(link.in.readUTF()),
-          link.in.readUTF(),
-          link.in.readBoolean(),
-          link.in.readBoolean(),
-          link.in.readUTF(),
-          link.in.readLong() - System.currentTimeMillis());
-    } catch (IllegalArgumentException e) {
-      throw new IOException(other + " is of another version", e);
+  private synchronized boolean keepsChecking(String other) {
+    if (closed || !addresses.containsKey(other)) {
+      checked.remove(other);
+    }
+    return checked.contains(other);
+  }
+
+  private void check(String other) {
+    try {
+      Presence presence = presenceAt(address(other));
+      if (!presence.node().equals(other)) {
+        warn("The node at the address of '{}' is named '{}' (node.id)", other, presence.node());
+        present.remove(other);
+        return;
+      }
+      synchronized (this) {
+        if (addresses.containsKey(other)) {
+          present.put(other, presence);
+        }
+      }
+      exchangeRosters(presence);
+    } catch (IOException e) {
+      LOG.trace("{} does not answer: {}", other, e.toString());
+      present.remove(other);
     }
   }
 
-  private static void write(Presence own, DataOutputStream out) throws IOException {
-    out.writeUTF(own.standing().name());
-    out.writeUTF(own.cluster());
-    out.writeBoolean(own.hasLeader());
-    out.writeBoolean(own.isDiskFull());
-    out.writeUTF(own.members());
-    out.writeLong(System.currentTimeMillis());
+  /// The log cannot tell every node about a change. A removed node gets no more entries, and one
+  /// that was away may need a checkpoint from a leader that it does not know.
+  private void exchangeRosters(Presence other) throws IOException {
+    Presence own = duties.presence();
+    if (own.cluster().isEmpty() || !own.cluster().equals(other.cluster())) {
+      return;
+    }
+    if (other.roster().version() > own.roster().version()) {
+      duties.onRoster(other.roster());
+    } else if (other.roster().version() < own.roster().version()) {
+      Link link = open(other.node(), Request.ROSTER);
+      try (link.socket) {
+        link.out.writeUTF(own.roster().encode());
+        link.out.flush();
+      }
+    }
+  }
+
+  /// Asks whichever node has this address.
+  public Presence presenceAt(InetSocketAddress address) throws IOException {
+    Link link = open(address, Request.PRESENCE);
+    try (link.socket) {
+      link.socket.setSoTimeout(CHECK_MILLIS);
+      link.out.flush();
+      return Presence.read(link.in);
+    }
   }
 
   // ---- sending requests
@@ -312,13 +367,15 @@ public final class Peers implements AutoCloseable {
     }
   }
 
-  /// Asks the leader to make this node a member. Before it answers, it sends the log.
+  /// Asks another node for a change, and waits until it is done.
   ///
-  /// @return why it cannot, or an empty string if this node is a member now
-  public String join(String leader) throws IOException {
-    Link link = open(leader, Request.JOIN);
+  /// @return why it is refused, or an empty string
+  public String ask(String other, Change change, String member) throws IOException {
+    Link link = open(other, Request.CHANGE);
     try (link.socket) {
-      link.socket.setSoTimeout(JOIN_MILLIS);
+      link.socket.setSoTimeout(CHANGE_MILLIS);
+      link.out.writeUTF(change.name());
+      link.out.writeUTF(member);
       link.out.flush();
       return link.in.readUTF();
     }
@@ -384,16 +441,29 @@ public final class Peers implements AutoCloseable {
     return name;
   }
 
-  private Link open(String other, Request request) throws IOException {
+  private InetSocketAddress address(String other) throws IOException {
     InetSocketAddress address = addresses.get(other);
     if (address == null) {
-      throw new IOException("There is no address for the node '" + other + "' in cluster.members");
+      throw new IOException("The node '" + other + "' is not a member of the cluster");
     }
+    return address;
+  }
+
+  /// Looks up the name each time, because its address may have changed.
+  private static InetSocketAddress resolve(InetSocketAddress address) {
+    return new InetSocketAddress(address.getHostString(), address.getPort());
+  }
+
+  private Link open(String other, Request request) throws IOException {
+    Link link = open(address(other), request);
+    link.out.writeUTF(other); // another node may have its IP address by now
+    return link;
+  }
+
+  private Link open(InetSocketAddress address, Request request) throws IOException {
     var socket = new Socket();
     try {
-      // Resolve the name again, because its address may have changed.
-      socket.connect(
-          new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
+      socket.connect(resolve(address), CONNECT_MILLIS);
       var link = new Link(socket, tls, true);
       link.out.writeInt(MAGIC);
       link.out.writeUTF(node);
@@ -438,15 +508,21 @@ public final class Peers implements AutoCloseable {
       String cluster = link.readName();
       int kind = link.in.readUnsignedByte();
       if (kind == Request.PRESENCE.ordinal()) { // also for nodes that are configured wrongly
-        write(duties.presence(), link.out);
+        duties.presence().write(link.out);
         link.out.flush();
-      } else if (!addresses.containsKey(other) || kind >= Request.values().length) {
-        warn("The node '{}' is not in cluster.members and is turned away", other);
+      } else if (kind >= Request.values().length || !link.readName().equals(node)) {
+        warn("A request of the node '{}' is not meant for this node", other);
       } else if (!cluster.equals(duties.presence().cluster())) {
-        warn("The node '{}' belongs to another cluster and is turned away", other);
+        if (!duties.presence().cluster().isEmpty()) { // else this node is about to join
+          warn("The node '{}' belongs to another cluster and is turned away", other);
+        }
+      } else if (kind == Request.ROSTER.ordinal()) { // also from members that are new to this node
+        duties.onRoster(Roster.decode(link.in.readUTF()));
+      } else if (!addresses.containsKey(other)) {
+        warn("The node '{}' is not a member of the cluster and is turned away", other);
       } else {
         Request request = Request.values()[kind];
-        guests.enter(socket, other + " " + request, request.connectionsMax);
+        guests.enter(socket, kind(other, request), request.connectionsMax);
         answer(other, request, link);
       }
     } catch (SSLException e) {
@@ -454,6 +530,8 @@ public final class Peers implements AutoCloseable {
           "A node at {} cannot talk to this one. Either their certificates (cluster.tls) are of different authorities, or one of them does not use TLS: {}",
           socket.getInetAddress().getHostAddress(),
           e.getMessage());
+    } catch (IllegalArgumentException e) {
+      warn("A request from {} cannot be read: {}", socket.getInetAddress(), e.getMessage());
     } catch (EOFException e) {
       LOG.debug("A node has closed its connection");
     } catch (IOException e) {
@@ -461,6 +539,10 @@ public final class Peers implements AutoCloseable {
     } finally {
       guests.leave(socket);
     }
+  }
+
+  private static String kind(String other, Request request) {
+    return other + " " + request;
   }
 
   /// Warns from time to time only, because others try again and again.
@@ -474,8 +556,9 @@ public final class Peers implements AutoCloseable {
 
   private void answer(String other, Request request, Link link) throws IOException {
     switch (request) {
-      case PRESENCE -> throw new IllegalStateException("That was answered before");
-      case JOIN -> link.out.writeUTF(duties.onJoin(other));
+      case PRESENCE, ROSTER -> throw new IllegalStateException("That was answered before");
+      case CHANGE ->
+          link.out.writeUTF(duties.onChange(Change.valueOf(link.readName()), link.readName()));
       case CHECKPOINT -> sendCheckpoint(link.out);
       case ABOUT -> link.out.writeUTF(about.get());
       case QUESTION -> write(bus.answer(link.read(QUESTION_BYTES_MAX)), link.out);

@@ -110,7 +110,7 @@ class RaftLogTest {
         node,
         in,
         Objects.requireNonNull(addresses.get(node)),
-        addresses,
+        () -> addresses,
         null,
         founders,
         election,

@@ -39,25 +39,56 @@ class LinkBusTest {
     }
   }
 
+  private static LinkBus dialing(ServerSocket server) {
+    return new LinkBus(
+        "a",
+        new LinkBus.Dialer() {
+          @Override
+          public Link dial(String node) throws IOException {
+            return new Link(new Socket(server.getInetAddress(), server.getLocalPort()), null, true);
+          }
+
+          @Override
+          public byte[] ask(String node, byte[] question) throws IOException {
+            throw new IOException("Nobody answers");
+          }
+        });
+  }
+
+  @Test
+  void links_come_and_go_with_the_members() throws Exception {
+    try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      LinkBus bus = dialing(server);
+      var noted = new Noted();
+      bus.start(noted);
+      Set<String> before = bus.nodes();
+
+      bus.setNodes(Set.of("a", "b"));
+      var other = new DataOutputStream(server.accept().getOutputStream());
+      assertThat(noted.next()).isEqualTo("opened");
+      assertThat(before).isEmpty();
+      assertThat(bus.nodes()).containsExactly("b");
+
+      assertThat(bus.isGreetedBy("b")).isFalse();
+      other.writeInt(0);
+      other.writeInt(1);
+      other.writeByte(1);
+      assertThat(noted.next()).isEqualTo("received");
+      assertThat(bus.isGreetedBy("b")).isTrue();
+
+      bus.setNodes(Set.of("a"));
+      assertThat(noted.next()).isEqualTo("closed");
+      assertThat(bus.nodes()).isEmpty();
+      assertThat(bus.send("b", new byte[1], false)).isFalse();
+      bus.close();
+    }
+  }
+
   @Test
   void a_node_that_does_not_read_gets_a_new_link_before_too_much_waits_for_it() throws Exception {
     try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      var bus =
-          new LinkBus(
-              "a",
-              Set.of("a", "b"),
-              new LinkBus.Dialer() {
-                @Override
-                public Link dial(String node) throws IOException {
-                  var socket = new Socket(server.getInetAddress(), server.getLocalPort());
-                  return new Link(socket, null, true);
-                }
-
-                @Override
-                public byte[] ask(String node, byte[] question) throws IOException {
-                  throw new IOException("Nobody answers");
-                }
-              });
+      LinkBus bus = dialing(server);
+      bus.setNodes(Set.of("a", "b"));
       var noted = new Noted();
       bus.start(noted);
       var other = new DataOutputStream(server.accept().getOutputStream());

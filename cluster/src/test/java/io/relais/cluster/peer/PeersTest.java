@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.relais.cluster.peer.Peers.Link;
-import io.relais.cluster.peer.Peers.Presence;
-import io.relais.cluster.peer.Peers.Standing;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -28,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /// What strangers can do at the port of a node.
 class PeersTest {
-  private static final int MAGIC = 0x52_4C_43_31;
+  private static final int MAGIC = 0x52_4C_43_32;
   private static final int ENTRY = 1;
 
   private final BlockingQueue<byte[]> entries = new LinkedBlockingQueue<>();
@@ -36,7 +34,8 @@ class PeersTest {
   private final class Duties implements Peers.Duties {
     @Override
     public Presence presence() {
-      return new Presence(Standing.EMPTY, "", false, false, "", 0);
+      return new Presence(
+          "n1", Presence.Standing.EMPTY, "", false, false, new Roster(0, Map.of()), false, "", 0);
     }
 
     @Override
@@ -46,7 +45,7 @@ class PeersTest {
     }
 
     @Override
-    public String onJoin(String node) {
+    public String onChange(Peers.Change change, String member) {
       return "there is no cluster";
     }
 
@@ -120,6 +119,7 @@ class PeersTest {
       out.writeUTF("n2");
       out.writeUTF("");
       out.writeByte(ENTRY);
+      out.writeUTF("n1");
       out.writeInt(0);
       assertThat(entries.poll(10, TimeUnit.SECONDS)).isEmpty();
       out.writeInt(30 << 20);
@@ -127,6 +127,14 @@ class PeersTest {
 
     assertThat(isClosed(strangers.getFirst(), 5_000)).isTrue();
     assertThat(isClosed(strangers.getLast(), 1)).isFalse();
+  }
+
+  @Test
+  void a_node_does_not_answer_for_one_that_had_its_address() throws IOException {
+    try (var second = new Peers("n2", others, Map.of("n3", own), null, new Duties())) {
+      assertThatThrownBy(() -> second.about("n3")).isInstanceOf(IOException.class);
+      assertThat(second.presentNow()).isEmpty();
+    }
   }
 
   @Test

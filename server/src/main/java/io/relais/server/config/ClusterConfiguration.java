@@ -10,16 +10,29 @@ public record ClusterConfiguration(
     @Key(
             value =
                 "Address on which this node listens for the others; the port 100 above it is used"
-                    + " as well. Left out: its address in `members`.",
+                    + " as well. Left out: the address where the others reach it.",
             setBy = Setter.FILE)
         @Nullable HostPort bind,
     @Key(
             value =
                 "All nodes, this one included, each with the address where the others reach it:"
                     + " `{ n1: \"127.0.0.1:7883\", n2: \"127.0.0.1:7884\" }`. The name is that of"
-                    + " `node.id`. Three nodes go on when one of them is gone; two do not.",
+                    + " `node.id`. Three nodes go on when one of them is gone; two do not."
+                    + " A node uses this list only to create or find its cluster. Later, change the"
+                    + " members with `relais ctl cluster`.",
             setBy = Setter.FILE)
         List<Member> members,
+    @Key(
+            value = "Finds the nodes by a DNS name, instead of `members`. Needs `tls`.",
+            setBy = Setter.FILE)
+        @Nullable DiscoveryConfiguration discovery,
+    @Key(
+            value =
+                "Address where clients reach this node. A node that drains sends its MQTT 5"
+                    + " clients there. Left out: the address of the first listener that other"
+                    + " machines can reach, or else of the first one.",
+            setBy = Setter.FILE)
+        @Nullable HostPort clientAddress,
     @Key(
             value =
                 "Encrypts what the nodes tell each other. Only if all nodes run on one machine, you"
@@ -32,7 +45,19 @@ public record ClusterConfiguration(
     members = List.copyOf(members);
     Violations violations = new Violations();
     violations.require(
-        !members.isEmpty(), "members", "is empty; name all nodes, this one included");
+        discovery != null || !members.isEmpty(),
+        "members",
+        "is empty; name all nodes, this one included, or set `discovery`");
+    violations.require(
+        discovery == null || members.isEmpty(),
+        "members",
+        "is set together with `discovery`; use one of them",
+        "discovery");
+    violations.require(
+        discovery == null || tls != null,
+        "discovery",
+        "can find nodes on other machines, so the nodes need `tls`; `relais certs --cluster` creates certificates",
+        "tls");
     Set<String> names = new HashSet<>();
     for (Member member : members) {
       violations.require(

@@ -105,7 +105,13 @@ public record Configuration(
       return;
     }
     violations.require(
-        cluster.members().stream().anyMatch(member -> member.name().equals(node.id())),
+        cluster.discovery() == null || DiscoveryConfiguration.isNumbered(node.id()),
+        "node.id",
+        "is '%s'; with cluster.discovery it must end in a number, like relais-0"
+            .formatted(node.id()));
+    violations.require(
+        cluster.discovery() != null
+            || cluster.members().stream().anyMatch(member -> member.name().equals(node.id())),
         "cluster.members",
         "does not name this node, which is '%s' (node.id)".formatted(node.id()),
         "node.id");

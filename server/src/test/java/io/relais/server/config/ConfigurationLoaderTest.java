@@ -116,8 +116,19 @@ class ConfigurationLoaderTest {
             .cluster();
 
     assertThat(section)
-        .isEqualTo(new ClusterConfiguration(new HostPort("127.0.0.1", 7883), expected, null));
-    assertThat(list).isEqualTo(new ClusterConfiguration(null, expected, null));
+        .isEqualTo(
+            new ClusterConfiguration(new HostPort("127.0.0.1", 7883), expected, null, null, null));
+    assertThat(list).isEqualTo(new ClusterConfiguration(null, expected, null, null, null));
+  }
+
+  @Test
+  void discovery_needs_tls_and_replaces_the_members() throws IOException {
+    Path file =
+        file("cluster: { members: { n1: 'localhost:1' }, discovery: { dns: 'relais:7883' } }");
+
+    assertThat(problems(file))
+        .anyMatch(problem -> problem.contains("use one of them"))
+        .anyMatch(problem -> problem.contains("the nodes need `tls`"));
   }
 
   @Test

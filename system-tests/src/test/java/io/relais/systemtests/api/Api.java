@@ -77,6 +77,13 @@ public final class Api implements AutoCloseable {
     return api;
   }
 
+  /// Signs in at a node of another process, whose first password is [#PASSWORD].
+  public static Api ready(InetSocketAddress at) {
+    var api = new Api(at);
+    api.token = api.post("/api/v1/session", signIn("admin", PASSWORD)).is(200).text("token");
+    return api;
+  }
+
   /// Uses the same token on another node. Closes with that node.
   public Api on(EmbeddedRelais other) {
     Api api = other.closing(new Api(other.api()));

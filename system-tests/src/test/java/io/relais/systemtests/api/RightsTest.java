@@ -35,6 +35,11 @@ class RightsTest {
       PUT session/password | viewer | session:write
       GET nodes | viewer | nodes:read
       GET listeners | viewer | listeners:read
+      POST nodes | administrator | no scopes
+      DELETE nodes/{id} | administrator | nodes:write
+      PUT nodes/{id}/drain | administrator | nodes:write
+      DELETE nodes/{id}/drain | administrator | nodes:write
+      POST cluster/transfer | administrator | cluster:write
       GET clients | viewer | clients:read
       GET clients/{clientId} | viewer | clients:read
       DELETE clients/{clientId} | operator | clients:write

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -189,11 +190,17 @@ class JoiningTest {
   }
 
   @Test
-  void nodes_that_do_not_fit_together_are_refused() {
-    nodes.put("n1", open("n1", data("n1"), members("n1")));
-
-    assertRefused(
-        () -> open("n2", data("n2"), members("n1", "n2")), "the same on all nodes", "on 'n1'");
+  void nodes_with_different_lists_create_no_cluster() throws InterruptedException {
+    var waiting = new FutureTask<>(() -> open("n1", data("n1"), members("n1", "n3")));
+    Thread first = Thread.ofPlatform().start(waiting);
+    try {
+      assertRefused(
+          () -> open("n2", data("n2"), members("n1", "n2")), "the same on all nodes", "on 'n1'");
+    } finally {
+      first.interrupt();
+      first.join();
+    }
+    assertThat(waiting.exceptionNow()).hasMessageContaining("stopped before it had joined");
   }
 
   @Test

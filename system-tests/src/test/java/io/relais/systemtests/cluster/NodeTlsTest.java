@@ -2,9 +2,12 @@ package io.relais.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.cluster.peer.NodeTls;
 import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Roster;
 import io.relais.server.ClusterCertificates;
 import io.relais.server.config.ClusterTlsConfiguration;
 import io.relais.testkit.RelaisProcess;
@@ -15,6 +18,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,6 +67,24 @@ class NodeTlsTest {
   }
 
   @Test
+  void a_running_node_reads_its_changed_certificates() throws Exception {
+    Path old = certificates("old");
+    Path renewed = certificates("renewed");
+    Peers first = open("n1", ClusterCertificates.read(files(old, "n1")));
+    Peers second = open("n2", ClusterCertificates.read(files(renewed, "n2")));
+    assertThatThrownBy(() -> second.about("n1")).isInstanceOf(IOException.class);
+
+    for (String file : List.of("cluster-ca.crt", "cluster-n1.crt", "cluster-n1.key")) {
+      Files.copy(renewed.resolve(file), old.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> second.about("n1").equals("I am n1") && first.about("n2").equals("I am n2"));
+  }
+
+  @Test
   void a_certificate_of_another_authority_is_named_at_the_start() throws Exception {
     Path ours = certificates("ours");
     Files.copy(
@@ -93,17 +115,18 @@ class NodeTlsTest {
 
   private Peers open(String node, @Nullable NodeTls tls) throws IOException {
     InetSocketAddress bind = Objects.requireNonNull(members.get(node));
-    var peers = new Peers(node, bind, members, tls, new Silent());
+    var peers = new Peers(node, bind, members, tls, new Silent(node));
     peers.tellAbout(() -> "I am " + node);
     open.add(peers);
     return peers;
   }
 
   /// A node that has joined no cluster yet.
-  private static final class Silent implements Peers.Duties {
+  private record Silent(String node) implements Peers.Duties {
     @Override
-    public Peers.Presence presence() {
-      return new Peers.Presence(Peers.Standing.EMPTY, "", false, false, "", 0);
+    public Presence presence() {
+      return new Presence(
+          node, Presence.Standing.EMPTY, "", false, false, new Roster(0, Map.of()), false, "", 0);
     }
 
     @Override
@@ -112,7 +135,7 @@ class NodeTlsTest {
     }
 
     @Override
-    public String onJoin(String node) {
+    public String onChange(Peers.Change change, String member) {
       return "there is no cluster";
     }
 

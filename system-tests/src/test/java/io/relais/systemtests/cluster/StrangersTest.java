@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Without TLS, anybody on the same machine can claim to be a node.
 class StrangersTest {
-  private static final int MAGIC = 0x52_4C_43_31;
+  private static final int MAGIC = 0x52_4C_43_32;
   private static final int PRESENCE = 0;
   private static final int ENTRY = 1;
 
@@ -36,6 +36,7 @@ class StrangersTest {
   private String cluster() throws IOException {
     try (Socket socket = open("", PRESENCE)) {
       var in = new DataInputStream(socket.getInputStream());
+      in.readUTF(); // its name
       in.readUTF(); // its standing
       return in.readUTF();
     }
@@ -49,6 +50,7 @@ class StrangersTest {
             "node.id=n1", "store=disk", "data=" + data, "cluster.members=n1=127.0.0.1:" + port)) {
       try (Socket stranger = open(cluster(), ENTRY)) {
         var out = new DataOutputStream(stranger.getOutputStream());
+        out.writeUTF("n1");
         out.writeInt(3);
         out.writeBytes("abc");
         assertThat(stranger.getInputStream().read()).as("the end of the connection").isEqualTo(-1);

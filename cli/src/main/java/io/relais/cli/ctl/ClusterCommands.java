@@ -1,0 +1,119 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.ApiClient;
+import io.relais.api.Leader;
+import io.relais.api.NewNode;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/// Shows and changes a cluster.
+@Command(
+    name = "cluster",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Shows the cluster, and adds, drains and removes nodes.",
+    subcommands = HelpCommand.class)
+final class ClusterCommands implements Callable<Integer> {
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    throw new ParameterException(
+        spec.commandLine(), "Add a command: status, add, remove, drain or transfer");
+  }
+
+  @Command(
+      name = "status",
+      mixinStandardHelpOptions = true,
+      description = "Lists the nodes of the cluster: who leads, who is gone, who is behind.")
+  int status(@Mixin ApiOptions asked) throws IOException {
+    return NodeCommands.list(asked);
+  }
+
+  @Command(
+      name = "add",
+      mixinStandardHelpOptions = true,
+      description = "Allows a new node to join. Start it before or after this command.")
+  int add(
+      @Mixin ApiOptions asked,
+      @Parameters(index = "0", paramLabel = "NODE", description = "Its node.id.") String node,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "HOST:PORT",
+              description = "Where the other nodes reach it. Optional with cluster.discovery.")
+          @Nullable String address)
+      throws IOException {
+    return asked.run(
+        api ->
+            asked.tell(
+                api.call("POST", "/api/v1/nodes", new NewNode(node, address), JsonNode.class),
+                "Added " + node + ". It joins as soon as it runs with an empty data directory."));
+  }
+
+  @Command(
+      name = "remove",
+      mixinStandardHelpOptions = true,
+      description = "Removes a node for good. If it is running, it drains and stops.")
+  int remove(
+      @Mixin ApiOptions asked,
+      @Parameters(paramLabel = "NODE", description = "Its node.id.") String node)
+      throws IOException {
+    return asked.run(
+        api -> {
+          api.call("DELETE", ApiClient.path("/api/v1/nodes/{}", Map.of(), node), null);
+          asked.say("Removed " + node + ".");
+        },
+        true);
+  }
+
+  @Command(
+      name = "drain",
+      mixinStandardHelpOptions = true,
+      description = "Sends the clients of a node to the other nodes, and refuses new ones.")
+  int drain(
+      @Mixin ApiOptions asked,
+      @Option(names = "--undo", description = "Let the node accept clients again.") boolean undo,
+      @Parameters(paramLabel = "NODE", description = "Its node.id.") String node)
+      throws IOException {
+    return asked.run(
+        api -> {
+          api.call(
+              undo ? "DELETE" : "PUT",
+              ApiClient.path("/api/v1/nodes/{}/drain", Map.of(), node),
+              null);
+          asked.say(node + (undo ? " accepts clients again." : " is draining."));
+        });
+  }
+
+  @Command(
+      name = "transfer",
+      mixinStandardHelpOptions = true,
+      description = "Makes another node the leader.")
+  int transfer(
+      @Mixin ApiOptions asked,
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "NODE",
+              description = "The new leader. Default: any other node that is ready.")
+          @Nullable String node)
+      throws IOException {
+    return asked.run(
+        api -> {
+          JsonNode leader =
+              api.call("POST", "/api/v1/cluster/transfer", new Leader(node), JsonNode.class);
+          asked.tell(leader, leader.get("node").stringValue() + " leads the cluster.");
+        });
+  }
+}

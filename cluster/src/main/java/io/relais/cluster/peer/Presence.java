@@ -1,0 +1,70 @@
+package io.relais.cluster.peer;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+
+/// What a node tells about itself to any node that asks.
+///
+/// @param cluster the id of its cluster. Empty: it has none yet
+/// @param hasLeader whether it knows a leader of that cluster
+/// @param isDiskFull whether its disk is nearly full
+/// @param roster the members of its cluster. Without a cluster, those of its configuration
+/// @param isServing whether it has started and does not drain
+/// @param clientAddress where clients reach it, as `HOST:PORT`. Empty: unknown
+/// @param clockAheadMillis how far its clock is ahead of that of the node that asks
+public record Presence(
+    String node,
+    Standing standing,
+    String cluster,
+    boolean hasLeader,
+    boolean isDiskFull,
+    Roster roster,
+    boolean isServing,
+    String clientAddress,
+    long clockAheadMillis) {
+  private static final long CLOCKS_DIFFER_MILLIS = 60_000;
+
+  /// What a node has when it starts.
+  public enum Standing {
+    /// No data.
+    EMPTY,
+    /// The state of a single node, from before it was in a cluster.
+    ALONE,
+    /// The log of a cluster.
+    MEMBER
+  }
+
+  public boolean hasSameTime() {
+    return Math.abs(clockAheadMillis) < CLOCKS_DIFFER_MILLIS;
+  }
+
+  void write(DataOutputStream out) throws IOException {
+    out.writeUTF(node);
+    out.writeUTF(standing.name());
+    out.writeUTF(cluster);
+    out.writeBoolean(hasLeader);
+    out.writeBoolean(isDiskFull);
+    out.writeUTF(roster.encode());
+    out.writeBoolean(isServing);
+    out.writeUTF(clientAddress);
+    out.writeLong(System.currentTimeMillis());
+  }
+
+  static Presence read(DataInputStream in) throws IOException {
+    try {
+      return new Presence(
+          in.readUTF(),
+          Standing.valueOf(in.readUTF()),
+          in.readUTF(),
+          in.readBoolean(),
+          in.readBoolean(),
+          Roster.decode(in.readUTF()),
+          in.readBoolean(),
+          in.readUTF(),
+          in.readLong() - System.currentTimeMillis());
+    } catch (IllegalArgumentException e) {
+      throw new IOException("The node runs another version of Relais", e);
+    }
+  }
+}

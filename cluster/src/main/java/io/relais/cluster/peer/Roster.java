@@ -1,0 +1,96 @@
+package io.relais.cluster.peer;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// The members of a cluster. Each change goes through the log and gets the next version. So of two
+/// rosters of a cluster, the one with the higher version is right, no matter which node sent it.
+///
+/// @param version 0 for the nodes that created the cluster
+public record Roster(long version, Map<String, Seat> seats) {
+  /// @param address where the other nodes reach the member. It is resolved for each connection
+  /// @param since the version that added it. It tells a member from an earlier one of the same name
+  public record Seat(InetSocketAddress address, long since) {}
+
+  public Roster {
+    seats = Collections.unmodifiableMap(new TreeMap<>(seats));
+  }
+
+  public static Roster ofFounders(Map<String, InetSocketAddress> addresses) {
+    Map<String, Seat> seats = new TreeMap<>();
+    addresses.forEach((name, at) -> seats.put(name, new Seat(at, 0)));
+    return new Roster(0, seats);
+  }
+
+  public Set<String> names() {
+    return seats.keySet();
+  }
+
+  public boolean has(String node) {
+    return seats.containsKey(node);
+  }
+
+  public Map<String, InetSocketAddress> addresses() {
+    Map<String, InetSocketAddress> addresses = new TreeMap<>();
+    seats.forEach((name, seat) -> addresses.put(name, seat.address));
+    return addresses;
+  }
+
+  public Roster with(String node, InetSocketAddress address) {
+    Map<String, Seat> next = new TreeMap<>(seats);
+    next.put(node, new Seat(address, version + 1));
+    return new Roster(version + 1, next);
+  }
+
+  public Roster without(String node) {
+    Map<String, Seat> next = new TreeMap<>(seats);
+    next.remove(node);
+    return new Roster(version + 1, next);
+  }
+
+  /// For files, the log and other nodes: the version, then a line for each member.
+  public String encode() {
+    var text = new StringBuilder().append(version);
+    seats.forEach(
+        (name, seat) ->
+            text.append(
+                "\n%s %s %s %s"
+                    .formatted(
+                        name, seat.address.getHostString(), seat.address.getPort(), seat.since)));
+    return text.toString();
+  }
+
+  /// @throws IllegalArgumentException if [#encode] has not written this
+  public static Roster decode(String text) {
+    String[] lines = text.split("\n", -1);
+    Map<String, Seat> seats = new TreeMap<>();
+    for (int i = 1; i < lines.length; i++) {
+      String[] words = lines[i].split(" ", -1);
+      if (words.length != 4) {
+        throw new IllegalArgumentException("'" + lines[i] + "' does not describe a member");
+      }
+      var address = InetSocketAddress.createUnresolved(words[1], Integer.parseInt(words[2]));
+      seats.put(words[0], new Seat(address, Long.parseLong(words[3])));
+    }
+    return new Roster(Long.parseLong(lines[0]), seats);
+  }
+
+  /// `HOST:PORT`, or `[IPV6]:PORT`.
+  public static String written(InetSocketAddress at) {
+    String host = at.getHostString();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + at.getPort();
+  }
+
+  /// As in `cluster.members`.
+  @Override
+  public String toString() {
+    List<String> all = new ArrayList<>();
+    seats.forEach((name, seat) -> all.add(name + "=" + written(seat.address)));
+    return String.join(", ", all);
+  }
+}

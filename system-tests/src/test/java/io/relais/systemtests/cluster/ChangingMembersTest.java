@@ -1,0 +1,200 @@
+package io.relais.systemtests.cluster;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.testkit.MqttSocket.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.DataDirectory;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Operators add, drain and remove the nodes of a running cluster. Nodes take seconds to start, so
+/// each test has several steps.
+class ChangingMembersTest {
+  private static final String REMOVED = "This node was removed from its cluster";
+
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+
+  @Test
+  void a_node_joins_under_load_and_leads_one_that_has_never_heard_of_it() {
+    cluster.create("n1", "n2", "n3");
+    cluster.connect("n1", "keeper", Connecting::persistent).subscribe("load", 1).disconnect();
+    MqttSocket publisher = cluster.connect("n2", "publisher", how -> how);
+    var isDone = new AtomicBoolean();
+    CompletableFuture<Integer> acknowledged =
+        CompletableFuture.supplyAsync(
+            () -> {
+              int count = 0;
+              while (!isDone.get()) {
+                publisher.publish("load", "m" + count++, 1);
+              }
+              return count;
+            },
+            Thread::startVirtualThread);
+    cluster.kill("n3");
+
+    cluster.launch("n4", "n2", "n4");
+    cluster.awaitOutput("n4", "relais ctl cluster add n4 " + cluster.address("n4"));
+    cluster.ctl("n2", "add", "n4", cluster.address("n4"));
+    cluster.awaitReady("n4");
+    assertThat(cluster.ctl("n2", "transfer", "n4")).contains("n4 leads");
+    cluster.launch("n3", "n1", "n2", "n3"); // the log of n4 begins after what n3 has
+    cluster.awaitReady("n3");
+    isDone.set(true);
+    int count = acknowledged.join();
+    cluster.kill("n1"); // from now on, nothing works without n3 and n4
+
+    assertThat(count).isPositive();
+    assertThat(cluster.status("n3", "role"))
+        .containsOnlyKeys("n1", "n2", "n3", "n4")
+        .doesNotContainValue("learner");
+    MqttSocket keeper = cluster.connect("n4", "keeper", Connecting::persistent);
+    for (int i = 0; i < count; i++) {
+      assertThat(text(keeper.receive())).isEqualTo("m" + i);
+    }
+    keeper.subscribe("direct", 0);
+    cluster.connect("n2", "direct", how -> how).publish("direct", "by the new link", 0);
+    assertThat(text(keeper.receive())).isEqualTo("by the new link");
+  }
+
+  @Test
+  void removed_nodes_release_what_they_held_and_stay_out() throws IOException {
+    cluster.create("n1", "n2", "n3");
+    cluster.connect("n3", "holder", how -> how).subscribe("$exclusive/job", 1);
+    cluster.kill("n3");
+    assertThat(cluster.api("n2").delete("/api/v1/nodes/n1").is(409).text("detail"))
+        .contains("no majority");
+
+    // A dead node.
+    cluster.ctl("n2", "remove", "n3");
+    MqttSocket heir = cluster.connect("n2", "heir", how -> how);
+    Packet.Subscription job = MqttSocket.subscription("$exclusive/job", 1);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> !heir.suback(Properties.NONE, job).reasons().getFirst().isError());
+    cluster.api("n2").get("/api/v1/clients/holder").is(404);
+    expectStaysOut("n3");
+
+    // The leader, by its own API.
+    cluster.ctl("n2", "transfer", "n1");
+    MqttSocket guest = cluster.connect("n1", "guest", how -> how);
+    assertThat(cluster.ctl("n1", "remove", "n1")).contains("Removed n1");
+    expectSentTo(guest, "n2");
+    assertThat(cluster.node("n1").process().awaitEnd(PATIENCE)).isZero();
+    assertThat(cluster.node("n1").output()).contains(REMOVED);
+    expectStaysOut("n1");
+    assertThat(cluster.status("n2", "role")).isEqualTo(Map.of("n2", "leader"));
+    Api last = cluster.api("n2");
+    assertThat(last.delete("/api/v1/nodes/n2").is(409).text("detail")).contains("the last one");
+    assertThat(last.get("/api/v1/audit").body())
+        .contains("DELETE /api/v1/nodes/n1", "DELETE /api/v1/nodes/n3");
+
+    // The name can be used again. Until the node runs, it does not count for the majority.
+    assertThat(add(last, "n3", "10.0.0.3:7883").is(400).body()).contains("cluster.tls");
+    add(last, "n3", cluster.address("n2")).is(409);
+    add(last, "n3", cluster.address("n3")).is(201);
+    assertThat(add(last, "n5", cluster.address("n5")).is(409).body())
+        .contains("has not joined yet");
+    cluster.kill("n2");
+    cluster.launch("n2", "n1", "n2", "n3");
+    cluster.awaitReady("n2");
+    DataDirectory.delete(cluster.home().resolve("n3"));
+    cluster.launch("n3", "n2", "n3");
+    cluster.awaitReady("n3");
+    assertThat(cluster.status("n3", "role")).containsOnlyKeys("n2", "n3");
+  }
+
+  private static Api.Answer add(Api api, String name, String address) {
+    return api.post(
+        "/api/v1/nodes", Api.json("{'id': '%s', 'address': '%s'}".formatted(name, address)));
+  }
+
+  private void expectStaysOut(String name) {
+    ServerProcess again = cluster.launch(name, "n1", "n2", "n3");
+    assertThat(again.awaitEnd(PATIENCE)).isEqualTo(1);
+    assertThat(again.output()).contains(REMOVED).doesNotContain("Relais is ready");
+  }
+
+  @Test
+  void a_node_that_drains_or_stops_sends_its_clients_to_the_others() {
+    cluster.create("n1", "n2", "n3");
+    MqttSocket mourner = cluster.connect("n3", "mourner", how -> how).subscribe("wills", 1);
+    MqttSocket returning =
+        cluster.connect("n1", "returning", how -> how.will("wills", "returning", 1, false));
+    MqttSocket older = cluster.open("n1", MQTT_3_1_1);
+    older.connect("older", how -> how.will("wills", "older", 1, false));
+    Api first = cluster.api("n1");
+
+    var drained =
+        CompletableFuture.supplyAsync(
+            () -> cluster.ctl("n2", "drain", "n1"), Thread::startVirtualThread);
+    expectSentTo(returning, "n2", "n3");
+    cluster.connect("n2", "returning", how -> how);
+    drained.join();
+
+    older.expectClosed();
+    assertThat(first.get("/health/ready").is(503).text("status")).isEqualTo("draining");
+    assertThat(cluster.status("n1", "state")).containsEntry("n1", "draining");
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> assertThat(cluster.node("n1").output()).containsPattern("n[23] leads"));
+    Packet.Connack refusal =
+        cluster.open("n1", MQTT_5).sendConnect("new", how -> how).expect(Packet.Connack.class);
+    assertRefersTo(refusal.reason(), refusal.properties(), "n2", "n3");
+    cluster
+        .open("n1", MQTT_3_1_1)
+        .sendConnect("new", how -> how)
+        .expectRefused(ReasonCode.SERVER_UNAVAILABLE);
+    assertThat(text(mourner.receive())).isEqualTo("older");
+    mourner.publish("other", "", 1).expectNothingFor(Duration.ofMillis(500));
+
+    cluster.ctl("n3", "drain", "--undo", "n1");
+    await().atMost(PATIENCE).until(() -> first.get("/health/ready").status() == 200);
+    cluster.connect("n1", "welcome", how -> how);
+
+    sigterm("n3");
+    expectSentTo(mourner, "n1", "n2");
+    assertThat(cluster.node("n3").process().awaitEnd(PATIENCE)).isZero();
+    sigterm("n1");
+    sigterm("n2");
+    assertThat(cluster.node("n1").process().awaitEnd(PATIENCE)).isZero();
+    assertThat(cluster.node("n2").process().awaitEnd(PATIENCE)).isZero();
+  }
+
+  private void sigterm(String name) {
+    ProcessHandle.of(cluster.node(name).pid()).orElseThrow().destroy();
+  }
+
+  private void expectSentTo(MqttSocket client, String... nodes) {
+    Packet.Disconnect end = client.expect(Packet.Disconnect.class);
+    client.close();
+    assertRefersTo(end.reason(), end.properties(), nodes);
+  }
+
+  private void assertRefersTo(ReasonCode reason, Properties properties, String... nodes) {
+    assertThat(reason).isEqualTo(ReasonCode.USE_ANOTHER_SERVER);
+    assertThat(properties.string(Property.SERVER_REFERENCE))
+        .isIn(
+            Stream.of(nodes)
+                .map(name -> "127.0.0.1:" + cluster.node(name).tcp().getPort())
+                .toList());
+  }
+}
