@@ -161,6 +161,8 @@ final class LinkBus implements Bus {
         read(node, waiting, to);
       } catch (IOException e) {
         LOG.debug("The link to {} has broken: {}", node, e.toString());
+      } catch (RuntimeException e) { // must not keep the nodes apart for good
+        LOG.error("The link to {} is opened again because of an internal error", node, e);
       } finally {
         other.open = null;
         writer.interrupt();

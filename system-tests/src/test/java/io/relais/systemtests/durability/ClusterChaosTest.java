@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterChaosTest {
   private static final long SEED =
       Long.getLong("relais.chaos.seed", new Random().nextInt(1_000_000));
+
+  /// No round begins after this time.
+  private static final long SECONDS = Long.getLong("relais.chaos.seconds", Integer.MAX_VALUE);
 
   /// Of one cluster; more rounds make more clusters, with the next seeds.
   private static final int ROUNDS_MAX = 40;
@@ -61,13 +65,14 @@ class ClusterChaosTest {
   private static void rounds(int count, Start start, Duration patience, Event... events)
       throws IOException {
     int left = count;
-    for (long seed = SEED; left > 0; seed++) {
+    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+    for (long seed = SEED; left > 0 && System.nanoTime() < endNanos; seed++) {
       Nodes nodes = start.nodes(seed);
       try (ClusterChaos chaos = new ClusterChaos(nodes, seed, patience)) {
         System.out.println(List.of(events) + ", seed " + seed);
         chaos.begin();
         held(chaos, nodes, seed);
-        for (int i = 0; i < ROUNDS_MAX && left > 0; i++, left--) {
+        for (int i = 0; i < ROUNDS_MAX && left > 0 && System.nanoTime() < endNanos; i++, left--) {
           Event event = events[i % events.length];
           chaos.round(event);
           System.out.println(chaos + ", " + event);
