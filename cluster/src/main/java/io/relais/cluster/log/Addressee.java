@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Refuses requests that are meant for another node, which Ratis does not check. When a node gets
 /// the former IP address of another one, the leader could otherwise count its answers twice.
+/// Requests for a vote go on to [Votes].
 final class Addressee {
   private Addressee() {}
 
   static RaftServer checking(RaftServer server) {
+    var votes = new Votes(server);
     return (RaftServer)
         Proxy.newProxyInstance(
             RaftServer.class.getClassLoader(),
@@ -26,6 +28,9 @@ final class Addressee {
                 throw new IOException(
                     "This is the node %s, not %s"
                         .formatted(server.getId(), head.getReplyId().toStringUtf8()));
+              }
+              if (arguments != null && arguments[0] instanceof RequestVoteRequestProto request) {
+                return votes.answer(request);
               }
               try {
                 return method.invoke(server, arguments);

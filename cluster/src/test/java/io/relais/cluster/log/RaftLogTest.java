@@ -22,6 +22,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,7 +97,7 @@ class RaftLogTest {
   @BeforeEach
   void start() throws IOException {
     List<ServerSocket> free = new ArrayList<>();
-    for (String node : List.of("n1", "n2", "n3")) {
+    for (String node : List.of("n1", "n2", "n3", "n4")) {
       var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
       free.add(socket);
       addresses.put(
@@ -236,6 +241,84 @@ class RaftLogTest {
     logs.remove(leader);
     add("e");
     await(() -> entries(lost).contains("e"));
+  }
+
+  @Test
+  void a_node_votes_for_a_member_that_joined_while_it_was_away() {
+    add("a");
+    await(() -> entries("n3").contains("a"));
+    stop("n3");
+    open("n4", List.of());
+    setMembers("n1", "n2", "n3", "n4");
+    String stays = leader().equals("n1") ? "n1" : "n2";
+    setMembers(stays, "n3", "n4");
+    stop(stays.equals("n1") ? "n2" : "n1");
+    add("b");
+    stop(stays);
+    stop("n4");
+
+    open("n3", List.of());
+    open("n4", List.of());
+
+    assertThat(leader()).isEqualTo("n4");
+    add("c");
+    assertThat(entries("n3").stream().distinct()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void a_node_votes_once_in_a_term_also_for_unknown_candidates() {
+    add("a");
+    ALL.forEach(this::stop);
+    open("n1", List.of());
+
+    assertThat(grants("n4", 1_000)).isTrue();
+    stop("n1");
+    open("n1", List.of());
+
+    for (String rival : List.of("n2", "n3", "n5")) {
+      assertThat(grants(rival, 1_000)).as(rival).isFalse();
+    }
+    assertThat(grants("n5", 1_001)).isTrue();
+  }
+
+  private boolean grants(String candidate, long term) {
+    var request = RequestVoteRequestProto.newBuilder().setCandidateTerm(term);
+    request.getCandidateLastEntryBuilder().setTerm(999).setIndex(999);
+    request
+        .getServerRequestBuilder()
+        .setRequestorId(RaftPeerId.valueOf(candidate).toByteString())
+        .setReplyId(RaftPeerId.valueOf("n1").toByteString())
+        .getRaftGroupIdBuilder()
+        .setId(RaftGroupId.valueOf(CLUSTER).toByteString());
+    var channel = NettyChannelBuilder.forAddress(addresses.get("n1")).usePlaintext().build();
+    try {
+      return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+          .requestVote(request.build())
+          .getServerReply()
+          .getSuccess();
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private void stop(String node) {
+    log(node).close();
+    logs.remove(node);
+  }
+
+  private void setMembers(String... voters) {
+    await(
+        () -> {
+          RaftLog leading = logs.get(String.valueOf(log(voters[0]).leader()));
+          try {
+            if (leading != null) {
+              leading.setMembers(List.of(voters));
+            }
+            return leading != null;
+          } catch (LogFailure _) {
+            return false; // an election came between
+          }
+        });
   }
 
   /// Without founders: it must not vote before it has caught up.

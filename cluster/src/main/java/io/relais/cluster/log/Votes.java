@@ -1,0 +1,55 @@
+package io.relais.cluster.log;
+
+import java.io.IOException;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.ProtoUtils;
+
+/// Lets a node vote for a member that joined while it was away. Raft requires this, because that
+/// member may be the only one with the whole log. Ratis refuses candidates that it does not know,
+/// so they get the name of another voter here. Ratis still compares the terms and the logs.
+///
+/// Owner: its monitor.
+final class Votes {
+  private final RaftServer server;
+
+  Votes(RaftServer server) {
+    this.server = server;
+  }
+
+  synchronized RequestVoteReplyProto answer(RequestVoteRequestProto request) throws IOException {
+    var head = request.getServerRequest();
+    RaftServer.Division division =
+        server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
+    RaftPeerId name = knownName(RaftPeerId.valueOf(head.getRequestorId()), division);
+    RaftStorageMetadata before = division.getRaftStorage().getMetadataFile().getMetadata();
+
+    var renamed = request.toBuilder();
+    renamed.getServerRequestBuilder().setRequestorId(name.toByteString());
+    var reply = server.requestVote(renamed.build()).toBuilder();
+    reply.getServerReplyBuilder().setRequestorId(head.getRequestorId());
+
+    // Ratis repeats a vote for the same name, but that can be another candidate now.
+    if (!request.getPreVote()
+        && before.getTerm() == request.getCandidateTerm()
+        && name.equals(before.getVotedFor())) {
+      reply.getServerReplyBuilder().setSuccess(false);
+    }
+    // Only the roster stops a node. A candidate without a vote may still be copying the log.
+    return reply.setShouldShutdown(false).build();
+  }
+
+  /// Never lends the name of this node, because its votes for itself do not pass through here.
+  private RaftPeerId knownName(RaftPeerId candidate, RaftServer.Division division) {
+    var others =
+        division.getRaftConf().getCurrentPeers().stream()
+            .map(RaftPeer::getId)
+            .filter(voter -> !voter.equals(server.getId()))
+            .toList();
+    return others.isEmpty() || others.contains(candidate) ? candidate : others.getFirst();
+  }
+}
