@@ -147,6 +147,16 @@ public final class ClusterControl {
     store(roster.with(member, address));
   }
 
+  /// On the leader. The log refuses even unchanged voters until its last change is committed.
+  private void takeVote(String member) throws Refused {
+    lockVoters();
+    try {
+      log.setMembers(votersWithout(member));
+    } finally {
+      changingVoters.unlock();
+    }
+  }
+
   /// On the leader: sends the log to a member without data, then lets it vote.
   private void admit(String member) throws Refused {
     lockVoters();
@@ -154,7 +164,7 @@ public final class ClusterControl {
       if (!isMember(member)) {
         throw new Refused("The node '" + member + "' is not a member");
       }
-      List<String> voters = dropVoter(member); // the log that it had is lost, and must not count
+      List<String> voters = votersWithout(member);
       LOG.info("{} joins the cluster and copies its data", member);
       voters.add(member);
       log.setMembers(voters);
@@ -213,7 +223,7 @@ public final class ClusterControl {
         throw new Refused("The node '" + member + "' has become the leader. Try again");
       }
       requireMajorityWithout(member, peers.presentNow());
-      dropVoter(member);
+      log.setMembers(votersWithout(member));
       store(members.roster().without(member));
     } finally {
       changingVoters.unlock();
@@ -229,12 +239,9 @@ public final class ClusterControl {
     }
   }
 
-  /// @return the voters that are left
-  private List<String> dropVoter(String member) {
+  private List<String> votersWithout(String member) {
     List<String> voters = new ArrayList<>(log.status().voters());
-    if (voters.removeIf(one -> one.equals(member) || !isMember(one))) {
-      log.setMembers(voters);
-    }
+    voters.removeIf(one -> one.equals(member) || !isMember(one));
     return voters;
   }
 
@@ -385,6 +392,7 @@ public final class ClusterControl {
   String onChange(Change change, String member) {
     try {
       switch (change) {
+        case RESIGN -> takeVote(member);
         case JOIN -> admit(member);
         case REMOVE -> dismiss(member);
         case TRANSFER -> log.transferLeadership(member);

@@ -125,6 +125,12 @@ public final class ClusterNode {
       search.requireNoOtherCluster(own);
     }
     awaitSameTime();
+    if (own.phase() == Phase.JOINING) {
+      // Before the log opens. Otherwise this node would vote as soon as it has the first entries.
+      askLeader(Peers.Change.RESIGN);
+      members.enter(Phase.COPYING);
+      own = own.in(Phase.COPYING);
+    }
     Membership found = own;
     Thread asking = Thread.ofVirtual().name("relais-join").unstarted(() -> becomeMember(found));
     try {
@@ -176,7 +182,7 @@ public final class ClusterNode {
           if (own.phase() == Phase.CREATING) {
             awaitMajority();
           }
-          members.onJoined();
+          members.enter(Phase.MEMBER);
           members.whenRemoved(
               () -> failed.accept(new NodeRemoved(settings.data())),
               CompletableFuture.delayedExecutor(FAREWELL_MILLIS, TimeUnit.MILLISECONDS));
@@ -184,7 +190,7 @@ public final class ClusterNode {
           isOpen = true;
           return new Store(settings.node(), state, requests, order, peers.bus(), opened, failed);
         }
-        // A checkpoint of another node has arrived. Start again with it.
+        // A checkpoint of another node has arrived, or the log has closed itself. Start again.
       } finally {
         if (!isOpen) {
           order.abandon();
@@ -280,23 +286,31 @@ public final class ClusterNode {
   /// whole log, so the caller must apply entries meanwhile.
   private void becomeMember(Membership own) {
     try {
-      while (own.phase() == Phase.JOINING) {
-        for (String other : peers.present().keySet()) {
-          if (accepts(other)) {
-            return;
-          }
-        }
-        TimeUnit.MILLISECONDS.sleep(ASKS_EACH_MILLIS);
+      if (own.phase() == Phase.COPYING) {
+        askLeader(Peers.Change.JOIN);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private boolean accepts(String other) {
+  /// Ends when the leader has agreed, or this node has been elected and so has its vote.
+  private void askLeader(Peers.Change change) throws InterruptedException {
+    while (!leads()
+        && peers.present().keySet().stream().noneMatch(other -> accepts(other, change))) {
+      TimeUnit.MILLISECONDS.sleep(ASKS_EACH_MILLIS);
+    }
+  }
+
+  private boolean leads() {
+    RaftLog own = log;
+    return own != null && settings.node().equals(own.leader());
+  }
+
+  private boolean accepts(String other, Peers.Change change) {
     String refusal;
     try {
-      refusal = peers.ask(other, Peers.Change.JOIN, settings.node());
+      refusal = peers.ask(other, change, settings.node());
     } catch (IOException e) {
       refusal = e.toString();
     }

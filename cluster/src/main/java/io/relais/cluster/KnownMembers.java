@@ -83,10 +83,10 @@ final class KnownMembers {
     follower.accept(next.roster());
   }
 
-  /// This node has all data and votes.
-  synchronized void onJoined() throws IOException {
+  /// Stores how far this node has come, unless it was removed.
+  synchronized void enter(Phase phase) throws IOException {
     if (!isRemoved()) {
-      set(Objects.requireNonNull(membership).in(Phase.MEMBER));
+      set(Objects.requireNonNull(membership).in(phase));
     }
   }
 

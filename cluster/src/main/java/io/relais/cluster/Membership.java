@@ -25,8 +25,10 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster) {
   enum Phase {
     /// It creates the cluster. The others have nothing yet.
     CREATING,
-    /// It is copying the log of the others. After an interruption it starts again from nothing.
+    /// It has no log. The others may still count it as a voter, if it has lost its data.
     JOINING,
+    /// It is copying the log. It can get its vote at any moment, so it keeps what it has.
+    COPYING,
     /// It has all data and votes.
     MEMBER,
     /// It was removed from the cluster. Its data must not be used again.

@@ -204,7 +204,7 @@ final class ReplicatedOrder implements Order {
   /// Applies entries until this node has caught up, and releases the sessions of its earlier runs.
   /// Called on the thread that starts the node.
   ///
-  /// @return false if a checkpoint of another node has arrived, which must be opened first
+  /// @return false if a checkpoint of another node has arrived, or the log has closed itself
   boolean join() throws InterruptedException {
     incarnation = nextIncarnation();
     // When an entry of this node appears in the log, all entries before it have been applied.
@@ -244,12 +244,12 @@ final class ReplicatedOrder implements Order {
   /// This node may not know its last incarnation yet. If the new number is lower, all nodes ignore
   /// the entry, and the command is sent again with a higher number.
   ///
-  /// @return false if a checkpoint of another node has arrived
+  /// @return as for [#join]
   private boolean applyOwn(Supplier<Command> command) throws InterruptedException {
     do {
       send(List.of(command.get()));
       while (sent != null) {
-        if (fetched) {
+        if (fetched || log.hasClosed()) {
           return false;
         }
         Arrived next = arrived.poll(IDLE_NANOS, TimeUnit.NANOSECONDS);

@@ -142,6 +142,11 @@ public final class RaftLog implements ReplicatedLog {
   }
 
   @Override
+  public boolean hasClosed() {
+    return !division.getInfo().isAlive();
+  }
+
+  @Override
   public Status status() {
     return new Status(
         leader(),

@@ -61,6 +61,11 @@ public interface ReplicatedLog extends AutoCloseable {
 
   Status status();
 
+  /// A log closes itself if the leader falls silent before this node has learned that it votes.
+  default boolean hasClosed() {
+    return false;
+  }
+
   /// The node that accepts entries; null: there is no leader now. This is fast enough to call for
   /// each entry.
   @Nullable String leader();

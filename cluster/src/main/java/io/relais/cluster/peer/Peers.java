@@ -58,7 +58,9 @@ public final class Peers implements AutoCloseable {
 
   /// What a node can ask another one to do. Each change concerns one member.
   public enum Change {
-    /// To the leader: the member has no data, and wants to copy the log and vote.
+    /// To the leader: the member has no data, so it must not vote.
+    RESIGN,
+    /// To the leader: the member has resigned, and wants to copy the log and vote.
     JOIN,
     /// To the leader.
     REMOVE,

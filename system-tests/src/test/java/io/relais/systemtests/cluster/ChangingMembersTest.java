@@ -17,6 +17,8 @@ import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -119,6 +121,31 @@ class ChangingMembersTest {
     cluster.launch("n3", "n2", "n3");
     cluster.awaitReady("n3");
     assertThat(cluster.status("n3", "role")).containsOnlyKeys("n2", "n3");
+  }
+
+  @Test
+  void a_node_that_may_have_a_vote_neither_deletes_its_log_nor_opens_an_empty_one()
+      throws IOException {
+    cluster.create("n1", "n2");
+    cluster.connect("n1", "keeper", Connecting::persistent).subscribe("kept", 1).disconnect();
+    cluster.connect("n1", "publisher", how -> how).publish("kept", "acknowledged", 1);
+    cluster.kill("n2");
+    // As if it had died right after it got its vote.
+    Path membership = cluster.home().resolve("n2/log/cluster");
+    Files.writeString(membership, Files.readString(membership).replace("MEMBER", "COPYING"));
+
+    cluster.launch("n2", "n1", "n2");
+    cluster.awaitReady("n2");
+
+    assertThat(text(cluster.connect("n2", "keeper", Connecting::persistent).receive()))
+        .isEqualTo("acknowledged");
+
+    // Without a majority, nobody can take its vote away.
+    cluster.kill("n2");
+    DataDirectory.delete(cluster.home().resolve("n2"));
+    cluster.launch("n2", "n1", "n2");
+    cluster.awaitOutput("n2", "Waiting to hear from a leader");
+    assertThat(cluster.home().resolve("n2/log").toFile().list()).containsExactly("cluster");
   }
 
   private static Api.Answer add(Api api, String name, String address) {
