@@ -322,13 +322,25 @@ public final class ClusterControl {
     if (own == null) {
       throw new Refused("The node '" + node + "' is still starting");
     }
-    if (serving(peers.presentNow()).isEmpty()) {
-      throw new Refused("No other node is ready to take the clients of '" + node + "'");
+    requireOtherServer();
+    if (!draining) {
+      draining = true;
+      try {
+        requireOtherServer(); // again, because the others may have begun to drain meanwhile
+      } catch (Refused e) {
+        draining = false;
+        throw e;
+      }
     }
-    draining = true;
     handOver(own);
     if (node.equals(log.leader())) {
       throw new Refused("The node '" + node + "' is draining, but is still the leader. Try again");
+    }
+  }
+
+  private void requireOtherServer() throws Refused {
+    if (serving(peers.presentNow()).isEmpty()) {
+      throw new Refused("No other node is ready to take the clients of '" + node + "'");
     }
   }
 

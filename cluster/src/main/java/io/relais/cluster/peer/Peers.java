@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -246,10 +247,13 @@ public final class Peers implements AutoCloseable {
 
   /// Like [#present], but asks all nodes now. This takes a second or two if one is silent.
   public Map<String, Presence> presentNow() {
+    Map<String, Presence> now = new ConcurrentHashMap<>(); // older answers cannot overwrite these
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      bus.nodes().forEach(other -> threads.execute(() -> check(other)));
+      bus.nodes()
+          .forEach(
+              other -> threads.execute(() -> check(other).ifPresent(one -> now.put(other, one))));
     }
-    return present();
+    return now;
   }
 
   private void checkOn(String other) {
@@ -287,13 +291,13 @@ public final class Peers implements AutoCloseable {
     return checked.contains(other);
   }
 
-  private void check(String other) {
+  private Optional<Presence> check(String other) {
     try {
       Presence presence = presenceAt(address(other));
       if (!presence.node().equals(other)) {
         warn("The node at the address of '{}' is named '{}' (node.id)", other, presence.node());
         present.remove(other);
-        return;
+        return Optional.empty();
       }
       synchronized (this) {
         if (addresses.containsKey(other)) {
@@ -301,9 +305,11 @@ public final class Peers implements AutoCloseable {
         }
       }
       exchangeRosters(presence);
+      return Optional.of(presence);
     } catch (IOException e) {
       LOG.trace("{} does not answer: {}", other, e.toString());
       present.remove(other);
+      return Optional.empty();
     }
   }
 

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -204,6 +205,27 @@ class ChangingMembersTest {
     sigterm("n2");
     assertThat(cluster.node("n1").process().awaitEnd(PATIENCE)).isZero();
     assertThat(cluster.node("n2").process().awaitEnd(PATIENCE)).isZero();
+  }
+
+  @Test
+  void nodes_that_are_drained_together_leave_one_for_the_clients() {
+    cluster.create("n1", "n2");
+    Map<String, Api> apis = Map.of("n1", cluster.api("n1"), "n2", cluster.api("n2"));
+    for (int round = 0; round < 10; round++) {
+      var other = CompletableFuture.supplyAsync(() -> drain("n2"), Thread::startVirtualThread);
+      assertThat(List.of(drain("n1"), other.join())).isSubsetOf(204, 409, 503);
+      assertThat(apis.values())
+          .anyMatch(api -> !api.get("/health/ready").body().contains("draining"));
+      apis.forEach(
+          (name, api) ->
+              await()
+                  .atMost(PATIENCE)
+                  .until(() -> api.delete("/api/v1/nodes/" + name + "/drain").status() == 204));
+    }
+  }
+
+  private int drain(String name) {
+    return cluster.api(name).put("/api/v1/nodes/" + name + "/drain", "").status();
   }
 
   private void sigterm(String name) {
