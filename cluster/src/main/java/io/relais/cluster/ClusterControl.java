@@ -67,6 +67,7 @@ public final class ClusterControl {
   private final ReentrantLock changingVoters = new ReentrantLock();
   private volatile @Nullable Service service; // null: the node is starting
   private volatile boolean draining;
+  private volatile boolean stopping;
 
   ClusterControl(
       ClusterSettings settings,
@@ -168,6 +169,10 @@ public final class ClusterControl {
       LOG.info("{} joins the cluster and copies its data", member);
       voters.add(member);
       log.setMembers(voters);
+      if (!isMember(member)) {
+        log.setMembers(votersWithout(member));
+        throw new Refused("The node '" + member + "' was removed while it joined");
+      }
       LOG.info("{} is a member of the cluster", member);
     } finally {
       changingVoters.unlock();
@@ -217,6 +222,12 @@ public final class ClusterControl {
   /// On the leader. The vote goes first: the member stops when it sees the new roster, and the
   /// change of the voters may still need it.
   private void dismiss(String member) throws Refused {
+    Set<String> voters = log.status().voters();
+    if (!voters.contains(member) && voters.size() > 1) {
+      // Without the lock, because a learner that cannot copy the log holds it again and again.
+      store(members.roster().without(member));
+      return;
+    }
     lockVoters();
     try {
       if (member.equals(node)) {
@@ -346,6 +357,7 @@ public final class ClusterControl {
 
   /// Drains this node because it stops. If no other node is ready, its clients are left alone.
   public void drainToStop() {
+    stopping = true;
     draining = true; // first, so that nodes that stop together do not choose each other
     Service own = service;
     if (own != null && !serving(peers.presentNow()).isEmpty()) {
@@ -410,6 +422,9 @@ public final class ClusterControl {
         case TRANSFER -> log.transferLeadership(member);
         case DRAIN -> drainThisNode();
         case RESUME -> {
+          if (stopping) {
+            throw new Refused("The node '" + node + "' is stopping");
+          }
           draining = false;
           LOG.info("This node accepts clients");
         }

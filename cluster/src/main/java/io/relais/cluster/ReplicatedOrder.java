@@ -325,6 +325,10 @@ final class ReplicatedOrder implements Order {
       throw new StoreFailure(
           "This node fell so far behind the others that it must start again from their state");
     }
+    if (silentMillis() > AbsentNodes.SILENCE_MAX.toMillis() && log.hasClosed()) {
+      throw new StoreFailure(
+          "This node has lost its vote. If it was being removed, run `relais ctl cluster remove` again");
+    }
     return makeWantedCheckpoint() || requestCheckpointIfDue() || giveUpAbsentNodes();
   }
 

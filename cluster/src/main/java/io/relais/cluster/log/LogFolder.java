@@ -2,16 +2,21 @@ package io.relais.cluster.log;
 
 import io.relais.storage.PrivateFiles;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The folder in which Ratis keeps the files of the log. Ratis syncs the files, but not their
-/// names: on some file systems, a power cut could remove a whole file of acknowledged entries.
+/// names: on some file systems, a power cut could remove a whole file of acknowledged entries. It
+/// also does not sync a file that it has shortened, or that it finds at a start.
 ///
-/// Owner: the thread that writes the log.
+/// Owner: the thread that opens the log, then the one that writes it.
 final class LogFolder {
   /// The time of the last change is only this exact, so the same time can stand for two changes.
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -20,6 +25,7 @@ final class LogFolder {
   private @Nullable FileTime changed; // null: not synced yet
   private long seenNanos; // when that time was first read
   private boolean settled;
+  private Set<Path> synced = Set.of();
 
   LogFolder(Path folder) {
     this.folder = folder;
@@ -40,8 +46,27 @@ final class LogFolder {
       settled = false;
     }
     if (!settled) {
+      syncNewFiles();
       PrivateFiles.syncNames(folder);
       settled = now - seenNanos > TICK_NANOS;
     }
+  }
+
+  /// A process that was killed can leave entries that it wrote and never synced. The next one reads
+  /// them from the cache of the system, and tells the leader that it has them. A shortened file has
+  /// a new name, so it is synced here too.
+  private void syncNewFiles() throws IOException {
+    Set<Path> now = new HashSet<>();
+    try (var files = Files.newDirectoryStream(folder, RaftLog.SEGMENT + "*")) {
+      files.forEach(now::add);
+    }
+    for (Path file : now) {
+      if (!synced.contains(file)) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+          channel.force(true);
+        }
+      }
+    }
+    synced = now;
   }
 }

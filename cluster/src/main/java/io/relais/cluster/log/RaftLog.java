@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /// The log of a cluster, kept by Apache Ratis. All nodes are members of a single Raft group.
 public final class RaftLog implements ReplicatedLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
-  private static final String SEGMENT = "log_"; // as Ratis names its files
+  static final String SEGMENT = "log_"; // as Ratis names its files
   private static final long TRANSFER_MILLIS = 3_000; // the log takes no entries meanwhile
   private static final long CHECKPOINT_MILLIS = 60_000;
 
@@ -101,6 +102,11 @@ public final class RaftLog implements ReplicatedLog {
       division = server.getDivision(group);
     } catch (IOException e) {
       throw new LogFailure("The log in " + settings.folder() + " cannot be opened", e);
+    } catch (CompletionException e) {
+      throw new LogFailure(
+          "The log in %s cannot be read (%s). If the other nodes work, empty the data directory, and this node copies their data"
+              .formatted(settings.folder(), e.getCause()),
+          e);
     }
   }
 

@@ -48,6 +48,7 @@ final class RaftReplica extends BaseStateMachine {
       throws IOException {
     super.initialize(server, group, storage);
     folder = new LogFolder(storage.getStorageDir().getCurrentDir().toPath());
+    folder.sync();
     getLifeCycle()
         .startAndTransition(() -> setLastAppliedTermIndex(termIndex(replica.newestCheckpoint())));
   }
