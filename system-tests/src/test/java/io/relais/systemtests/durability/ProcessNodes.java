@@ -55,7 +55,7 @@ final class ProcessNodes implements Nodes {
   }
 
   /// One that is free together with that of the log.
-  private static int freePorts() {
+  static int freePorts() {
     while (true) {
       int port = ServerProcess.freePort();
       try (var _ = new ServerSocket(port + LOG_PORT_OFFSET, 1, InetAddress.getLoopbackAddress())) {
