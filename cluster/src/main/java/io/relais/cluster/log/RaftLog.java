@@ -178,8 +178,14 @@ public final class RaftLog implements ReplicatedLog {
     }
   }
 
-  /// Adds an entry to the log. If this node is not the leader, the entry is lost.
+  /// Adds an entry to the log. If this node is not the leader or has no majority, the entry is
+  /// lost.
   public void append(byte[] entry) {
+    if (hasLostMajority()) {
+      // Ratis checks its majority only after an election timeout without new entries. Entries that
+      // are sent again and again would keep this node the leader forever.
+      return;
+    }
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(client)
@@ -194,6 +200,15 @@ public final class RaftLog implements ReplicatedLog {
     } catch (IOException e) {
       noteRefusal(null, e);
     }
+  }
+
+  private boolean hasLostMajority() {
+    Set<String> silent = silent(settings.election().multipliedBy(2));
+    if (silent.isEmpty()) {
+      return false;
+    }
+    Set<String> voters = voters();
+    return 2 * voters.stream().filter(silent::contains).count() >= voters.size();
   }
 
   /// Nothing else to do: whoever sent the entry sends it again if it does not appear in the log.

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -188,6 +189,31 @@ class RaftLogTest {
     await(() -> ALL.stream().allMatch(node -> entries(node).contains("c")));
     for (String node : ALL) {
       assertThat(entries(node).stream().distinct()).containsExactly("a", "b", "c");
+    }
+  }
+
+  @Test
+  void a_leader_without_a_majority_steps_down_although_entries_keep_arriving() {
+    logs.values().forEach(RaftLog::close);
+    logs.clear();
+    election = Duration.ofSeconds(1); // longer than the pauses of a busy machine
+    ALL.forEach(node -> open(node, ALL));
+    add("a");
+    String leader = leader();
+    RaftLog leading = log(leader);
+
+    try (var sender = Executors.newSingleThreadScheduledExecutor()) {
+      var _ =
+          sender.scheduleWithFixedDelay(
+              () -> leading.append(new byte[] {1}), 0, 100, TimeUnit.MILLISECONDS);
+      for (String node : ALL) {
+        if (!node.equals(leader)) {
+          log(node).close();
+          logs.remove(node);
+        }
+      }
+
+      await(() -> leading.leader() == null);
     }
   }
 
