@@ -99,7 +99,7 @@ export const system = {
   noListeners: "This node has no listeners",
   listenersMore: "More listeners",
   listenersMoreText:
-    "Listeners are a list in the configuration. Change the list on the configuration page, where changes apply at once, or in the file:",
+    "Listeners are a list in the configuration. On a single node, you can change it on the configuration page. In a cluster, change it in the file of each node:",
   transports: {
     tcp: "TCP",
     tls: "TLS",

@@ -105,7 +105,7 @@ export const system: typeof English = {
   noListeners: "Este nodo no tiene puertos de escucha",
   listenersMore: "Añadir un puerto de escucha",
   listenersMoreText:
-    "Los puertos de escucha son una lista de la configuración. Cambie la lista en la página de configuración, donde los cambios se aplican al instante, o en el archivo:",
+    "Los puertos de escucha son una lista de la configuración. Con un solo nodo, puede cambiarla en la página de configuración. En un clúster, cámbiela en el archivo de cada nodo:",
   transports: {
     tcp: "TCP",
     tls: "TLS",

@@ -104,7 +104,7 @@ export const system: typeof English = {
   noListeners: "Ce nœud n’a pas de port d’écoute",
   listenersMore: "Ajouter un port d’écoute",
   listenersMoreText:
-    "Les ports d’écoute forment une liste dans la configuration. Modifiez cette liste sur la page de configuration, où les changements s’appliquent aussitôt, ou dans le fichier :",
+    "Les ports d’écoute forment une liste dans la configuration. Avec un seul nœud, vous pouvez la modifier sur la page de configuration. Dans un cluster, modifiez-la dans le fichier de chaque nœud :",
   transports: {
     tcp: "TCP",
     tls: "TLS",

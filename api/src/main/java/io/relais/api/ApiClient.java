@@ -162,7 +162,8 @@ public final class ApiClient implements AutoCloseable {
     try {
       return http.send(request, handler);
     } catch (ConnectException e) {
-      throw new IOException("Nothing answers at " + base + "; is the node running?", e);
+      throw new IOException(
+          "Nothing answers at " + base + "; is the node running, and is this its URL?", e);
     } catch (SSLException e) {
       throw new IOException(
           "Cannot trust the certificate of the node at %s (TLS): %s"

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     name = "certs",
     mixinStandardHelpOptions = true,
     description =
-        "Creates test certificates: an authority, a server certificate and client certificates.")
+        "Creates test certificates for a server and its clients, or certificates for a cluster.")
 final class CertsCommand implements Runnable {
   @Spec CommandSpec spec = CommandSpec.create();
 
@@ -72,6 +72,13 @@ final class CertsCommand implements Runnable {
       Map<String, String> files = nodes.isEmpty() ? make() : makeForCluster();
       List<String> existing =
           files.keySet().stream().filter(name -> Files.exists(dir.resolve(name))).toList();
+      if (existing.contains("cluster-ca.crt") && !force) {
+        throw new CommandFailure(
+            dir
+                + " already contains cluster-ca.crt, whose key was not kept."
+                + " To add a node, give it a copy of another node's certificate and key."
+                + " --force creates a new authority, and then all nodes need new certificates");
+      }
       if (!existing.isEmpty() && !force) {
         throw new CommandFailure(
             "%s already contains %s; use --force to overwrite"
@@ -121,8 +128,9 @@ final class CertsCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     out.println("Wrote to " + dir + ": " + String.join(", ", files));
     out.println();
-    out.println("Copy cluster-ca.crt to each node, and to " + node + " its own two files.");
-    out.println("Then add this to the relais.yaml of " + node + ":");
+    out.println(
+        "Give each node cluster-ca.crt and its own certificate and key. They are valid for a year.");
+    out.println("Then add this to the relais.yaml of " + node + ", and likewise for the others:");
     out.println("  cluster:");
     out.println("    tls:");
     out.println("      certificate: " + dir.resolve("cluster-" + node + ".crt"));

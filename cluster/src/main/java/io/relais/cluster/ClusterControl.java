@@ -366,7 +366,7 @@ public final class ClusterControl {
   }
 
   private void handOver(Service own) {
-    LOG.info("This node drains: its clients are sent to the other nodes");
+    LOG.info("This node is draining: its clients are sent to the other nodes");
     List<String> fit = successors(node, peers.present());
     if (node.equals(log.leader()) && !fit.isEmpty()) {
       try {

@@ -194,7 +194,7 @@ final class ReplicatedOrder implements Order {
       String name = peers.fetchCheckpoint(from, checkpoints.begin());
       if (!name.isEmpty()) {
         checkpoints.accept(name);
-        LOG.info("Got the state of {}, since the log no longer goes back so far", from);
+        LOG.info("Copied the data of {}, because the log does not go back far enough", from);
         fetched = true;
         requests.wake();
       }

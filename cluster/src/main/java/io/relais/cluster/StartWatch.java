@@ -135,7 +135,7 @@ final class StartWatch {
     if (silent.isEmpty() && empty.isEmpty()) {
       LOG.info("Waiting to hear from a leader");
     } else if (silent.isEmpty()) {
-      LOG.info("The nodes join the cluster one by one. Not yet: {}", empty);
+      LOG.info("The nodes join the cluster one by one. Waiting for {}", empty);
     } else {
       LOG.warn("Waiting for a majority of the nodes. Not running: {}", silent);
     }

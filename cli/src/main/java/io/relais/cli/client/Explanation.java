@@ -51,7 +51,8 @@ record Explanation(String host, int port, boolean tls) {
           return refused(
               ack.getReasonCode().getCode(),
               ack.getReasonCode().name(),
-              ack.getReasonString().map(r -> " (" + r + ")").orElse(""));
+              ack.getReasonString().map(r -> " (" + r + ")").orElse("")
+                  + ack.getServerReference().map(other -> ". Try " + other).orElse(""));
         }
         // Of what our side could not read, it has the reason inside.
         case Mqtt5DisconnectException end when end.getCause() == null -> {

@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /// One node of the trial cluster, as a process of its own.
 ///
-/// Owner: the thread of the command; the JVM's shutdown thread ends it.
+/// Owner: the thread of the command, then its keeper; the JVM's shutdown thread ends it.
 final class NodeProcess {
   private static final int END_SECONDS = 10;
 
   final String name;
   final int port;
+  private final int webSocketPort;
   final int adminPort;
   private final Path folder;
   private final List<String> settings;
@@ -27,9 +28,11 @@ final class NodeProcess {
 
   /// @param folder for the data and the log
   /// @param settings as for `relais start --set`
-  NodeProcess(String name, int port, int adminPort, Path folder, List<String> settings) {
+  NodeProcess(
+      String name, int port, int webSocketPort, int adminPort, Path folder, List<String> settings) {
     this.name = name;
     this.port = port;
+    this.webSocketPort = webSocketPort;
     this.adminPort = adminPort;
     this.folder = folder;
     this.settings = settings;
@@ -45,6 +48,7 @@ final class NodeProcess {
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.relais.cli.Main"));
     command.addAll(List.of("start", "--listen", "127.0.0.1:" + port));
+    command.addAll(List.of("--listen", "websocket://127.0.0.1:" + webSocketPort));
     command.addAll(List.of("--set", "admin.bind=127.0.0.1:" + adminPort));
     command.addAll(List.of("--set", "data=" + folder.resolve("data"), "--set", "node.id=" + name));
     for (String setting : settings) {
@@ -76,9 +80,12 @@ final class NodeProcess {
           ready.complete("");
         }
       }
-      ready.complete("%s has ended. %s says why.".formatted(name, log()));
+      if (!ready.isDone()) { // quote the log, because it may be deleted at the end
+        String last = Files.readString(log()).lines().reduce("", (_, next) -> next);
+        ready.complete("%s could not start. Its log ends with:%n  %s".formatted(name, last));
+      }
     } catch (IOException e) {
-      ready.complete(name + " cannot be heard: " + e.getMessage());
+      ready.complete("Cannot read the output of " + name + ": " + e.getMessage());
     }
   }
 
@@ -89,6 +96,21 @@ final class NodeProcess {
   boolean isAlive() {
     Process now = process;
     return now != null && now.isAlive();
+  }
+
+  /// Waits until the process has ended.
+  ///
+  /// @return false if [#end] was the reason
+  boolean awaitDeath() throws InterruptedException {
+    Process now = process;
+    if (now != null) {
+      now.waitFor();
+    }
+    return !isOver();
+  }
+
+  synchronized boolean isOver() {
+    return isOver;
   }
 
   long pid() {

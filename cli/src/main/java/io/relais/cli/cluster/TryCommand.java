@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 
 /// `relais cluster try`: three nodes, and what to do with them. A node that is killed starts again.
 ///
-/// Owner: the main thread; the JVM's shutdown thread ends the nodes.
+/// Owner: the main thread, then one thread for each node; the JVM's shutdown thread ends the nodes.
 @Command(
     name = "try",
     mixinStandardHelpOptions = true,
@@ -38,7 +38,7 @@ final class TryCommand implements Callable<Integer> {
       paramLabel = "PORT",
       description =
           "MQTT port of the first node (default: ${DEFAULT-VALUE}). The others use the next two."
-              + " Dashboards use the ports 16200 above.")
+              + " For WebSocket, add 6200 to the port. For the dashboard, add 16200.")
   int port = 1891;
 
   @Option(
@@ -63,6 +63,7 @@ final class TryCommand implements Callable<Integer> {
           new NodeProcess(
               name,
               port + i,
+              port + 6_200 + i,
               port + 16_200 + i,
               folder.resolve(name),
               List.of("cluster.members=" + members)));
@@ -74,14 +75,14 @@ final class TryCommand implements Callable<Integer> {
     }
     awaitAll(ready);
     explain();
-    while (true) {
-      for (NodeProcess node : nodes) {
-        if (!node.isAlive()) {
-          restart(node);
-        }
-      }
-      TimeUnit.MILLISECONDS.sleep(200);
+    List<Thread> keepers = new ArrayList<>();
+    for (NodeProcess node : nodes) {
+      keepers.add(Thread.ofVirtual().name("keeper of " + node.name).start(() -> keep(node)));
     }
+    for (Thread keeper : keepers) {
+      keeper.join();
+    }
+    return 1; // no node can start again
   }
 
   /// Waits for all nodes. If one has a problem, the others would wait for it without end.
@@ -108,6 +109,10 @@ final class TryCommand implements Callable<Integer> {
     }
     print(
         "",
+        "Sign in to any dashboard as admin. The first password is 'public'.",
+        "For './relais ctl', first run: export RELAIS_URL=http://127.0.0.1:"
+            + nodes.get(0).adminPort,
+        "",
         "1. Subscribe on one node and publish on another, each in its own terminal:",
         "",
         "     ./relais sub -p %d -t 'plant/#' -v".formatted(nodes.get(0).port),
@@ -119,18 +124,34 @@ final class TryCommand implements Callable<Integer> {
         "");
   }
 
+  /// Starts the node again whenever it dies, until that fails or the command ends.
+  private void keep(NodeProcess node) {
+    try {
+      while (node.awaitDeath()) {
+        restart(node);
+      }
+    } catch (IOException e) {
+      if (!node.isOver()) {
+        print(String.valueOf(e.getMessage()), "");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   private void restart(NodeProcess node) throws IOException, InterruptedException {
+    boolean hasMajority = 2 * nodes.stream().filter(NodeProcess::isAlive).count() > NODES;
     print(
-        node.name + " is gone. The others go on, and no acknowledged message is lost.",
-        "It starts again in %d seconds.".formatted(AWAY_SECONDS),
+        "%s is gone. It starts again in %d seconds.".formatted(node.name, AWAY_SECONDS),
+        hasMajority
+            ? "The others continue, and no acknowledged message is lost."
+            : "Without a majority, the cluster refuses new clients. No acknowledged message is lost.",
         "");
     TimeUnit.SECONDS.sleep(AWAY_SECONDS);
-    long from = System.nanoTime();
     awaitAll(List.of(node.start()));
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - from);
     print(
-        "3. %s is back after %d seconds, with everything that it missed. Its process is now %d."
-            .formatted(node.name, seconds, node.pid()),
+        "3. %s is back, with everything that it missed. Its process is now %d."
+            .formatted(node.name, node.pid()),
         "   Press Ctrl-C to stop all nodes, or kill another one.",
         "");
   }
@@ -159,7 +180,7 @@ final class TryCommand implements Callable<Integer> {
     }
   }
 
-  private void print(String... lines) {
+  private synchronized void print(String... lines) {
     PrintWriter out = spec.commandLine().getOut();
     for (String line : lines) {
       out.println(line);

@@ -535,7 +535,7 @@ public final class Peers implements AutoCloseable {
       }
     } catch (SSLException e) {
       warn(
-          "A node at {} cannot talk to this one. Either their certificates (cluster.tls) are of different authorities, or one of them does not use TLS: {}",
+          "A node at {} cannot talk to this one. Unless it has just stopped, their certificates (cluster.tls) are of different authorities, or one of them does not use TLS: {}",
           socket.getInetAddress().getHostAddress(),
           e.getMessage());
     } catch (IllegalArgumentException e) {

@@ -166,8 +166,8 @@ public record KnownKey(
     boolean isPath = of(key).filter(known -> known.type().endsWith("path")).isPresent();
     return isPath
             || OF_ONE_NODE.stream().anyMatch(one -> key.equals(one) || key.startsWith(one + "."))
-        ? "concerns one node, and the API sets what holds on all nodes of a cluster; set it in the"
-            + " file of the node"
+        ? "concerns one node, so the API cannot change it in a cluster; set it in the node's"
+            + " configuration file"
         : null;
   }
 

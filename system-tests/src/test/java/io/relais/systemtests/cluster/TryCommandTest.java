@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `relais cluster try` does what it prints.
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
 class TryCommandTest {
   @TempDir private Path folder;
 
@@ -46,6 +46,10 @@ class TryCommandTest {
         }
         assertThat(heard.readLine()).isEqualTo("plant/lyon hello");
       }
+
+      // No node becomes ready alone, so they must start again together.
+      cluster.children().forEach(ProcessHandle::destroyForcibly);
+      assertThat(out.lines().filter(line -> line.contains(" is back")).limit(3)).hasSize(3);
     } finally {
       List<ProcessHandle> nodes = cluster.children().toList();
       cluster.destroy();
@@ -76,7 +80,7 @@ class TryCommandTest {
     var random = new Random();
     while (true) {
       int port = 10_000 + random.nextInt(6_000);
-      if (IntStream.of(0, 6_000, 6_100, 16_200).allMatch(from -> areFree(port + from))) {
+      if (IntStream.of(0, 6_000, 6_100, 6_200, 16_200).allMatch(from -> areFree(port + from))) {
         return port;
       }
     }
