@@ -3,7 +3,6 @@ package io.relais.admin;
 import io.relais.api.Json;
 import io.relais.api.Problem;
 import io.relais.cluster.Store;
-import io.relais.cluster.peer.Bus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
