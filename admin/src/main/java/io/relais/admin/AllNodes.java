@@ -52,6 +52,9 @@ final class AllNodes {
       Majority.require(broker.store());
     }
     Object answer = route(operation, call);
+    if (operation.change() == Operation.Change.SHARED) {
+      letLoopsCatchUp();
+    }
     if (operation.change() != Operation.Change.NONE) {
       letOthersCatchUp();
     }
@@ -117,6 +120,14 @@ final class AllNodes {
 
   private static String name(Operation operation) {
     return operation.method() + " " + operation.path().text();
+  }
+
+  /// A change of users, rules or bans reaches connected clients as a task on their loop. A packet
+  /// that they send after the answer must not come before that task.
+  private void letLoopsCatchUp() {
+    for (int loop = 0; loop < broker.measurements().loops(); loop++) {
+      var _ = Answers.await(broker.measurements().reach(loop));
+    }
   }
 
   /// Behind a load balancer, the next call goes to another node. That node must know the new token
