@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread; the kept output is guarded by its own lock. Keeps the last 400 lines.
 public final class ServerProcess implements AutoCloseable {
+  private static final int FIRST_PORT = 20_000;
+  private static final int PORTS = 6_000;
+  private static final AtomicInteger NEXT_PORT =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
+
   private static final int LINES_MAX = 400;
 
   /// Long enough for a machine that has many other things to do.
@@ -175,13 +182,25 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /// A port of the loopback that nobody uses right now; somebody else may take it before its user
-  /// does, so starting a server on it is to be tried more than once.
+  /// A free port of the loopback. The port 100 above it is free too, for the log of a cluster. Both
+  /// are below the ports that the system gives to others, so they stay free while a server
+  /// restarts.
   public static int freePort() {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return probe.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    for (int tried = 0; tried < PORTS; tried++) {
+      int next = NEXT_PORT.getAndIncrement() % PORTS;
+      int port = FIRST_PORT + next / 100 * 200 + next % 100;
+      if (isFree(port) && isFree(port + 100)) {
+        return port;
+      }
+    }
+    throw new IllegalStateException("No port from " + FIRST_PORT + " on is free");
+  }
+
+  private static boolean isFree(int port) {
+    try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return true;
+    } catch (IOException inUse) {
+      return false;
     }
   }
 }

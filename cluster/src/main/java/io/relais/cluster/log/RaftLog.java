@@ -4,6 +4,7 @@ import io.relais.cluster.peer.NodeTls;
 import io.relais.cluster.peer.Roster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,6 +87,7 @@ public final class RaftLog implements ReplicatedLog {
   /// @throws LogFailure if the log cannot be opened
   public RaftLog(Settings settings, Replica replica, Consumer<Throwable> failed) {
     this.settings = settings;
+    requireFree(settings.bind());
     var followers = new PromptRpc.Followers();
     this.group = RaftGroupId.valueOf(settings.cluster());
     try {
@@ -106,6 +108,19 @@ public final class RaftLog implements ReplicatedLog {
       throw new LogFailure(
           "The log in %s cannot be read (%s). If the other nodes work, empty the data directory, and this node copies their data"
               .formatted(settings.folder(), e.getCause()),
+          e);
+    }
+  }
+
+  /// Ratis would end the process with a stack trace.
+  private static void requireFree(InetSocketAddress bind) {
+    try (var probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(bind.getHostString(), bind.getPort()));
+    } catch (IOException e) {
+      throw new LogFailure(
+          "Cannot listen on %s:%d for the log of the cluster: %s. A node needs the port 100 above that of cluster.bind too"
+              .formatted(bind.getHostString(), bind.getPort(), e.getMessage()),
           e);
     }
   }

@@ -1,6 +1,7 @@
 package io.relais.cluster.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.log.ReplicatedLog.Replica;
@@ -355,5 +356,16 @@ class RaftLogTest {
         node,
         new RaftLog(
             settings(node, folder.resolve(node + "-new"), List.of()), replica, failures::add));
+  }
+
+  @Test
+  void a_port_that_is_in_use_is_named() throws IOException {
+    try (var taken = new ServerSocket()) {
+      taken.bind(addresses.get("n4"));
+
+      assertThatThrownBy(() -> open("n4", List.of()))
+          .isInstanceOf(LogFailure.class)
+          .hasMessageContaining(":" + taken.getLocalPort() + " for the log");
+    }
   }
 }

@@ -5,6 +5,7 @@ import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class DiscoveryTest {
   private static final String SERVICE = "relais.test";
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
-  private final int port = cluster.freePort();
+  private final int port = ServerProcess.freePort();
   private final Path hosts = cluster.home().resolve("hosts");
   private final Path certs = cluster.home().resolve("certs");
 

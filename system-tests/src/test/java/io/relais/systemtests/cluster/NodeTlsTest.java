@@ -11,10 +11,9 @@ import io.relais.cluster.peer.Roster;
 import io.relais.server.ClusterCertificates;
 import io.relais.server.config.ClusterTlsConfiguration;
 import io.relais.testkit.RelaisProcess;
+import io.relais.testkit.ServerProcess;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -36,11 +35,9 @@ class NodeTlsTest {
   private final Map<String, InetSocketAddress> members = new LinkedHashMap<>();
   private final List<Peers> open = new ArrayList<>();
 
-  NodeTlsTest() throws IOException {
+  NodeTlsTest() {
     for (String node : List.of("n1", "n2", "n3", "n4")) {
-      try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        members.put(node, InetSocketAddress.createUnresolved("127.0.0.1", free.getLocalPort()));
-      }
+      members.put(node, InetSocketAddress.createUnresolved("127.0.0.1", ServerProcess.freePort()));
     }
   }
 

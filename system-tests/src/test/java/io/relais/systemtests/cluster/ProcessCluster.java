@@ -16,9 +16,7 @@ import io.relais.testkit.RelaisProcess;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,10 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -45,11 +40,10 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 public final class ProcessCluster implements AfterEachCallback, TestExecutionExceptionHandler {
   public static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final Pattern API = Pattern.compile("http://127.0.0.1:(\\d+)");
-  private static final int LOG_PORT_OFFSET = 100;
 
   private final Path home;
   private final Map<String, String> addresses = new TreeMap<>();
-  private final Set<Integer> ports = new TreeSet<>();
+
   private final Map<String, RelaisProcess> nodes = new TreeMap<>();
   private final Map<String, Api> apis = new TreeMap<>();
   private final List<AutoCloseable> opened = new ArrayList<>();
@@ -66,24 +60,9 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return home;
   }
 
-  /// Free together with the port of the log, and below those that the system gives to others.
-  int freePort() {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(12_000, 18_000);
-      if (ports.add(port) && ports.add(port + LOG_PORT_OFFSET)) {
-        try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-            var _ = new ServerSocket(port + LOG_PORT_OFFSET, 1, InetAddress.getLoopbackAddress())) {
-          return port;
-        } catch (IOException _) {
-          // in use, so try another one
-        }
-      }
-    }
-  }
-
   /// Where the other nodes reach this one.
   String address(String name) {
-    return addresses.computeIfAbsent(name, _ -> "127.0.0.1:" + freePort());
+    return addresses.computeIfAbsent(name, _ -> "127.0.0.1:" + ServerProcess.freePort());
   }
 
   public void create(String... names) {

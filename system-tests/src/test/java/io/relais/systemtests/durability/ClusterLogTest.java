@@ -9,6 +9,7 @@ import io.relais.testkit.Clients;
 import io.relais.testkit.FaultyDisk;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.RelaisProcess;
+import io.relais.testkit.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The log of a cluster on a disk that loses its power. One node is enough to show this.
 class ClusterLogTest {
-  private final int port = ProcessNodes.freePorts();
+  private final int port = ServerProcess.freePort();
 
   @Test
   void an_entry_that_a_killed_node_had_not_synced_survives_a_later_power_cut(@TempDir Path home) {

@@ -6,9 +6,7 @@ import io.relais.testkit.RelaisProcess;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +22,6 @@ import java.util.regex.Pattern;
 /// Three processes with a Raft log, each on a disk of its own that can lose its power. One that is
 /// cut off is stopped (SIGSTOP): the others hear nothing of it, and it does not know.
 final class ProcessNodes implements Nodes {
-  /// The log of a node listens so far above its port.
-  private static final int LOG_PORT_OFFSET = 100;
 
   private static final Pattern LEADS = Pattern.compile("(This node|n\\d) leads the cluster");
 
@@ -41,7 +37,9 @@ final class ProcessNodes implements Nodes {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      settings.add("cluster.members.%d=%s=127.0.0.1:%d".formatted(node, name(node), freePorts()));
+      settings.add(
+          "cluster.members.%d=%s=127.0.0.1:%d"
+              .formatted(node, name(node), ServerProcess.freePort()));
     }
     start(all());
   }
@@ -52,18 +50,6 @@ final class ProcessNodes implements Nodes {
 
   private static List<Integer> all() {
     return List.of(0, 1, 2);
-  }
-
-  /// One that is free together with that of the log.
-  static int freePorts() {
-    while (true) {
-      int port = ServerProcess.freePort();
-      try (var _ = new ServerSocket(port + LOG_PORT_OFFSET, 1, InetAddress.getLoopbackAddress())) {
-        return port;
-      } catch (IOException | IllegalArgumentException e) {
-        // Somebody has it, or there is no such port: another pair, then.
-      }
-    }
   }
 
   @Override
