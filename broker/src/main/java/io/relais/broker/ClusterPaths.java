@@ -20,6 +20,8 @@ final class ClusterPaths {
   private final int[] inLog = new int[3]; // by QoS
   private final int[] followers = new int[3];
   private long crossesUntilMillis;
+  private long stored; // a position at or after the publisher's last message in the log
+
   private boolean paused;
 
   ClusterPaths(Services services, Loop loop, Connection connection) {
@@ -59,6 +61,7 @@ final class ClusterPaths {
       // Without a majority, QoS 0 keeps flowing.
       if (route.hasOtherNodes()) {
         crossesUntilMillis = loop.nowMillis() + CROSSING_MILLIS;
+        loop.distributor().sendBehind(stored);
       }
       return false;
     } else if (++followers[qos] == FOLLOWERS_MAX) {
@@ -71,14 +74,17 @@ final class ClusterPaths {
     return true;
   }
 
+  /// The store has answered. On other nodes, later messages must not overtake this one.
+  void onStored() {
+    stored = services.remote().applied();
+  }
+
   /// A message has come out of the log, and has been delivered on this node.
   void onPassed(int qos) {
     if (--inLog[qos] > 0) {
       return;
     }
-    if (qos == 0) {
-      loop.distributor().sendBehind(services.remote().applied());
-    }
+
     if (followers[qos] >= FOLLOWERS_MAX) {
       stopWaiting();
     }

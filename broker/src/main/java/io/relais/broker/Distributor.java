@@ -66,7 +66,7 @@ final class Distributor {
   /// From now on, other nodes deliver what this loop sends them only after the messages of the log
   /// up to a position.
   void sendBehind(long position) {
-    behind = position;
+    behind = Math.max(behind, position);
   }
 
   long behind() {

@@ -310,6 +310,9 @@ final class Inbound {
     Consumer<Outcome> stored =
         outcome -> {
           onTheWay[qos]--;
+          if (paths != null) {
+            paths.onStored();
+          }
           if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
             if (qos == 2 && paths == null) {
               distributor.distributeStored(message, route, members, owed.trace());

@@ -277,4 +277,18 @@ class BarrierTest {
 
     assertThat(text(subscriber.receive())).isEqualTo("far");
   }
+
+  @Test
+  void a_message_of_qos_0_does_not_overtake_one_that_was_acknowledged() {
+    MqttSocket subscriber = connected(1).subscribe("t", 0);
+    MqttSocket publisher = connected(0);
+    cluster.log.lag("n2");
+
+    publisher.publish("t", "first", 1).publish("t", "second", 0).expectSilence();
+    subscriber.expectSilence();
+    cluster.log.heal("n2");
+
+    assertThat(List.of(text(subscriber.receive()), text(subscriber.receive())))
+        .containsExactly("first", "second");
+  }
 }
