@@ -41,9 +41,7 @@ class PacketSizeConformanceTest {
 
     for (int qos = 0; qos <= 2; qos++) {
       publisher.publish(topic, LARGE_PAYLOAD, qos).publish(topic, "small " + qos, qos);
-    }
 
-    for (int qos = 0; qos <= 2; qos++) {
       assertThat(text(limited.receive())).isEqualTo("small " + qos);
       assertThat(text(other.receive())).isEqualTo(LARGE_PAYLOAD);
       assertThat(text(other.receive())).isEqualTo("small " + qos);

@@ -17,6 +17,7 @@ import io.relais.testkit.EachVersion;
 import io.relais.testkit.MqttSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /// Shared subscriptions.
@@ -122,7 +123,8 @@ class SharedSubscriptionConformanceTest {
     }
     clients.connected(MQTT_5).publish(topic, "once", qos);
     // Whoever answers its ping with a message before was chosen.
-    for (int i = 0; i < 100; i++) {
+    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+    for (int i = 0; System.nanoTime() < endNanos; i++) {
       MqttSocket member = members.get(i % 2);
       member.sendPing();
       if (member.expectPacket() instanceof Packet.Publish message) {
