@@ -8,6 +8,9 @@
   </parent>
   <artifactId>relais-cluster</artifactId>
   <description>Puts the commands of the broker in order: alone, or with other nodes</description>
+  <properties>
+    <test.budget.seconds>240</test.budget.seconds>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.relais</groupId>
