@@ -12,6 +12,8 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -38,10 +40,13 @@ final class Clustered {
 
         --seconds   of each load, default 10
         --kills     default 6; each takes about 15 s
-        --only      stored, between, kills, return or api; default: all of them
+        --only      between, stored, kills, return or api; default: all of them
       """;
 
-  private static final List<String> PARTS = List.of("stored", "between", "kills", "return", "api");
+  /// `between` comes first. The other parts leave persistent sessions, which would get its
+  /// messages.
+  private static final List<String> PARTS = List.of("between", "stored", "kills", "return", "api");
+
   private static final int ROUNDS = 3;
   private static final int LOAD_SECONDS_MAX = 100;
   private static final int MOVING_CLIENTS = 10_000;
@@ -237,13 +242,17 @@ final class Clustered {
   }
 
   private void measureKills(int kills) throws IOException, InterruptedException {
-    List<Long> pauses = new ArrayList<>();
+    Map<String, List<Long>> pauses = new TreeMap<>();
     for (int kill = 0; kill < kills; kill++) {
-      pauses.add(pauseMillis(kill % NODES));
+      int node = kill % NODES;
+      String answer = new Operator(nodes.get(node)).call("GET", "/api/v1/nodes", null);
+      boolean leads =
+          answer.matches(".*\"id\":\"n%d\"[^}]*\"role\":\"leader\".*".formatted(node + 1));
+      pauses
+          .computeIfAbsent(leads ? "leader" : "follower", _ -> new ArrayList<>())
+          .add(pauseMillis(node));
     }
-    System.out.println(
-        "longest wait for an acknowledgement after each kill, in ms: "
-            + pauses.stream().sorted().toList());
+    System.out.println("longest wait for an acknowledgement after each kill, in ms: " + pauses);
   }
 
   /// The last node dies, its clients move, and it returns after it has missed many messages.
