@@ -148,7 +148,7 @@ final class Traces implements AutoCloseable {
     }
 
     Trace now(String state, @Nullable Instant endedAt, @Nullable String endedBy) {
-      return with(begun, state, endedAt, endedBy, entries, bytes, waiting.dropped());
+      return begun.with(state, endedAt, endedBy, entries, bytes, waiting.dropped());
     }
   }
 
@@ -226,8 +226,7 @@ final class Traces implements AutoCloseable {
 
   private static Trace ended(Trace trace, Path file) {
     try (Stream<String> lines = Files.lines(file)) {
-      return with(
-          trace,
+      return trace.with(
           FINISHED,
           Files.getLastModifiedTime(file).toInstant(),
           "node",
@@ -236,37 +235,8 @@ final class Traces implements AutoCloseable {
           trace.dropped());
     } catch (IOException | UncheckedIOException e) {
       LOG.warn("Cannot read the trace {}: {}", file, e.toString());
-      return with(trace, FINISHED, trace.startedAt(), "node", 0, 0, trace.dropped());
+      return trace.with(FINISHED, trace.startedAt(), "node", 0, 0, trace.dropped());
     }
-  }
-
-  static Trace with(
-      Trace trace,
-      String state,
-      @Nullable Instant endedAt,
-      @Nullable String endedBy,
-      long entries,
-      long bytes,
-      long dropped) {
-    return new Trace(
-        trace.name(),
-        trace.clientId(),
-        trace.username(),
-        trace.address(),
-        trace.topic(),
-        trace.seconds(),
-        trace.maxBytes(),
-        trace.payloadBytes(),
-        state,
-        trace.startedAt(),
-        endedAt,
-        endedBy,
-        entries,
-        bytes,
-        dropped,
-        trace.by(),
-        trace.node(),
-        null);
   }
 
   private @Nullable Path file(String name) {

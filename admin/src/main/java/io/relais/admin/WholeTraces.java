@@ -48,7 +48,7 @@ final class WholeTraces {
             Trace.class,
             Boolean.class,
             trace -> {
-              traces.start(on(questions.self(), trace, null));
+              traces.start(trace.on(questions.self(), null));
               return true;
             });
     stop =
@@ -67,7 +67,7 @@ final class WholeTraces {
   Trace start(Trace trace) throws IOException {
     traces.start(trace);
     Gathered<Boolean> others = start.askOthers(trace, Questions.PATIENTLY);
-    return on(others.byNode().isEmpty() ? trace.node() : null, trace, others.missing());
+    return trace.on(others.byNode().isEmpty() ? trace.node() : null, others.missing());
   }
 
   void stop(String name) {
@@ -101,7 +101,7 @@ final class WholeTraces {
     Items<Trace> all = list(node);
     return all.items().stream()
         .filter(one -> one.name().equals(name))
-        .map(one -> on(one.node(), one, all.missing()))
+        .map(one -> one.on(one.node(), all.missing()))
         .findFirst()
         .orElse(null);
   }
@@ -116,7 +116,7 @@ final class WholeTraces {
   private static Trace ofSilentNode(Trace part) {
     Instant end = part.startedAt().plusSeconds(part.seconds());
     return part.endedAt() == null && end.isBefore(Instant.now())
-        ? Traces.with(part, Traces.FINISHED, end, "node", 0, 0, 0)
+        ? part.with(Traces.FINISHED, end, "node", 0, 0, 0)
         : part;
   }
 
@@ -129,37 +129,14 @@ final class WholeTraces {
     String firstBy = (last == one ? other : one).endedBy();
     boolean isCut = last.endedAt() != null && ("size".equals(firstBy) || "disk".equals(firstBy));
     Trace sum =
-        Traces.with(
-            last,
+        last.with(
             last.state(),
             last.endedAt(),
             isCut ? firstBy : last.endedBy(),
             one.entries() + other.entries(),
             one.bytes() + other.bytes(),
             one.dropped() + other.dropped());
-    return on(null, sum, null);
-  }
-
-  private static Trace on(@Nullable String node, Trace trace, @Nullable List<String> missing) {
-    return new Trace(
-        trace.name(),
-        trace.clientId(),
-        trace.username(),
-        trace.address(),
-        trace.topic(),
-        trace.seconds(),
-        trace.maxBytes(),
-        trace.payloadBytes(),
-        trace.state(),
-        trace.startedAt(),
-        trace.endedAt(),
-        trace.endedBy(),
-        trace.entries(),
-        trace.bytes(),
-        trace.dropped(),
-        trace.by(),
-        node,
-        missing);
+    return sum.on(null, null);
   }
 
   // ---- downloading

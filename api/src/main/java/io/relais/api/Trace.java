@@ -34,4 +34,56 @@ public record Trace(
     long dropped,
     String by,
     @Nullable String node,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {}
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {
+  /// The same trace at another moment.
+  public Trace with(
+      String state,
+      @Nullable Instant endedAt,
+      @Nullable String endedBy,
+      long entries,
+      long bytes,
+      long dropped) {
+    return new Trace(
+        name,
+        clientId,
+        username,
+        address,
+        topic,
+        seconds,
+        maxBytes,
+        payloadBytes,
+        state,
+        startedAt,
+        endedAt,
+        endedBy,
+        entries,
+        bytes,
+        dropped,
+        by,
+        node,
+        missing);
+  }
+
+  /// The same trace on other nodes.
+  public Trace on(@Nullable String node, @Nullable List<String> missing) {
+    return new Trace(
+        name,
+        clientId,
+        username,
+        address,
+        topic,
+        seconds,
+        maxBytes,
+        payloadBytes,
+        state,
+        startedAt,
+        endedAt,
+        endedBy,
+        entries,
+        bytes,
+        dropped,
+        by,
+        node,
+        missing);
+  }
+}

@@ -1,32 +1,27 @@
 package io.relais.systemtests.cluster;
 
 import io.relais.systemtests.EmbeddedRelais;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.relais.testkit.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// The nodes n1, n2 and n3 in this JVM, with the real log and real links.
 ///
 /// Owner: the test that creates it.
 public final class LoopbackCluster implements AutoCloseable {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
-  private static final int LOG_PORT_OFFSET = 100;
 
   private final List<EmbeddedRelais> nodes;
 
   /// @param settings for all nodes, each `key=value` as for `--set`
   public LoopbackCluster(Path data, String... settings) {
-    int first = freePorts();
+
     String members =
         NAMES.stream()
-            .map(name -> name + "=127.0.0.1:" + (first + NAMES.indexOf(name)))
+            .map(name -> name + "=127.0.0.1:" + ServerProcess.freePort())
             .collect(Collectors.joining(","));
     List<CompletableFuture<EmbeddedRelais>> starting = new ArrayList<>();
     for (String name : NAMES) {
@@ -42,25 +37,6 @@ public final class LoopbackCluster implements AutoCloseable {
               () -> EmbeddedRelais.start(all.toArray(String[]::new)), Thread.ofPlatform()::start));
     }
     nodes = starting.stream().map(CompletableFuture::join).toList();
-  }
-
-  /// Below the ports that the system gives to others.
-  private static int freePorts() {
-    while (true) {
-      int first = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-      if (IntStream.range(first, first + NAMES.size())
-          .allMatch(port -> isFree(port) && isFree(port + LOG_PORT_OFFSET))) {
-        return first;
-      }
-    }
-  }
-
-  private static boolean isFree(int port) {
-    try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return true;
-    } catch (IOException _) {
-      return false;
-    }
   }
 
   public EmbeddedRelais node(String name) {

@@ -5,14 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.relais.testkit.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -23,32 +20,15 @@ import tools.jackson.databind.JsonNode;
 /// Each node shows operators the state of all nodes.
 class MembersTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
-  private static final int LOG_PORT_OFFSET = 100;
+
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir Path data;
   private final String members =
       NAMES.stream()
-          .map(name -> name + "=127.0.0.1:" + freePort())
+          .map(name -> name + "=127.0.0.1:" + ServerProcess.freePort())
           .collect(Collectors.joining(","));
   private List<EmbeddedRelais> nodes = List.of();
-
-  /// Below the ports that the system gives to others.
-  private static int freePort() {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-      try (var _ = open(port);
-          var _ = open(port + LOG_PORT_OFFSET)) {
-        return port;
-      } catch (IOException _) {
-        // in use, so try another one
-      }
-    }
-  }
-
-  private static ServerSocket open(int port) throws IOException {
-    return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-  }
 
   private EmbeddedRelais start(String name) {
     return EmbeddedRelais.start(
