@@ -19,6 +19,7 @@
     <module>storage</module>
     <module>cluster</module>
     <module>broker</module>
+    <module>telemetry</module>
     <module>api</module>
     <module>dashboard</module>
     <module>admin</module>
@@ -40,6 +41,8 @@
     <picocli.version>4.7.7</picocli.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <ratis.version>3.3.0</ratis.version>
+    <duckdb.version>2.0.0.1</duckdb.version>
+    <postgresql.version>42.7.14</postgresql.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <password4j.version>1.8.4</password4j.version>
@@ -124,6 +127,21 @@
         <groupId>io.relais</groupId>
         <artifactId>relais-broker</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-telemetry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.duckdb</groupId>
+        <artifactId>duckdb_jdbc</artifactId>
+        <version>${duckdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
       </dependency>
       <dependency>
         <groupId>io.relais</groupId>

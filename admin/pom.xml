@@ -18,6 +18,10 @@
       <artifactId>relais-broker</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-telemetry</artifactId>
+    </dependency>
+    <dependency>
       <!-- No classes: files that Dashboard serves. -->
       <groupId>io.relais</groupId>
       <artifactId>relais-dashboard</artifactId>

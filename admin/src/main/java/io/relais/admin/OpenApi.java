@@ -226,7 +226,7 @@ final class OpenApi {
         open.add(plain);
       }
       schema.put("$ref", "#/components/schemas/" + name(plain));
-    } else if (!JsonNode.class.isAssignableFrom(plain)) { // which is anything
+    } else if (plain != Object.class && !JsonNode.class.isAssignableFrom(plain)) { // any value
       throw new IllegalArgumentException("There is no schema for " + plain);
     }
     return schema;

@@ -23,14 +23,24 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ModulesTest {
   private static final Map<String, List<String>> MAY_USE =
       Map.of(
-          "protocol", List.of(),
-          "storage", List.of("protocol"),
-          "cluster", List.of("protocol", "storage"),
-          "broker", List.of("protocol", "storage", "cluster"),
-          "api", List.of(),
-          "admin", List.of("protocol", "storage", "cluster", "broker", "api"),
-          "server", List.of("protocol", "storage", "cluster", "broker", "admin", "api"),
-          "cli", List.of("protocol", "server", "api"));
+          "protocol",
+          List.of(),
+          "storage",
+          List.of("protocol"),
+          "cluster",
+          List.of("protocol", "storage"),
+          "broker",
+          List.of("protocol", "storage", "cluster"),
+          "telemetry",
+          List.of("protocol", "storage", "cluster"),
+          "api",
+          List.of(),
+          "admin",
+          List.of("protocol", "storage", "cluster", "broker", "telemetry", "api"),
+          "server",
+          List.of("protocol", "storage", "cluster", "broker", "telemetry", "admin", "api"),
+          "cli",
+          List.of("protocol", "server", "api"));
 
   static List<String> modules() {
     return MAY_USE.keySet().stream().sorted().toList();

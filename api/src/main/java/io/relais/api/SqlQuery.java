@@ -1,0 +1,4 @@
+package io.relais.api;
+
+/// @param sql one SELECT statement
+public record SqlQuery(String sql) {}
