@@ -28,6 +28,12 @@ public record Rule(
     List<Condition> alarms) {
   public static final String HISTORY = "history";
 
+  /// Fields in a point.
+  public static final int FIELDS_MAX = 200;
+
+  /// Characters in the name of a field or tag.
+  public static final int NAME_MAX = 200;
+
   /// Stores the field `from` under `name`. A number becomes `number * scale + offset`.
   public record Mapping(String from, String name, double scale, double offset) {}
 
@@ -48,5 +54,10 @@ public record Rule(
   /// A rule that keeps all fields.
   public static Rule of(String name, String filter, String... to) {
     return new Rule(name, filter, List.of(to), null, List.of(), false, null, null, List.of());
+  }
+
+  /// The MQTT filter, with `+` for each named level.
+  public String topicFilter() {
+    return new NamedFilter(filter).topicFilter();
   }
 }

@@ -1,0 +1,175 @@
+package io.relais.telemetry.rule;
+
+import io.relais.telemetry.rule.Unreadable.Reason;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Reads InfluxDB line protocol: `measurement,tag=a field=1,other="text" 1767225600`.
+///
+/// Owner: the thread that reads the message.
+final class LinePayload {
+  private final String text;
+  private final String ruleName;
+  private final Points points;
+  private int at;
+
+  LinePayload(String text, String ruleName, Points points) {
+    this.text = text;
+    this.ruleName = ruleName;
+    this.points = points;
+  }
+
+  /// @return false if the text is something else: its second word does not start with `name=`
+  boolean read() throws Unreadable {
+    if (text.indexOf('=') < 0 || !nextLine() || !looksLikeLine()) {
+      return false;
+    }
+    while (nextLine()) {
+      line();
+    }
+    return true;
+  }
+
+  private boolean nextLine() {
+    for (; at < text.length(); at++) {
+      if (text.charAt(at) == '#') {
+        while (!isLineEnd()) {
+          at++;
+        }
+      } else if (text.charAt(at) > ' ') {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean looksLikeLine() {
+    int start = at;
+    word(" ");
+    skipSpaces();
+    boolean hasField = !word(" ,=").isEmpty() && skip('=');
+    at = start;
+    return hasField;
+  }
+
+  private void line() throws Unreadable {
+    String measurement = word(" ,");
+    expect(!measurement.isEmpty(), "a measurement");
+    SortedMap<String, String> tags = new TreeMap<>();
+    while (skip(',')) {
+      String name = name("a tag, like site=lyon");
+      String value = word(" ,");
+      if (!value.isEmpty()) {
+        tags.put(Texts.name(name), Texts.name(value));
+      }
+    }
+    if (!measurement.equals(ruleName)) {
+      tags.put("measurement", Texts.name(measurement));
+    }
+    skipSpaces();
+    do {
+      field(name("a field, like temperature=21.5"));
+    } while (skip(','));
+    expect(isLineEnd() || skip(' '), "a comma or a space");
+    skipSpaces();
+    if (!isLineEnd()) {
+      String time = word(" ");
+      expect(Texts.isNumber(time), "a timestamp");
+      points.time(time);
+      skipSpaces();
+      expect(isLineEnd(), "the end of the line");
+    }
+    points.endLine(tags);
+  }
+
+  private String name(String expected) throws Unreadable {
+    points.count();
+    String name = word(" ,=");
+    expect(!name.isEmpty() && skip('='), expected);
+    return name;
+  }
+
+  private void field(String name) throws Unreadable {
+    boolean isText = skip('"');
+    String value = isText ? quoted() : number(word(" ,"));
+    if (points.isTime(name)) {
+      points.time(value);
+    } else if (isText) {
+      points.text(name, value);
+    } else {
+      points.number(name, Texts.number(value));
+    }
+  }
+
+  private String number(String word) throws Unreadable {
+    String number =
+        switch (word) {
+          case "t", "T", "true", "True", "TRUE" -> "1";
+          case "f", "F", "false", "False", "FALSE" -> "0";
+          default ->
+              word.endsWith("i") || word.endsWith("u")
+                  ? word.substring(0, word.length() - 1)
+                  : word;
+        };
+    expect(Texts.isNumber(number), "a number, true, false or a text in double quotes");
+    return number;
+  }
+
+  private String quoted() throws Unreadable {
+    StringBuilder value = new StringBuilder();
+    while (!skip('"')) {
+      expect(at < text.length(), "a closing double quote");
+      value.append(character("\"\\"));
+    }
+    return value.toString();
+  }
+
+  private String word(String ends) {
+    StringBuilder word = new StringBuilder();
+    while (!isLineEnd() && ends.indexOf(text.charAt(at)) < 0) {
+      word.append(character(" ,=\\"));
+    }
+    return word.toString();
+  }
+
+  private char character(String escapable) {
+    char c = text.charAt(at++);
+    return c == '\\' && at < text.length() && escapable.indexOf(text.charAt(at)) >= 0
+        ? text.charAt(at++)
+        : c;
+  }
+
+  private boolean isLineEnd() {
+    return at >= text.length() || text.charAt(at) == '\n' || text.charAt(at) == '\r';
+  }
+
+  private boolean skip(char expected) {
+    boolean found = at < text.length() && text.charAt(at) == expected;
+    if (found) {
+      at++;
+    }
+    return found;
+  }
+
+  private void skipSpaces() {
+    while (text.startsWith(" ", at)) {
+      at++;
+    }
+  }
+
+  private void expect(boolean found, String what) throws Unreadable {
+    if (!found) {
+      long line = 1 + text.chars().limit(at).filter(c -> c == '\n').count();
+      int column = at - text.lastIndexOf('\n', at - 1);
+      throw new Unreadable(
+          Reason.INVALID_LINE_PROTOCOL,
+          "Invalid line protocol at line "
+              + line
+              + ", column "
+              + column
+              + ": expected "
+              + what
+              + ".");
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package io.relais.telemetry.rule;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A topic filter whose levels can have names, like `plant/{site}/{machine}`. Immutable.
+public final class NamedFilter {
+  private static final String FIELD = "field";
+  private static final String TOPIC = "topic";
+  private static final int LENGTH_MAX = 1_024;
+  private static final Pattern NAMED = Pattern.compile("\\{[A-Za-z][A-Za-z0-9_-]{0,63}}");
+
+  /// What a topic says about its points.
+  ///
+  /// @param field the level `{field}`; empty: there is none
+  record Match(SortedMap<String, String> tags, String field) {}
+
+  /// @param text as in an MQTT filter
+  private record Level(String text, @Nullable String name) {}
+
+  private final List<Level> levels = new ArrayList<>();
+  private final boolean tagsTopic;
+
+  /// @throws IllegalArgumentException with what is wrong
+  public NamedFilter(String filter) {
+    require(
+        !filter.isEmpty() && filter.length() <= LENGTH_MAX,
+        "must have 1 to 1,024 characters, like plant/{site}/{machine}");
+    require(filter.equals(Texts.name(filter)), "must not contain control characters");
+    require(!filter.startsWith("$"), "must not start with $: rules read the topics of clients");
+    Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    boolean unnamed = false;
+    String[] texts = filter.split("/", -1);
+    for (String text : texts) {
+      if (NAMED.matcher(text).matches()) {
+        String name = text.substring(1, text.length() - 1);
+        require(names.add(name), "has " + text + " twice. Give each level its own name");
+        levels.add(new Level("+", name));
+        continue;
+      }
+      require(
+          !text.contains("{") && !text.contains("}"),
+          "has the level \""
+              + text
+              + "\". A name fills a whole level, like {site}. It starts with a letter, and has up to 64 letters, digits, _ and -");
+      if (text.contains("+") || text.contains("#")) {
+        require(
+            text.length() == 1, "has the level \"" + text + "\". + and # must fill a whole level");
+        require(
+            text.equals("+") || levels.size() == texts.length - 1,
+            "can have # only as its last level");
+        unnamed = true;
+      }
+      levels.add(new Level(text, null));
+    }
+    require(
+        !names.contains("time"),
+        "has {time}, which is the name of a point's time. Choose another name");
+    require(
+        !unnamed || names.add(TOPIC),
+        "has {topic}, but + and # already give this tag. Choose another name");
+    require(names.size() <= Points.TAGS_MAX, "can have at most " + Points.TAGS_MAX + " names");
+    tagsTopic = unnamed;
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+
+  /// The MQTT filter, with `+` for each name.
+  public String topicFilter() {
+    return levels.stream().map(Level::text).collect(Collectors.joining("/"));
+  }
+
+  public boolean matches(String topic) {
+    return match(topic) != null;
+  }
+
+  /// A topic that does not match was recorded before the filter changed. It gets the tag `topic`.
+  Match read(String topic) {
+    Match match = match(topic);
+    if (match != null && !tagsTopic) {
+      return match;
+    }
+    Match tagged = match == null ? new Match(new TreeMap<>(), "") : match;
+    tagged.tags().put(TOPIC, Texts.name(topic));
+    return tagged;
+  }
+
+  private @Nullable Match match(String topic) {
+    if (topic.startsWith("$")) {
+      return null;
+    }
+    SortedMap<String, String> tags = new TreeMap<>();
+    String field = "";
+    int start = 0;
+    for (Level level : levels) {
+      if (level.text().equals("#")) {
+        return new Match(tags, field);
+      }
+      if (start > topic.length()) {
+        return null;
+      }
+      int slash = topic.indexOf('/', start);
+      int end = slash < 0 ? topic.length() : slash;
+      if (!level.text().equals("+")) {
+        if (end - start != level.text().length() || !topic.startsWith(level.text(), start)) {
+          return null;
+        }
+      } else if (FIELD.equals(level.name())) {
+        field = topic.substring(start, end);
+      } else if (level.name() != null && end > start) {
+        tags.put(level.name(), Texts.name(topic.substring(start, end)));
+      }
+      start = end + 1;
+    }
+    return start > topic.length() ? new Match(tags, field) : null;
+  }
+}

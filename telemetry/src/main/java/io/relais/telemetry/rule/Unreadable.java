@@ -1,0 +1,38 @@
+package io.relais.telemetry.rule;
+
+import java.util.Locale;
+
+/// A message that a rule cannot turn into points. It has no stack trace, because a device can send
+/// thousands of them a second.
+public final class Unreadable extends Exception {
+  private static final long serialVersionUID = 1;
+
+  enum Reason {
+    BINARY,
+    INVALID_JSON,
+    INVALID_LINE_PROTOCOL,
+    INVALID_NUMBER,
+    INVALID_TIME,
+    WRONG_CLOCK,
+    TOO_LARGE
+  }
+
+  private final Reason reason;
+  private final String detail;
+
+  Unreadable(Reason reason, String detail) {
+    super(null, null, false, false);
+    this.reason = reason;
+    this.detail = Texts.name(Texts.cut(detail, 400));
+  }
+
+  /// One of a few labels, like `invalid-json`.
+  public String reason() {
+    return reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  @Override
+  public String getMessage() {
+    return detail;
+  }
+}
