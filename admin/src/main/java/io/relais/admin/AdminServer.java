@@ -120,7 +120,9 @@ public final class AdminServer implements AutoCloseable {
     new TimelineCalls(broker.history(), questions, watches).addTo(operations);
     new TraceCalls(traces, audit, questions).addTo(operations);
     new PastMessageCalls(broker.history(), questions).addTo(operations);
-    new ConfigurationCalls(settings.configuration(), broker, audit).addTo(operations);
+    var configuration = new ConfigurationCalls(settings.configuration(), broker, audit);
+    configuration.addTo(operations);
+    new RuleChangeCalls(settings.configuration(), configuration).addTo(operations);
     new ExplainCalls(broker, authorization, users, audience, settings.listeners())
         .addTo(operations);
     var topics = new TopicWatch(broker);

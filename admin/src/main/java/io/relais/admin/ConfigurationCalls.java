@@ -186,6 +186,25 @@ final class ConfigurationCalls {
     return set(call, values, null);
   }
 
+  /// Sets one key for another call, which has checked the caller and the key.
+  synchronized void put(Call call, String key, JsonNode value) {
+    mayBeSet(key);
+    Map<String, JsonNode> values = new TreeMap<>(revisions.values());
+    values.put(key, value);
+    set(call, values, null);
+  }
+
+  /// @return false if the key is not set
+  synchronized boolean remove(Call call, String key) {
+    mayBeSet(key);
+    Map<String, JsonNode> values = new TreeMap<>(revisions.values());
+    if (values.remove(key) == null) {
+      return false;
+    }
+    set(call, values, null);
+    return true;
+  }
+
   /// Refuses changes that would give a key with scopes more permissions than its scope: for
   /// secrets, authentication, and addresses of other services.
   private void mayChange(Caller caller, Map<String, JsonNode> values) {

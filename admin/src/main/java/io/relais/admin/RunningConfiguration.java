@@ -3,6 +3,7 @@ package io.relais.admin;
 import io.relais.api.ConfigurationChange;
 import io.relais.api.ConfigurationKey;
 import io.relais.api.Problem.FieldError;
+import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,11 @@ public interface RunningConfiguration {
   ///
   /// @return null: nowhere
   @Nullable String setElsewhere(String key);
+
+  /// Reads an entry of `telemetry.rules` without setting it.
+  ///
+  /// @throws Unfit with all errors
+  Rule rule(String name, JsonNode value) throws Unfit;
 
   /// Checks values that the API wants to set. Also reads the file again.
   ///

@@ -25,6 +25,7 @@ import io.relais.server.config.Stored;
 import io.relais.server.log.StderrLog;
 import io.relais.storage.Command;
 import io.relais.storage.StoreLimits;
+import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -238,6 +239,15 @@ final class LiveConfiguration implements RunningConfiguration {
   // ---- changes
 
   @Override
+  public Rule rule(String name, JsonNode value) throws Unfit {
+    try {
+      return ConfigurationLoader.rule(name, value).rule(name);
+    } catch (InvalidConfiguration e) {
+      throw new Unfit(e.problems().stream().map(LiveConfiguration::error).toList());
+    }
+  }
+
+  @Override
   public synchronized Plan plan(long revision, Map<String, JsonNode> values) throws Unfit {
     return plan(stored(isShared(), revision, values));
   }
@@ -284,6 +294,8 @@ final class LiveConfiguration implements RunningConfiguration {
     Loaded loaded;
     try {
       loaded = ConfigurationLoader.load(start.sources(), next);
+      // At its next start, the node checks the file before it can read the API's values.
+      var _ = ConfigurationLoader.load(start.sources());
     } catch (InvalidConfiguration e) {
       throw new Unfit(e.problems().stream().map(LiveConfiguration::error).toList());
     }

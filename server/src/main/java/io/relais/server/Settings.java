@@ -25,6 +25,8 @@ import io.relais.server.config.RuleConfiguration;
 import io.relais.server.config.SharedSubscriptionPolicy;
 import io.relais.server.config.TlsConfiguration;
 import io.relais.storage.StoreLimits;
+import io.relais.telemetry.TelemetrySettings;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -173,5 +175,17 @@ final class Settings {
       case SECURE_WEBSOCKET -> Transport.SECURE_WEBSOCKET;
       case UNIX -> Transport.UNIX;
     };
+  }
+
+  static TelemetrySettings telemetry(Configuration configuration) {
+    var telemetry = configuration.telemetry();
+    return new TelemetrySettings(
+        telemetry.rules().entrySet().stream()
+            .map(rule -> rule.getValue().rule(rule.getKey()))
+            .toList(),
+        List.of(),
+        telemetry.history().limits(),
+        telemetry.backlogBytes(),
+        telemetry.backlogAge());
   }
 }

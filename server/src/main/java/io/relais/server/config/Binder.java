@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collector;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: one loading.
 final class Binder {
   /// Keys that belong to parts which this version does not have.
-  private static final Set<String> LATER = Set.of("telemetry", "streams", "queues");
+  private static final Set<String> LATER = Set.of("streams", "queues");
 
   private static final Collector<CharSequence, ?, String> LIST = Collectors.joining(", ", "[", "]");
 
@@ -40,6 +41,24 @@ final class Binder {
   /// order.
   @Nullable Object bind(Value.Table table, List<Setting> settings) {
     return section(root, table, "", settings);
+  }
+
+  /// Binds one section under a name, or returns null if it has problems.
+  @Nullable Object bindNamed(
+      Schema.Section section,
+      String parent,
+      String name,
+      Value.Named given,
+      List<Setting> settings) {
+    String key = parent + "." + name;
+    origins.put(key, given.keyOrigin());
+    if (!Schema.Named.isName(name)) {
+      problems.add(new Problem(given.keyOrigin(), key + " " + Schema.Named.INVALID_NAME));
+      return null;
+    }
+    return given.value() instanceof Value.Table table
+        ? section(section, table, key + ".", settings)
+        : refuse(given.value(), key, "a section with keys like " + section.names().getFirst());
   }
 
   private @Nullable Object section(
@@ -124,6 +143,7 @@ final class Binder {
     }
     return switch (entry.schema()) {
       case Schema.Section inner -> section(inner, Value.Table.empty(standard), key + ".", settings);
+      case Schema.Named _ -> Map.of();
       case Schema.Many many when many.element() instanceof Schema.Section -> List.of();
       case Schema.Many many ->
           value(many, new Value.Text(entry.key().standard(), standard), key, settings, entry.key());
@@ -149,6 +169,7 @@ final class Binder {
       }
       case Schema.Many many when many.element() instanceof Schema.One one ->
           texts(one, value, key, settings, described);
+      case Schema.Named named -> named(named, value, key, settings);
       case Schema.Many many -> sections(many, value, key, settings, described);
       case Schema.One one -> {
         if (!(value instanceof Value.Text text)) {
@@ -170,6 +191,35 @@ final class Binder {
         yield parsed;
       }
     };
+  }
+
+  private @Nullable Object named(
+      Schema.Named named, Value value, String key, List<Setting> settings) {
+    if (value instanceof Value.Nothing) {
+      return Map.of();
+    }
+    if (!(value instanceof Value.Table table)) {
+      return refuse(value, key, "a section with a name for each entry");
+    }
+    Map<String, Object> bound = new HashMap<>();
+    Map<String, String> spellings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    table
+        .entries()
+        .forEach(
+            (name, given) -> {
+              Object element = bindNamed(named.element(), key, name, given, settings);
+              String other = spellings.putIfAbsent(name, name);
+              if (other != null) {
+                problems.add(
+                    new Problem(
+                        given.keyOrigin(),
+                        "%s.%s is not unique: '%s' and '%s' differ only in case"
+                            .formatted(key, name, name, other)));
+              } else if (element != null) {
+                bound.put(name, element);
+              }
+            });
+    return bound.size() == table.entries().size() ? bound : null;
   }
 
   /// A list of sections. All of them are looked at, also after one that is wrong.

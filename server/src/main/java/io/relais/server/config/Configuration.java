@@ -44,6 +44,8 @@ public record Configuration(
                 + " [access.md](access.md#rewriting-topics).")
         List<RewriteConfiguration> rewrite,
     @Key("Services that receive events over HTTP. At most 16.") List<WebhookConfiguration> webhooks,
+    @Key("Stores the values in messages, and sends them to other databases.")
+        TelemetryConfiguration telemetry,
     @Key("MQTT options.") MqttConfiguration mqtt,
     @Key("Metrics, and where to send them.") MetricsConfiguration metrics,
     @Key("Thresholds for alarms.") AlarmsConfiguration alarms,

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Puts a configuration together: defaults, over them what the API changed, then the file, over it
 /// the environment, over it `--listen` and `--set`.
@@ -58,6 +59,7 @@ public final class ConfigurationLoader {
       overlay.listen(sources.listen());
     }
     sources.set().forEach(overlay::set);
+    overlay.storedEntries(stored, warnings);
 
     List<Setting> settings = new ArrayList<>();
     Object configuration = new Binder(schema, problems).bind(table, settings);
@@ -68,6 +70,23 @@ public final class ConfigurationLoader {
     Configuration whole = (Configuration) configuration;
     whole.authorization().warning().ifPresent(warnings::add);
     return new Loaded(whole, settings, warnings, sources);
+  }
+
+  /// Reads one telemetry rule of the API. Does not check that its sinks exist.
+  ///
+  /// @throws InvalidConfiguration with everything that is wrong
+  public static TelemetryRuleConfiguration rule(String name, JsonNode json) {
+    Schema.Section schema = Schema.of(TelemetryRuleConfiguration.class);
+    Origin origin = new Origin.Api(0, "telemetry.rules." + name);
+    List<Problem> problems = new ArrayList<>();
+    var given = new Value.Named(origin, Overlay.value(json, origin));
+    Object rule =
+        new Binder(schema, problems)
+            .bindNamed(schema, "telemetry.rules", name, given, new ArrayList<>());
+    if (rule == null || !problems.isEmpty()) {
+      throw new InvalidConfiguration(problems);
+    }
+    return (TelemetryRuleConfiguration) rule;
   }
 
   private static Value.Table read(Path file, List<Problem> problems) {

@@ -49,6 +49,8 @@ public enum Effect {
           Map.entry("mqtt.response-information", CONNECT),
           Map.entry("mqtt.acknowledge", CONNECT),
           Map.entry("rewrite", NOW),
+          Map.entry("telemetry", NOW),
+          Map.entry("telemetry.history.memory-bytes", RESTART),
           Map.entry("metrics.slow-subscribers", NOW),
           Map.entry("log.level", NOW));
 

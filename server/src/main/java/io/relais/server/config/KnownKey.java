@@ -15,7 +15,8 @@ import tools.jackson.databind.node.StringNode;
 
 /// What can be said of a key without a value.
 ///
-/// @param list the list that it belongs to an entry of, or that it is; null: none
+/// @param list the list or named entry that it is or belongs to, which the API sets as a whole;
+///   null: none
 /// @param type as in `docs/configuration.md`
 /// @param unit `bytes` or `seconds`, that of plain numbers; null: it has none
 /// @param standard the default as it would be written, or in words; null: there is none
@@ -66,6 +67,9 @@ public record KnownKey(
       walked.add(step);
       if (schema instanceof Schema.Many many && step.matches("\\d{1,4}")) {
         schema = many.element();
+      } else if (schema instanceof Schema.Named named && Schema.Named.isName(step)) {
+        schema = named.element();
+        list = String.join(".", walked);
       } else if (schema instanceof Schema.Section section && section.entry(step).isPresent()) {
         entry = section.entry(step).get();
         schema = entry.schema();
@@ -78,7 +82,9 @@ public record KnownKey(
         ofList = entry == null ? null : entry.setBy();
       }
     }
-    if (entry == null || schema instanceof Schema.Section && !entry.optional()) {
+    if (entry == null
+        || schema instanceof Schema.Named
+        || (schema instanceof Schema.Section && !entry.optional() && !key.equals(list))) {
       return Optional.empty();
     }
     Setter setBy = ofList == null || entry.setBy() == Setter.FILE ? entry.setBy() : ofList;
@@ -98,7 +104,7 @@ public record KnownKey(
           case Schema.Many many when many.element() instanceof Schema.One one ->
               "list of " + one.describe();
           case Schema.Many _ -> "list of sections";
-          case Schema.Section _ -> "section";
+          case Schema.Section _, Schema.Named _ -> "section";
         };
     Key about = entry.key();
     String standard = about.derived().isEmpty() ? about.standard() : about.derived();
@@ -136,7 +142,7 @@ public record KnownKey(
       if (list != null && !list.equals(key)) {
         return "belongs to an entry of a list; set " + list + " as a whole";
       }
-      if (isSection(key)) {
+      if (list == null && isSection(key)) {
         return unknown(key);
       }
       return known.get().setBy() == Setter.FILE ? ofTheFile(known.get().secret()) : null;
@@ -181,7 +187,7 @@ public record KnownKey(
   private static @Nullable String problemWithin(Schema schema, JsonNode value, String at) {
     if (schema instanceof Schema.Many many) {
       for (int i = 0; i < value.size(); i++) {
-        String problem = problemWithin(many.element(), value.get(i), at + "." + i);
+        String problem = problemWithin(many.element(), value.path(i), at + "." + i);
         if (problem != null) {
           return problem;
         }
@@ -242,9 +248,17 @@ public record KnownKey(
   private static Schema schema(String key) {
     Schema schema = ROOT;
     for (String step : path(key)) {
-      schema = ((Schema.Section) schema).entry(step).orElseThrow().schema();
+      schema =
+          schema instanceof Schema.Named named
+              ? named.element()
+              : ((Schema.Section) schema).entry(step).orElseThrow().schema();
     }
     return schema;
+  }
+
+  /// Whether the key is a section under a name of the user, like `telemetry.rules.plant`.
+  static boolean isNamedEntry(String key) {
+    return of(key).filter(known -> key.equals(known.list())).isPresent() && isSection(key);
   }
 
   private static boolean isSection(String key) {
@@ -254,6 +268,9 @@ public record KnownKey(
   private static String unknown(String key) {
     List<String> all = new ArrayList<>();
     collect(ROOT, "", all);
+    if (all.contains(key.substring(0, key.lastIndexOf('.') + 1) + "NAME")) {
+      return Schema.Named.INVALID_NAME;
+    }
     if (all.stream().anyMatch(one -> one.startsWith(key + "."))) {
       return "is a section; set its keys, like "
           + all.stream().filter(one -> one.startsWith(key + ".")).findFirst().orElse(key);
@@ -269,6 +286,8 @@ public record KnownKey(
     for (Schema.Entry entry : section.entries()) {
       if (entry.schema() instanceof Schema.Section inner) {
         collect(inner, prefix + entry.name() + ".", keys);
+      } else if (entry.schema() instanceof Schema.Named) {
+        keys.add(prefix + entry.name() + ".NAME");
       } else {
         keys.add(prefix + entry.name());
       }

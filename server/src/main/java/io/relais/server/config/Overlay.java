@@ -3,9 +3,12 @@ package io.relais.server.config;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /// Lays single values, named by paths, over what a file says.
@@ -68,12 +71,42 @@ final class Overlay {
         .forEach(
             (key, json) -> {
               String problem = KnownKey.problemWithSetting(key, json);
-              if (problem == null) {
-                lay(KnownKey.path(key), json, new Origin.Api(stored.revision(), key));
-              } else {
+              if (problem != null) {
                 warnings.add("This setting of the API is ignored: " + key + " " + problem);
+              } else if (!KnownKey.isNamedEntry(key)) {
+                lay(KnownKey.path(key), json, new Origin.Api(stored.revision(), key));
               }
             });
+  }
+
+  /// Adds the API's named entries, after all other sources, where the name is still free. Entries
+  /// are never merged: the API could otherwise choose where a secret of the file goes.
+  void storedEntries(Stored stored, List<String> warnings) {
+    new TreeMap<>(stored.values())
+        .forEach(
+            (key, json) -> {
+              if (!KnownKey.isNamedEntry(key) || KnownKey.problemWithSetting(key, json) != null) {
+                return;
+              }
+              Value present = table;
+              for (String step : KnownKey.path(key)) {
+                present = child(present, step);
+              }
+              if (present == null) {
+                lay(KnownKey.path(key), json, new Origin.Api(stored.revision(), key));
+              } else {
+                warnings.add(
+                    "This setting of the API is ignored: "
+                        + key
+                        + " is set in "
+                        + present.origin());
+              }
+            });
+  }
+
+  private static @Nullable Value child(@Nullable Value parent, String name) {
+    Value.Named named = parent instanceof Value.Table section ? section.entries().get(name) : null;
+    return named == null ? null : named.value();
   }
 
   private void lay(List<String> path, JsonNode json, Origin origin) {
@@ -90,7 +123,7 @@ final class Overlay {
     within.entries().put(path.getLast(), new Value.Named(origin, value(json, origin)));
   }
 
-  private static Value value(JsonNode json, Origin origin) {
+  static Value value(JsonNode json, Origin origin) {
     if (json.isArray()) {
       List<Value> items = new ArrayList<>();
       json.forEach(item -> items.add(value(item, origin)));
@@ -121,7 +154,7 @@ final class Overlay {
     for (String name : names) {
       Origin origin = new Origin.Environment(name);
       String rest = name.substring("RELAIS_".length());
-      Optional<List<String>> path = path(root, rest);
+      Optional<List<String>> path = path(root, table, rest);
       if (path.isPresent()) {
         put(path.get(), environment.getOrDefault(name, ""), origin);
       } else if (belongsToALaterPart(rest)) {
@@ -190,12 +223,15 @@ final class Overlay {
     Value.Table within = table;
     for (int i = 0; i < path.size(); i++) {
       String name = path.get(i);
-      if (!(schema instanceof Schema.Section section) || section.entry(name).isEmpty()) {
+      if (schema instanceof Schema.Named named) {
+        schema = named.element();
+      } else if (schema instanceof Schema.Section section && section.entry(name).isPresent()) {
+        schema = section.entry(name).get().schema();
+      } else {
         // The binder knows how to say what is wrong with it, and what was meant.
         within.entries().put(name, new Value.Named(origin, new Value.Text(text, origin)));
         return;
       }
-      schema = section.entry(name).get().schema();
       boolean last = i == path.size() - 1;
       if (schema instanceof Schema.Many many && !last) {
         i++;
@@ -234,7 +270,7 @@ final class Overlay {
           return;
         }
         within.entries().put(name, new Value.Named(origin, new Value.Text(text, origin)));
-      } else if (schema instanceof Schema.Section) {
+      } else if (schema instanceof Schema.Section || schema instanceof Schema.Named) {
         Value.Named below = within.entries().get(name);
         Value.Table next =
             below != null && below.value() instanceof Value.Table present
@@ -277,9 +313,10 @@ final class Overlay {
   }
 
   /// The path that the words of an environment variable stand for: `_` stands for `.` and for `-`.
-  private static Optional<List<String>> path(Schema schema, String rest) {
+  private static Optional<List<String>> path(Schema schema, @Nullable Value present, String rest) {
     return switch (schema) {
       case Schema.One _ -> Optional.empty();
+      case Schema.Named named -> namedPath(named, present, rest);
       case Schema.Many many -> {
         int end = rest.indexOf('_');
         String index = end < 0 ? rest : rest.substring(0, end);
@@ -288,7 +325,8 @@ final class Overlay {
         }
         yield end < 0
             ? Optional.of(List.of(index))
-            : path(many.element(), rest.substring(end + 1)).map(below -> prepend(index, below));
+            : path(many.element(), null, rest.substring(end + 1))
+                .map(below -> prepend(index, below));
       }
       case Schema.Section section -> {
         for (Schema.Entry entry : section.entries()) {
@@ -297,7 +335,11 @@ final class Overlay {
             yield Optional.of(List.of(entry.name()));
           }
           if (rest.startsWith(name + "_")) {
-            Optional<List<String>> below = path(entry.schema(), rest.substring(name.length() + 1));
+            Optional<List<String>> below =
+                path(
+                    entry.schema(),
+                    child(present, entry.name()),
+                    rest.substring(name.length() + 1));
             if (below.isPresent()) {
               yield below.map(found -> prepend(entry.name(), found));
             }
@@ -308,6 +350,26 @@ final class Overlay {
     };
   }
 
+  /// Prefers a name that exists. A new name is in lower case, with `-` for `_`.
+  private static Optional<List<String>> namedPath(
+      Schema.Named named, @Nullable Value present, String rest) {
+    List<String> names = new ArrayList<>();
+    if (present instanceof Value.Table entries) {
+      names.addAll(entries.entries().keySet());
+    }
+    for (int end = rest.indexOf('_'); end > 0; end = rest.indexOf('_', end + 1)) {
+      names.add(rest.substring(0, end).toLowerCase(Locale.ROOT).replace('_', '-'));
+    }
+    return names.stream()
+        .filter(name -> rest.startsWith(name.toUpperCase(Locale.ROOT).replace('-', '_') + "_"))
+        .flatMap(
+            name ->
+                path(named.element(), null, rest.substring(name.length() + 1))
+                    .map(below -> prepend(name, below))
+                    .stream())
+        .findFirst();
+  }
+
   private static List<String> prepend(String first, List<String> rest) {
     List<String> all = new ArrayList<>();
     all.add(first);
@@ -316,7 +378,7 @@ final class Overlay {
   }
 
   private static boolean belongsToALaterPart(String rest) {
-    return rest.matches("(TELEMETRY|STREAMS|QUEUES)(_.*)?");
+    return rest.matches("(STREAMS|QUEUES)(_.*)?");
   }
 
   private List<String> environmentNames() {
@@ -332,6 +394,7 @@ final class Overlay {
         case Schema.Section inner -> collect(inner, name + "_", names);
         case Schema.Many many when many.element() instanceof Schema.Section inner ->
             collect(inner, name + "_0_", names);
+        case Schema.Named named -> collect(named.element(), name + "_NAME_", names);
         case Schema.Many _, Schema.One _ -> names.add(name);
       }
     }

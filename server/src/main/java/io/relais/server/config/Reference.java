@@ -35,6 +35,10 @@ public final class Reference {
         - Durations are seconds, or have a unit: `500ms`, `10s`, `5m`, `2h`, `30d`.
         - Lists of values are YAML lists, or `a, b`.
         - Entries of other lists have a number that begins at 0: `--set listeners.0.bind=127.0.0.1:2883`.
+        - `NAME` in a key is a name that you choose: 1 to 64 letters, digits, `_` and `-`. The API sets such an entry as a whole.
+          If the file, the environment or an option defines the same name, Relais ignores the API's entry.
+        - In an environment variable, `PLANT_DB` means the file's entry `plant-db` or `plant_db`. If there is none, it
+          creates `plant-db`.
         - Relative paths begin at the working directory.
 
         A node does not start if a key is unknown or a value is wrong. It reports all mistakes at once.
@@ -86,6 +90,10 @@ public final class Reference {
         section = inner;
         prefix = name + "[]";
       }
+      case Schema.Named named -> {
+        section = named.element();
+        prefix = name + ".NAME";
+      }
       case Schema.Many _, Schema.One _ -> {
         return;
       }
@@ -104,7 +112,7 @@ public final class Reference {
             case Schema.One one -> one.describe();
             case Schema.Many many when many.element() instanceof Schema.One one ->
                 "list of " + one.describe();
-            case Schema.Section _, Schema.Many _ -> "see below";
+            case Schema.Section _, Schema.Named _, Schema.Many _ -> "see below";
           };
       page.append(
           "| `%s%s` | %s | %s | %s | %s | %s |\n"
@@ -123,7 +131,7 @@ public final class Reference {
     return switch (entry.schema()) {
       case Schema.One _ -> Effect.of(key).word();
       case Schema.Many many when many.element() instanceof Schema.One -> Effect.of(key).word();
-      case Schema.Section _, Schema.Many _ -> "";
+      case Schema.Section _, Schema.Named _, Schema.Many _ -> "";
     };
   }
 

@@ -3,12 +3,14 @@ package io.relais.server.config;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,15 @@ sealed interface Schema {
 
   record Many(Schema element) implements Schema {}
 
+  /// Sections under names that the user chooses.
+  record Named(Section element) implements Schema {
+    static final String INVALID_NAME = "is not a valid name; use 1 to 64 letters, digits, _ and -";
+
+    static boolean isName(String text) {
+      return text.matches("[A-Za-z0-9_-]{1,64}");
+    }
+  }
+
   /// A single value; `sized` numbers are written with a unit.
   record One(Class<?> type, boolean sized) implements Schema {
 
@@ -43,6 +54,7 @@ sealed interface Schema {
         case "long" -> sized ? Units.parseSize(text) : parseWhole(text);
         case "Duration" ->
             text.equals("never") ? LimitsConfiguration.NEVER : Units.parseDuration(text);
+        case "double", "Double" -> parseDecimal(text);
         case "Path" -> parsePath(text);
         case "HostPort" -> HostPort.parse(text);
         case "Member" -> Member.parse(text);
@@ -55,6 +67,7 @@ sealed interface Schema {
       return switch (value) {
         case Duration duration -> Units.duration(duration);
         case Enum<?> constant -> Spelling.kebab(constant);
+        case Double number -> BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
         case Number number when sized -> Units.size(number.longValue());
         default -> value.toString();
       };
@@ -67,6 +80,7 @@ sealed interface Schema {
         case "boolean" -> "`true` or `false`";
         case "int", "long" -> sized ? "size" : "number";
         case "Duration" -> "duration";
+        case "double", "Double" -> "decimal number";
         case "Path" -> "path";
         case "HostPort" -> "`HOST:PORT`";
         case "Member" -> "`NAME: HOST:PORT`";
@@ -89,6 +103,14 @@ sealed interface Schema {
         throw new IllegalArgumentException("is '%s'; write a whole number".formatted(text));
       }
       return Long.parseLong(text);
+    }
+
+    private static double parseDecimal(String text) {
+      if (!text.matches("[-+]?(\\d{1,40}(\\.\\d{0,40})?|\\.\\d{1,40})([eE][-+]?\\d{1,2})?")) {
+        throw new IllegalArgumentException(
+            "is '%s'; write a number like 8 or -0.5".formatted(text));
+      }
+      return Double.parseDouble(text);
     }
 
     private static int inInt(long value, String text) {
@@ -169,6 +191,8 @@ sealed interface Schema {
     return switch (type) {
       case ParameterizedType list when list.getRawType() == List.class ->
           new Many(of(list.getActualTypeArguments()[0], sized));
+      case ParameterizedType map when map.getRawType() == Map.class ->
+          new Named(of(((Class<?>) map.getActualTypeArguments()[1]).asSubclass(Record.class)));
       case Class<?> one when one.isRecord() && one != HostPort.class && one != Member.class ->
           of(one.asSubclass(Record.class));
       case Class<?> one -> new One(one, sized);

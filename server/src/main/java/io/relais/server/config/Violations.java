@@ -46,6 +46,10 @@ final class Violations {
             .formatted(Units.duration(value), Units.duration(least), Units.duration(most)));
   }
 
+  void entries(String key, int count, int most) {
+    require(count <= most, key, "has %d entries, more than %d".formatted(count, most));
+  }
+
   void throwIfAny() {
     if (!found.isEmpty()) {
       throw new InvalidSettings(found);

@@ -359,7 +359,7 @@ class ConfigurationLoaderTest {
               - bind: 1883
               - bind: 127.0.0.1:1884
                 path: /mqtt
-            telemetry: {}
+            queues: {}
             payload-bytes: 3
             """);
 
@@ -379,7 +379,7 @@ class ConfigurationLoaderTest {
             file
                 + ":11:5: listeners.1.path works only with the transports websocket and"
                 + " secure-websocket; this one is tcp",
-            file + ":12:1: telemetry is not in this version of Relais; take it out",
+            file + ":12:1: queues is not in this version of Relais; take it out",
             file + ":13:1: payload-bytes is not a key; did you mean limits.payload-bytes?",
             "--set stor is not a key; did you mean store?");
   }
@@ -528,13 +528,13 @@ class ConfigurationLoaderTest {
   @Test
   void a_misspelt_variable_is_a_problem_where_its_section_is_known_else_a_warning() {
     Map<String, String> misspelt =
-        Map.of("RELAIS_LIMITS_PAYLOAD_BYTE", "1", "RELAIS_TELEMETRY_HISTORY", "30d");
+        Map.of("RELAIS_LIMITS_PAYLOAD_BYTE", "1", "RELAIS_QUEUES_JOBS", "30d");
 
     assertThat(problems(new Sources(null, misspelt, List.of(), List.of())))
         .containsExactlyInAnyOrder(
             "environment RELAIS_LIMITS_PAYLOAD_BYTE: does not match any key; did you mean"
                 + " RELAIS_LIMITS_PAYLOAD_BYTES?",
-            "environment RELAIS_TELEMETRY_HISTORY: belongs to a part that this version of Relais"
+            "environment RELAIS_QUEUES_JOBS: belongs to a part that this version of Relais"
                 + " does not have; unset it");
     assertThat(
             ConfigurationLoader.load(

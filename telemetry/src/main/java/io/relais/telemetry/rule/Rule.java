@@ -60,4 +60,9 @@ public record Rule(
   public String topicFilter() {
     return new NamedFilter(filter).topicFilter();
   }
+
+  /// Whether a field can have this name.
+  public static boolean isName(String text) {
+    return !text.isEmpty() && text.length() <= NAME_MAX && text.equals(Texts.name(text));
+  }
 }

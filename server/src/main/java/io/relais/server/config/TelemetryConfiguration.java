@@ -1,0 +1,49 @@
+package io.relais.server.config;
+
+import io.relais.telemetry.rule.Rule;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The section `telemetry`.
+public record TelemetryConfiguration(
+    @Key("The built-in database for points.") HistoryConfiguration history,
+    @Key(
+            value =
+                "How much can wait for the history and the sinks, for all rules together. Beyond this, the oldest messages are lost. At least 1KiB.",
+            standard = "10GiB")
+        long backlogBytes,
+    @Key(
+            value = "How long a message can wait for the history or a sink. At least 1s.",
+            standard = "7d")
+        Duration backlogAge,
+    @Key(
+            "Rules that turn messages into points. The name of a rule is also the name of its measurement. At most 100. See [rules.md](rules.md).")
+        Map<String, TelemetryRuleConfiguration> rules) {
+
+  private static final int RULES_MAX = 100;
+
+  public TelemetryConfiguration {
+    rules = Collections.unmodifiableMap(new TreeMap<>(rules));
+    Violations violations = new Violations();
+    violations.size("backlog-bytes", backlogBytes, 1 << 10, 1L << 50);
+    violations.range("backlog-age", backlogAge, Duration.ofSeconds(1), LimitsConfiguration.NEVER);
+    violations.entries("rules", rules.size(), RULES_MAX);
+    Set<String> destinations = new TreeSet<>();
+    destinations.add(Rule.HISTORY);
+    rules.forEach(
+        (name, rule) -> {
+          for (String to : rule.to()) {
+            violations.require(
+                destinations.contains(to),
+                "rules." + name + ".to",
+                "needs the sink '%s'; define it, or choose from: %s. A rule in the file can only use sinks in the file"
+                    .formatted(to, String.join(", ", destinations)));
+          }
+        });
+    violations.throwIfAny();
+  }
+}
