@@ -23,6 +23,7 @@ import io.relais.server.config.QueueFull;
 import io.relais.server.config.RewriteConfiguration;
 import io.relais.server.config.RuleConfiguration;
 import io.relais.server.config.SharedSubscriptionPolicy;
+import io.relais.server.config.SinkConfiguration;
 import io.relais.server.config.TlsConfiguration;
 import io.relais.storage.StoreLimits;
 import io.relais.telemetry.TelemetrySettings;
@@ -183,9 +184,16 @@ final class Settings {
         telemetry.rules().entrySet().stream()
             .map(rule -> rule.getValue().rule(rule.getKey()))
             .toList(),
-        List.of(),
+        telemetry.sinks().entrySet().stream()
+            .map(sink -> sink(sink.getKey(), sink.getValue()))
+            .toList(),
         telemetry.history().limits(),
         telemetry.backlogBytes(),
         telemetry.backlogAge());
+  }
+
+  private static TelemetrySettings.NamedSink sink(String name, SinkConfiguration sink) {
+    return new TelemetrySettings.NamedSink(
+        name, sink.destination(), sink.batchPoints(), sink.batchTime());
   }
 }

@@ -21,18 +21,30 @@ public record TelemetryConfiguration(
             standard = "7d")
         Duration backlogAge,
     @Key(
+            "Databases and services that rules can send points to. At most 16. See [sinks.md](sinks.md).")
+        Map<String, SinkConfiguration> sinks,
+    @Key(
             "Rules that turn messages into points. The name of a rule is also the name of its measurement. At most 100. See [rules.md](rules.md).")
         Map<String, TelemetryRuleConfiguration> rules) {
 
+  private static final int SINKS_MAX = 16;
   private static final int RULES_MAX = 100;
 
   public TelemetryConfiguration {
+    sinks = Collections.unmodifiableMap(new TreeMap<>(sinks));
     rules = Collections.unmodifiableMap(new TreeMap<>(rules));
     Violations violations = new Violations();
     violations.size("backlog-bytes", backlogBytes, 1 << 10, 1L << 50);
     violations.range("backlog-age", backlogAge, Duration.ofSeconds(1), LimitsConfiguration.NEVER);
     violations.entries("rules", rules.size(), RULES_MAX);
-    Set<String> destinations = new TreeSet<>();
+    violations.entries("sinks", sinks.size(), SINKS_MAX);
+    for (String name : sinks.keySet()) {
+      violations.require(
+          !name.equalsIgnoreCase(Rule.HISTORY) && !name.equalsIgnoreCase("alarms"),
+          "sinks." + name,
+          "has a reserved name; choose another one");
+    }
+    Set<String> destinations = new TreeSet<>(sinks.keySet());
     destinations.add(Rule.HISTORY);
     rules.forEach(
         (name, rule) -> {
@@ -40,7 +52,7 @@ public record TelemetryConfiguration(
             violations.require(
                 destinations.contains(to),
                 "rules." + name + ".to",
-                "needs the sink '%s'; define it, or choose from: %s. A rule in the file can only use sinks in the file"
+                "needs the sink '%s'; keep or add that sink, or choose from: %s"
                     .formatted(to, String.join(", ", destinations)));
           }
         });
