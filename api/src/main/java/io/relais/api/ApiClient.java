@@ -190,10 +190,15 @@ public final class ApiClient implements AutoCloseable {
 
   /// Writes what a call gives into a file, which is there only if all of it came.
   public void download(String path, Path file) throws IOException {
+    download("GET", path, null, file);
+  }
+
+  public void download(String method, String path, @Nullable Object json, Path file)
+      throws IOException {
     Path target = file.toAbsolutePath();
     Path unfinished = target.resolveSibling(target.getFileName() + ".part");
     HttpResponse<InputStream> response =
-        send(request("GET", path, null).build(), BodyHandlers.ofInputStream());
+        send(request(method, path, json).build(), BodyHandlers.ofInputStream());
     try (InputStream body = response.body()) {
       if (response.statusCode() >= 300) {
         throw failure(response.statusCode(), body.readAllBytes());

@@ -11,11 +11,14 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -25,6 +28,8 @@ import tools.jackson.databind.JsonNode;
 
 /// Which node is asked, as whom, and how its answer is printed.
 final class ApiOptions {
+  private static final Pattern TIME = Pattern.compile("(\\d{1,9})([smhd])");
+
   @Spec(Spec.Target.MIXEE)
   CommandSpec command = CommandSpec.create();
 
@@ -124,11 +129,9 @@ final class ApiOptions {
 
   private void warnOfMissing(List<String> nodes) {
     if (!nodes.isEmpty()) {
-      PrintWriter err = command.commandLine().getErr();
-      err.println(
-          "relais: %s did not answer, so this is incomplete; see 'relais ctl cluster status'"
+      warn(
+          "%s did not answer, so this is incomplete; see 'relais ctl cluster status'"
               .formatted(String.join(", ", nodes)));
-      err.flush();
     }
   }
 
@@ -164,6 +167,20 @@ final class ApiOptions {
           }
         });
     throw new IOException("The node ended the stream" + why[0]);
+  }
+
+  Duration duration(String option, String time) {
+    Matcher written = TIME.matcher(time);
+    if (!written.matches()) {
+      throw wrong(option + " is '" + time + "'. Write the duration like 30s, 10m, 2h or 7d");
+    }
+    long count = Long.parseLong(written.group(1));
+    return switch (written.group(2)) {
+      case "s" -> Duration.ofSeconds(count);
+      case "m" -> Duration.ofMinutes(count);
+      case "h" -> Duration.ofHours(count);
+      default -> Duration.ofDays(count);
+    };
   }
 
   ParameterException wrong(String why) {
@@ -238,11 +255,7 @@ final class ApiOptions {
   void print(Lists.First first, String... columns) {
     print(first.items(), columns);
     if (first.more()) {
-      PrintWriter err = command.commandLine().getErr();
-      err.println(
-          "relais: only the first %d are shown; use -n N to see up to N"
-              .formatted(first.items().size()));
-      err.flush();
+      warn("only the first %d are shown; use -n N to see up to N".formatted(first.items().size()));
     }
   }
 
@@ -298,5 +311,11 @@ final class ApiOptions {
       out.println(text);
       out.flush();
     }
+  }
+
+  void warn(String text) {
+    PrintWriter err = command.commandLine().getErr();
+    err.println("relais: " + text);
+    err.flush();
   }
 }

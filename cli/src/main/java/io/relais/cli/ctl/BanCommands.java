@@ -5,14 +5,11 @@ import io.relais.api.Ban;
 import io.relais.api.BanKind;
 import java.io.IOException;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +23,6 @@ import tools.jackson.databind.JsonNode;
     mixinStandardHelpOptions = true,
     description = "Lists, adds and removes bans.")
 final class BanCommands implements Callable<Integer> {
-  private static final Pattern TIME = Pattern.compile("(\\d{1,9})([smhd])");
 
   @Mixin ApiOptions options = new ApiOptions();
 
@@ -113,18 +109,7 @@ final class BanCommands implements Callable<Integer> {
     if (time == null) {
       return null;
     }
-    Matcher written = TIME.matcher(time);
-    if (!written.matches()) {
-      throw asked.wrong("--for is '" + time + "'. Write the duration like 30s, 10m, 2h or 7d");
-    }
-    long count = Long.parseLong(written.group(1));
-    return now.plus(
-        switch (written.group(2)) {
-          case "s" -> Duration.ofSeconds(count);
-          case "m" -> Duration.ofMinutes(count);
-          case "h" -> Duration.ofHours(count);
-          default -> Duration.ofDays(count);
-        });
+    return now.plus(asked.duration("--for", time));
   }
 
   @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes a ban.")

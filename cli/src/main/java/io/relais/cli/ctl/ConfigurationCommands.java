@@ -141,7 +141,7 @@ final class ConfigurationCommands implements Callable<Integer> {
     return change(asked, dryRun, changes);
   }
 
-  private static int change(ApiOptions asked, DryRun dryRun, Map<String, JsonNode> changes)
+  static int change(ApiOptions asked, DryRun dryRun, Map<String, JsonNode> changes)
       throws IOException {
     return asked.run(
         api ->

@@ -5,16 +5,32 @@ import java.io.IOException;
 import java.nio.file.Path;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
-/// Lists that people write.
+/// JSON that people write.
 final class JsonFile {
   private JsonFile() {}
 
   /// @throws IOException with a sentence, where it holds no list
   static JsonNode list(Path file) throws IOException {
-    JsonNode list;
+    JsonNode list = read(file);
+    if (!list.isArray()) {
+      throw new IOException(
+          file + " does not contain a list. Write [{...}, {...}], as --json prints it");
+    }
+    return list;
+  }
+
+  static ObjectNode object(Path file) throws IOException {
+    if (read(file) instanceof ObjectNode object) {
+      return object;
+    }
+    throw new IOException(file + " does not contain an object. Write {...}, as --json prints it");
+  }
+
+  private static JsonNode read(Path file) throws IOException {
     try {
-      list = Json.MAPPER.readTree(InputFile.read(file));
+      return Json.MAPPER.readTree(InputFile.read(file));
     } catch (JacksonException e) {
       throw new IOException(
           "%s:%d:%d is not valid JSON: %s"
@@ -25,10 +41,5 @@ final class JsonFile {
                   e.getOriginalMessage().lines().findFirst().orElse("no reason given")),
           e);
     }
-    if (!list.isArray()) {
-      throw new IOException(
-          file + " does not contain a list. Write [{...}, {...}], as --json prints it");
-    }
-    return list;
   }
 }

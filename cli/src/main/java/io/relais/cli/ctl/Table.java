@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -24,7 +25,21 @@ final class Table {
       }
       rows.add(row);
     }
-    int[] widths = new int[columns.size()];
+    align(out, rows);
+  }
+
+  /// Prints rows that are arrays, without shortening their values.
+  static void printRows(PrintWriter out, JsonNode titles, JsonNode rows) {
+    align(
+        out,
+        Stream.concat(Stream.of(titles), rows.valueStream())
+            .map(row -> row.valueStream().map(Table::text).toList())
+            .toList());
+    out.flush();
+  }
+
+  private static void align(PrintWriter out, List<List<String>> rows) {
+    int[] widths = new int[rows.getFirst().size()];
     for (List<String> row : rows) {
       for (int i = 0; i < widths.length; i++) {
         widths[i] = Math.max(widths[i], row.get(i).length());

@@ -1,0 +1,294 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.ApiClient;
+import io.relais.api.Json;
+import io.relais.api.SqlQuery;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The values that telemetry rules have stored.
+@Command(
+    name = "history",
+    mixinStandardHelpOptions = true,
+    description = "Queries, exports and deletes stored values.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = HelpCommand.class)
+final class HistoryCommands implements Callable<Integer> {
+  private static final String PATH = "/api/v1/history/";
+
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  /// Selects series.
+  static final class Tags {
+    @Option(
+        names = "--tag",
+        paramLabel = "NAME:VALUE",
+        description = "Only series with this tag. Repeatable.")
+    List<String> tags = new ArrayList<>();
+
+    String addTo(String path) {
+      String tagged = path;
+      for (String tag : tags) {
+        tagged = ApiClient.path(tagged, Map.of("tag", tag));
+      }
+      return tagged;
+    }
+  }
+
+  /// Selects times, and how values are combined.
+  static final class Range {
+    @Option(
+        names = "--from",
+        paramLabel = "TIME",
+        description = "Like -10m, -30d or 2027-01-31T12:00:00Z. Default: -1h.")
+    @Nullable String from;
+
+    @Option(names = "--to", paramLabel = "TIME", description = "Default: now.")
+    @Nullable String to;
+
+    @Option(
+        names = "--aggregate",
+        paramLabel = "FUNCTION",
+        description = "mean, min, max, last, count, sum, p1 to p99, or none. Default: mean.")
+    @Nullable String aggregate;
+
+    @Option(
+        names = "--step",
+        paramLabel = "DURATION",
+        description = "Time for each point, like 10s. Default: gives about 600 points.")
+    @Nullable String step;
+
+    Map<String, @Nullable Object> query(String measurement, @Nullable String field) {
+      Map<String, @Nullable Object> query = of(measurement);
+      query.put("field", field);
+      query.put("from", from);
+      query.put("to", to);
+      query.put("aggregate", aggregate);
+      query.put("step", step);
+      return query;
+    }
+  }
+
+  @Override
+  public Integer call() {
+    throw new ParameterException(
+        spec.commandLine(),
+        "Add a command: measurements, series, latest, query, sql, export or delete");
+  }
+
+  @Command(
+      name = "measurements",
+      mixinStandardHelpOptions = true,
+      description = "Lists measurements with their tags and fields.")
+  int measurements(@Mixin ApiOptions asked) throws IOException {
+    return asked.list(
+        PATH + "measurements",
+        Map.of(),
+        Lists.ALL,
+        "name",
+        "series",
+        "tags",
+        "textFields",
+        "fields");
+  }
+
+  @Command(name = "series", mixinStandardHelpOptions = true, description = "Lists series.")
+  int series(
+      @Mixin ApiOptions asked,
+      @Mixin Tags tags,
+      @Mixin Limit limit,
+      @Parameters(paramLabel = "MEASUREMENT", description = "Default: all.", arity = "0..1")
+          @Nullable String measurement)
+      throws IOException {
+    return asked.list(
+        tags.addTo(PATH + "series"), of(measurement), limit.most, "measurement", "tags", "fields");
+  }
+
+  @Command(
+      name = "latest",
+      mixinStandardHelpOptions = true,
+      description = "Shows the newest value of each field.")
+  int latest(
+      @Mixin ApiOptions asked,
+      @Mixin Tags tags,
+      @Mixin Limit limit,
+      @Parameters(paramLabel = "MEASUREMENT", description = "Default: all.", arity = "0..1")
+          @Nullable String measurement)
+      throws IOException {
+    return asked.run(
+        api -> {
+          Lists.First first =
+              Lists.first(api, tags.addTo(PATH + "latest"), of(measurement), limit.most);
+          ArrayNode rows = Json.MAPPER.createArrayNode();
+          for (JsonNode series : first.items()) {
+            for (JsonNode value : series.get("values")) {
+              rows.addObject().setAll((ObjectNode) series).setAll((ObjectNode) value);
+            }
+          }
+          asked.print(
+              asked.json ? first.items() : rows, "measurement", "field", "value", "time", "tags");
+          if (first.more()) {
+            asked.warn(
+                "only the first %d series are shown; use -n N to see up to N"
+                    .formatted(limit.most));
+          }
+        });
+  }
+
+  @Command(
+      name = "query",
+      mixinStandardHelpOptions = true,
+      description = "Shows the values of a field over time.")
+  int query(
+      @Mixin ApiOptions asked,
+      @Mixin Tags tags,
+      @Mixin Range range,
+      @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
+      @Parameters(paramLabel = "FIELD", description = "Name of the field.") String field)
+      throws IOException {
+    String path = tags.addTo(ApiClient.path(PATH + "query", range.query(measurement, field)));
+    return asked.run(
+        api -> {
+          JsonNode curves = api.call("GET", path, null, JsonNode.class);
+          ArrayNode rows = Json.MAPPER.createArrayNode();
+          for (JsonNode series : curves.get("series")) {
+            for (JsonNode point : series.get("points")) {
+              rows.addObject()
+                  .put("time", Instant.ofEpochMilli(point.get(0).longValue()).toString())
+                  .set("value", point.get(1))
+                  .set("tags", series.get("tags"));
+            }
+          }
+          asked.print(asked.json ? curves : rows, "time", "value", "tags");
+          if (curves.get("truncated").booleanValue()) {
+            asked.warn("there are more values; choose fewer series or a shorter time");
+          }
+          for (JsonNode gap : curves.get("gaps")) {
+            asked.warn(
+                "this node has missed messages from %s to %s"
+                    .formatted(gap.get("from").asString(), gap.get("to").asString()));
+          }
+        });
+  }
+
+  @Command(
+      name = "sql",
+      mixinStandardHelpOptions = true,
+      description = "Runs one SELECT statement. Each measurement is a table.")
+  int sql(
+      @Mixin ApiOptions asked,
+      @Option(
+              names = {"-o", "--output"},
+              paramLabel = "FILE",
+              description = "Write the result to this .csv or .parquet file.")
+          @Nullable Path output,
+      @Parameters(paramLabel = "SQL", description = "For example 'select count(*) from plant'.")
+          String sql)
+      throws IOException {
+    if (output != null) {
+      return download(asked, PATH + "sql/export", new SqlQuery(sql), output);
+    }
+    return asked.run(
+        api -> {
+          JsonNode result = api.call("POST", PATH + "sql", new SqlQuery(sql), JsonNode.class);
+          if (asked.json) {
+            asked.print(result);
+          } else {
+            Table.printRows(spec.commandLine().getOut(), result.get("columns"), result.get("rows"));
+          }
+          if (result.get("truncated").booleanValue()) {
+            asked.warn("there are more rows; use -o FILE to export them");
+          }
+        });
+  }
+
+  @Command(
+      name = "export",
+      mixinStandardHelpOptions = true,
+      description = "Writes values to a CSV or Parquet file.")
+  int export(
+      @Mixin ApiOptions asked,
+      @Mixin Tags tags,
+      @Mixin Range range,
+      @Option(
+              names = {"-o", "--output"},
+              paramLabel = "FILE",
+              description = "Its name ends in .csv or .parquet.",
+              required = true)
+          Path output,
+      @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
+      @Parameters(
+              paramLabel = "FIELD",
+              description = "Default: all fields, without aggregation.",
+              arity = "0..1")
+          @Nullable String field)
+      throws IOException {
+    return download(
+        asked,
+        tags.addTo(ApiClient.path(PATH + "export", range.query(measurement, field))),
+        null,
+        output);
+  }
+
+  private static int download(ApiOptions asked, String path, @Nullable SqlQuery body, Path output)
+      throws IOException {
+    String name = output.toString().toLowerCase(Locale.ROOT);
+    if (!name.endsWith(".csv") && !name.endsWith(".parquet")) {
+      throw asked.wrong("--output is '" + output + "'; the name must end in .csv or .parquet");
+    }
+    var format = Map.of("format", name.substring(name.lastIndexOf('.') + 1));
+    return asked.run(
+        api -> {
+          api.download(body == null ? "GET" : "POST", ApiClient.path(path, format), body, output);
+          asked.say("Wrote " + output);
+        });
+  }
+
+  @Command(
+      name = "delete",
+      mixinStandardHelpOptions = true,
+      description = "Deletes series, or a whole measurement. You cannot undo this.")
+  int delete(
+      @Mixin ApiOptions asked,
+      @Mixin Tags tags,
+      @Option(names = "--all", description = "Delete all series of the measurement.") boolean all,
+      @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement)
+      throws IOException {
+    if (all != tags.tags.isEmpty()) {
+      throw asked.wrong("Use either --tag or --all");
+    }
+    return asked.run(
+        api -> {
+          api.call(
+              "DELETE",
+              tags.addTo(ApiClient.path(PATH + "measurements/{}", Map.of(), measurement)),
+              null);
+          asked.say("deleted");
+        });
+  }
+
+  private static Map<String, @Nullable Object> of(@Nullable String measurement) {
+    Map<String, @Nullable Object> query = new LinkedHashMap<>();
+    query.put("measurement", measurement);
+    return query;
+  }
+}
