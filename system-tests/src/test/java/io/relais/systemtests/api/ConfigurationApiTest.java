@@ -398,4 +398,20 @@ class ConfigurationApiTest {
     operator.post(PATH + "/reload", "").is(403);
     operator.post(PATH + "/revisions/0/revert", "").is(403);
   }
+
+  @Test
+  void rules_and_sinks_survive_a_restart_and_a_reload_cannot_prevent_it() throws IOException {
+    Api api = api(start(ONE_LISTENER));
+    patch(api, "{'telemetry.sinks.db': {'type': 'http', 'url': 'http://127.0.0.1:1'}}").is(200);
+    api.put("/api/v1/rules/a", json("{'filter': 'a', 'to': ['db']}")).is(204);
+
+    Api.Answer removed = patch(api, "{'telemetry.sinks.db': null}");
+    Files.writeString(file(), ONE_LISTENER + "telemetry: {rules: {b: {filter: b, to: [db]}}}");
+    Api.Answer reloaded = api.send("POST", PATH + "/reload", null);
+    stop();
+
+    assertThat(removed.is(400).body()).contains("rules.a.to needs the sink 'db'");
+    assertThat(reloaded.is(400).body()).contains("rules.b.to needs the sink 'db'");
+    assertThat(value(api(start(ONE_LISTENER)), "telemetry.rules.a.to")).isEqualTo("[db]");
+  }
 }

@@ -75,6 +75,9 @@ class RightsTest {
       GET drops/reasons | viewer | drops:read
       GET rewrite | operator | rewrite:read
       PUT rewrite | administrator | rewrite:write
+      POST rules/preview | operator | rules:read
+      PUT rules/{name} | administrator | no scopes
+      DELETE rules/{name} | administrator | no scopes
       GET webhooks | viewer | webhooks:read
       GET clients/{clientId}/timeline | operator | clients:read
       GET clients/{clientId}/timeline/live | operator | clients:read
