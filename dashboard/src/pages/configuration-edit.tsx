@@ -126,20 +126,22 @@ export function listMaySet(keys: readonly ConfigurationKey[], list: string): boo
   return keys.every((key) => key.list !== list || key.origin === "default" || key.origin === "api");
 }
 
-/** The entries of a list as it would be set: those of its keys that are no default. Secrets are masked, and left out. */
-function listValue(keys: readonly ConfigurationKey[], list: string): unknown[] {
-  const entries: Record<string, unknown>[] = [];
+/** A list or a named entry as it would be set: those of its keys that are no default. Secrets are masked, and left out. */
+function listValue(keys: readonly ConfigurationKey[], list: string): unknown {
+  const whole: Record<string, unknown> = {};
   for (const key of keys) {
     const value = key.pending ?? key.value;
     if (key.list !== list || value === null || value === undefined) {
       continue;
     }
-    const [at, ...path] = key.key.slice(list.length + 1).split(".");
-    const entry = (entries[Number(at)] ??= {});
+    const path = key.key.slice(list.length + 1).split(".");
+    if (/^\d+$/.test(path[0]!)) {
+      whole[path[0]!] ??= {};
+    }
     if (key.origin === "default" || key.secret) {
       continue;
     }
-    let inside = entry;
+    let inside = whole;
     for (const part of path.slice(0, -1)) {
       inside = (inside[part] ??= {}) as Record<string, unknown>;
     }
@@ -148,10 +150,10 @@ function listValue(keys: readonly ConfigurationKey[], list: string): unknown[] {
       key.type.startsWith("list of") ? value.replace(/^\[|\]$/g, "").replaceAll(", ", "\n") : value,
     );
   }
-  return entries.map(listsOf) as unknown[];
+  return Object.keys(whole).length === 0 ? [] : listsOf(whole);
 }
 
-/** Objects whose names are numbers are lists inside of an entry. */
+/** Objects whose names are numbers are lists. */
 function listsOf(value: unknown): unknown {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return value;
