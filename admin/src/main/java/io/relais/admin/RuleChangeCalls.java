@@ -78,7 +78,8 @@ final class RuleChangeCalls {
     Rule rule =
         rule(
             Objects.requireNonNullElse(call.query("name"), "preview"),
-            RuleDefinitions.setting(samples.rule()));
+            RuleDefinitions.setting(samples.rule()),
+            "rule.");
     var filter = new NamedFilter(rule.filter());
     var reader = new PointReader(rule);
     List<RulePreview> previews = new ArrayList<>();
@@ -138,12 +139,12 @@ final class RuleChangeCalls {
 
   private @Nullable Object put(Call call) {
     JsonNode setting = RuleDefinitions.setting(call.body(RuleDefinition.class));
-    String key = RULES + rule(call.path("name"), setting).name();
+    String key = RULES + rule(call.path("name"), setting, "").name();
     try {
       configuration.put(call, key, setting);
     } catch (Failure failure) {
       List<FieldError> errors = failure.problem().errors();
-      throw errors == null ? failure : invalid(key, errors);
+      throw errors == null ? failure : invalid(key, errors, "");
     }
     return null;
   }
@@ -155,21 +156,23 @@ final class RuleChangeCalls {
     return null;
   }
 
-  private Rule rule(String name, JsonNode setting) {
+  private Rule rule(String name, JsonNode setting, String prefix) {
     try {
       return running.rule(name, setting);
     } catch (RunningConfiguration.Unfit e) {
-      throw invalid(RULES + name, e.errors());
+      throw invalid(RULES + name, e.errors(), prefix);
     }
   }
 
   /// Names the fields of the request instead of the keys of the configuration.
-  private static Failure invalid(String key, List<FieldError> errors) {
+  ///
+  /// @param prefix where the rule is in the request
+  private static Failure invalid(String key, List<FieldError> errors, String prefix) {
     List<FieldError> named = new ArrayList<>();
     for (FieldError error : errors) {
       if (error.message().startsWith(key + ".")) {
         String[] parts = error.message().substring(key.length() + 1).split(" ", 2);
-        named.add(new FieldError(RuleDefinitions.field(parts[0]), parts[1]));
+        named.add(new FieldError(prefix + RuleDefinitions.field(parts[0]), parts[1]));
       } else {
         named.add(
             error.field().startsWith(RULES) ? new FieldError("name", error.message()) : error);

@@ -51,7 +51,7 @@ class RuleChangesTest {
     api.put(RULES + "a", json("{'filter': 'a', 'alarms': [{'name': 'a', 'silenceSeconds': 0}]}"))
         .isWrongAt("alarms[0].silenceSeconds");
     api.post(RULES + "preview", json("{'rule': {'filter': 'a+'}, 'messages': []}"))
-        .isWrongAt("filter");
+        .isWrongAt("rule.filter");
     api.post(RULES + "preview", json("{'rule': {'filter': 'a'}, 'messages': [{}]}"))
         .isWrongAt("messages[0]");
   }
