@@ -13,6 +13,7 @@ import io.relais.broker.listener.ServerTls;
 import io.relais.broker.listener.TlsSettings;
 import io.relais.broker.webhook.Webhook;
 import io.relais.storage.PrivateFiles;
+import io.relais.telemetry.Telemetry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -66,7 +67,8 @@ public final class AdminServer implements AutoCloseable {
       Passwords passwords,
       Authorization authorization,
       Rewriting rewriting,
-      List<Webhook> webhooks)
+      List<Webhook> webhooks,
+      Telemetry telemetry)
       throws IOException {
     this.broker = broker;
     var dashboard = new Dashboard(Dashboard.class.getClassLoader());
@@ -117,6 +119,8 @@ public final class AdminServer implements AutoCloseable {
     new DropCalls(broker).addTo(operations);
     rewriting.addTo(operations, audit);
     new WebhookCalls(webhooks, broker.store().node()).addTo(operations);
+    new TelemetryCalls(telemetry, broker.store(), settings.configuration()).addTo(operations);
+    new HistoryCalls(telemetry, audit).addTo(operations);
     new TimelineCalls(broker.history(), questions, watches).addTo(operations);
     new TraceCalls(traces, audit, questions).addTo(operations);
     new PastMessageCalls(broker.history(), questions).addTo(operations);
@@ -135,7 +139,16 @@ public final class AdminServer implements AutoCloseable {
             settings.listeners(),
             () -> ready,
             alarms);
-    pulse = new Pulse(broker, new Measures(broker), List.of(topics, watch, members, watches));
+    pulse =
+        new Pulse(
+            broker,
+            new Measures(broker),
+            List.of(
+                topics,
+                watch,
+                members,
+                watches,
+                new TelemetryWatch(telemetry, alarms, metrics.registry())));
     new PulseCalls(pulse, questions).addTo(operations);
     var document = new OpenApi.Document(operations, settings.version());
     operations

@@ -18,7 +18,12 @@ enum AlarmName {
   CPU_HIGH(AlarmSeverity.WARNING, 3, 30),
   CONFIGURATION_DIFFERS(AlarmSeverity.WARNING, 1, 1),
   NODE_GONE(AlarmSeverity.CRITICAL, 1, 1),
-  NO_QUORUM(AlarmSeverity.CRITICAL, 5, 3);
+  NO_QUORUM(AlarmSeverity.CRITICAL, 5, 3),
+  SINK_FAILING(AlarmSeverity.WARNING, 10, 1),
+  BACKLOG_HIGH(AlarmSeverity.CRITICAL, 1, 1),
+  HISTORY_DAMAGED(AlarmSeverity.CRITICAL, 1, 1),
+  VALUE_OUT_OF_RANGE(AlarmSeverity.WARNING, 1, 1),
+  VALUE_MISSING(AlarmSeverity.WARNING, 1, 1);
 
   final AlarmSeverity severity;
 

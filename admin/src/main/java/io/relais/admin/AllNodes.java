@@ -77,6 +77,16 @@ final class AllNodes {
             clientId == null ? null : broker.clients().nodeOf(clientId), operation, call);
       }
       case Place.OfNode of -> handleOn(of.node().apply(call), operation, call);
+      case Place.OnAll _ -> {
+        var _ = operation.handler().handle(call);
+        List<String> missing = askOthers(operation, call).missing();
+        if (missing != null) {
+          throw Failure.unavailable(
+              "This worked on all nodes except %s; repeat it when they answer again"
+                  .formatted(String.join(", ", missing)));
+        }
+        yield null;
+      }
       case Place.Everywhere<?> all -> handleEverywhere(all, operation, call);
     };
   }
@@ -99,6 +109,13 @@ final class AllNodes {
   private <A> A handleEverywhere(Place.Everywhere<A> all, Operation operation, Call call)
       throws Exception {
     A own = Json.MAPPER.convertValue(operation.handler().handle(call), all.type());
+    Gathered<A> parts =
+        askOthers(operation, call)
+            .map(json -> Questions.READER.forType(all.type()).readValue(json));
+    return all.merge().apply(parts.with(questions.self(), own), call);
+  }
+
+  private Gathered<JsonNode> askOthers(Operation operation, Call call) {
     Duration patience = operation.method().equals("GET") ? Questions.BRIEFLY : Questions.PATIENTLY;
     Gathered<JsonNode> others = calls.askOthers(passed(operation, call), patience);
     if (!operation.looks() && !others.refused().isEmpty()) {
@@ -109,8 +126,7 @@ final class AllNodes {
           .getValue()
           .after("This worked on '%s', but not on '%s': ".formatted(questions.self(), node));
     }
-    Gathered<A> parts = others.map(json -> Questions.READER.forType(all.type()).readValue(json));
-    return all.merge().apply(parts.with(questions.self(), own), call);
+    return others;
   }
 
   private static Passed passed(Operation operation, Call call) {

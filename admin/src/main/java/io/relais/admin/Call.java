@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,9 @@ import tools.jackson.databind.DatabindException;
 final class Call {
   static final int LIMIT = 100;
   static final int LIMIT_MAX = 1_000;
+
+  /// Joins the values of a parameter that appears several times.
+  static final String SEPARATOR = "\0";
 
   /// Where a call comes from, for the audit log.
   ///
@@ -138,6 +142,12 @@ final class Call {
 
   @Nullable String query(String name) {
     return query.get(name);
+  }
+
+  /// The values of a parameter that may appear several times.
+  List<String> repeated(String name) {
+    String all = query.get(name);
+    return all == null ? List.of() : List.of(all.split(SEPARATOR, -1));
   }
 
   void knowsQueries(Set<String> names) {

@@ -132,7 +132,12 @@ final class Front implements WebServer.Handler {
     }
     Call call =
         new Call(
-            exchange, path, query(exchange), caller, body, () -> stillMay(operation, exchange));
+            exchange,
+            path,
+            query(exchange, operation),
+            caller,
+            body,
+            () -> stillMay(operation, exchange));
     call.knowsQueries(operation.queryNames());
     if (operation.body() == null && body.length > 0) {
       throw Failure.badRequest("This request must not have a body");
@@ -167,7 +172,7 @@ final class Front implements WebServer.Handler {
     }
   }
 
-  private static Map<String, String> query(Exchange exchange) {
+  private static Map<String, String> query(Exchange exchange, Operation operation) {
     String raw = exchange.getRequestURI().getRawQuery();
     Map<String, String> query = new LinkedHashMap<>();
     if (raw == null || raw.isEmpty()) {
@@ -180,7 +185,9 @@ final class Front implements WebServer.Handler {
       int equals = part.indexOf('=');
       String name = decode(equals < 0 ? part : part.substring(0, equals));
       String value = equals < 0 ? "" : decode(part.substring(equals + 1));
-      if (query.put(name, value) != null) {
+      if (operation.repeats(name)) {
+        query.merge(name, value, (first, next) -> first + Call.SEPARATOR + next);
+      } else if (query.put(name, value) != null) {
         throw Failure.invalid(name, "appears twice in the query");
       }
     }

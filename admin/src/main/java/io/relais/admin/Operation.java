@@ -93,4 +93,9 @@ record Operation(
     queries.forEach(query -> names.add(query.name()));
     return Set.copyOf(names);
   }
+
+  /// Whether a parameter may appear several times.
+  boolean repeats(String name) {
+    return queries.stream().anyMatch(query -> query.name.equals(name) && query.type.isArray());
+  }
 }

@@ -16,6 +16,11 @@ sealed interface Place {
   /// The node that the caller chooses with `?node=`, or else this one.
   Place CHOSEN = new OfNode(call -> null);
 
+  /// All nodes, for a change that has no answer. It fails if a node is missing.
+  Place ALL = new OnAll();
+
+  record OnAll() implements Place {}
+
   /// The node to which a client is connected, or else this one.
   record OfClient(Function<Call, @Nullable String> clientId) implements Place {}
 

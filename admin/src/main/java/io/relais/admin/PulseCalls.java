@@ -7,11 +7,8 @@ import io.relais.api.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 
@@ -21,7 +18,6 @@ import tools.jackson.databind.node.ArrayNode;
 final class PulseCalls {
   private static final int NAMES_MAX = 20;
   private static final String USUAL = "messagesReceived,messagesSent";
-  private static final Pattern AGO = Pattern.compile("-(\\d{1,9})([smhd])");
 
   private final Pulse pulse;
   private final EventStream.Places places = new EventStream.Places(100, "streams are already open");
@@ -97,8 +93,9 @@ final class PulseCalls {
           "'%s' is none of %s".formatted(name, String.join(", ", pulse.names())));
     }
     Instant now = Instant.now();
-    Instant from = time("from", call.query("from"), now.minus(Duration.ofHours(1)), now, check);
-    Instant to = time("to", call.query("to"), now.plusSeconds(1), now, check);
+    Instant from =
+        Times.instant("from", call.query("from"), now.minus(Duration.ofHours(1)), now, check);
+    Instant to = Times.instant("to", call.query("to"), now.plusSeconds(1), now, check);
     check.require(!from.isAfter(to), "from", "is after 'to'");
     check.throwIfAny();
     List<History.Series> series = new ArrayList<>();
@@ -114,38 +111,6 @@ final class PulseCalls {
       series.add(new History.Series(name, points));
     }
     return new History(step, series, null);
-  }
-
-  private static Instant time(
-      String field, @Nullable String text, Instant standard, Instant now, Check check) {
-    if (text == null) {
-      return standard;
-    }
-    if (text.equals("now")) {
-      return now;
-    }
-    Matcher ago = AGO.matcher(text);
-    if (ago.matches()) {
-      long count = Long.parseLong(ago.group(1));
-      return now.minus(
-          switch (ago.group(2)) {
-            case "s" -> Duration.ofSeconds(count);
-            case "m" -> Duration.ofMinutes(count);
-            case "h" -> Duration.ofHours(count);
-            default -> Duration.ofDays(count);
-          });
-    }
-    try {
-      Instant at = Instant.parse(text);
-      check.require(
-          at.isAfter(Instant.EPOCH) && at.isBefore(Instant.parse("9999-12-31T00:00:00Z")),
-          field,
-          "is '" + text + "', which is out of range");
-      return check.isClean() ? at : standard;
-    } catch (DateTimeParseException e) {
-      check.require(false, field, "is '" + text + "'; write it like 2027-01-31T12:00:00Z or -10m");
-      return standard;
-    }
   }
 
   private @Nullable Object live(Call call) throws IOException, InterruptedException {

@@ -37,7 +37,7 @@ final class Inbound {
   private final Connection connection;
   private final PublishedTopics topics;
   private final PublishAcks acks;
-  private final int[] onTheWay = new int[3]; // to the store, which has not answered, by QoS
+  private final int[] onTheWay = new int[3]; // to the store of a single node, by QoS
 
   private @Nullable AckLevel asked; // by the PUBLISH at hand
   private @Nullable Route allowed; // by the policy, with this QoS and flag
@@ -264,7 +264,7 @@ final class Inbound {
   private void send(Delivery delivery, Route route, int packetId) {
     int qos = delivery.qos();
     ChosenMembers members = distributor.choose(route);
-    boolean survives = delivery.retain() || qos > 0 && route.durableQosMax() > 0;
+    boolean survives = delivery.retain() || route.isDurable(qos);
     boolean toStore = survives || qos == 2 && persistent; // the store remembers the packet ID
     boolean isComplete = true;
     if (paths == null) {
@@ -286,6 +286,9 @@ final class Inbound {
       store(delivery, route, members, isComplete && route.isEmpty(), owed);
       return;
     }
+    if (route.recorded()) {
+      loop.record(delivery.message());
+    }
     distributor.distribute(route, members, false);
     if (qos > 0) {
       acks.acknowledge(qos, packetId, reason(route.isEmpty()), asked, delivery.trace());
@@ -306,11 +309,13 @@ final class Inbound {
             clientId,
             session.epoch(),
             trackedId(owed),
-            members.served(services.store().node()));
+            members.served(services.store().node()),
+            route.arrivalMillis());
     Consumer<Outcome> stored =
         outcome -> {
-          onTheWay[qos]--;
-          if (paths != null) {
+          if (paths == null) {
+            onTheWay[qos]--;
+          } else {
             paths.onStored();
           }
           if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
@@ -321,7 +326,7 @@ final class Inbound {
           }
           onStored(outcome, message, unmatched, owed);
         };
-    onTheWay[qos]++;
+
     if (paths != null) {
       services
           .applied()
@@ -335,6 +340,7 @@ final class Inbound {
       if (qos < 2) {
         distributor.distribute(route, members, true);
       }
+      onTheWay[qos]++;
       loop.lane().submit(append, stored);
     }
     PublishTracing.queues(services, loop, route, owed.trace());

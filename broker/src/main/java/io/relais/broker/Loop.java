@@ -18,8 +18,10 @@ import io.relais.protocol.AckView;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.PublishView;
+import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
+import io.relais.storage.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -165,6 +167,19 @@ final class Loop {
 
   Counters counters() {
     return counters;
+  }
+
+  /// Adds a QoS 0 message to the matching streams. Nobody waits for that.
+  void record(Message message) {
+    Consumer<Outcome> stored =
+        outcome -> {
+          if (outcome instanceof Outcome.Refused refused) {
+            dropped(refused.cause(), null, message, 0);
+          }
+        };
+    if (!lane().offer(new Command.RecordMessage(message, System.currentTimeMillis()), stored)) {
+      dropped(DropReason.NOT_RECORDED, null, message, 0);
+    }
   }
 
   /// Counts a message that was not delivered.

@@ -71,9 +71,12 @@ public final class Messages {
               Route route = loop.routes().of(message.topic(), message.topicBytes());
               boolean keeps =
                   message.retain()
-                      || message.qos() > 0
-                          && (route.durableQosMax() > 0 || services.store().isShared());
+                      || route.isDurable(message.qos())
+                      || message.qos() > 0 && services.store().isShared();
               if (!keeps) {
+                if (route.recorded()) {
+                  loop.record(message);
+                }
                 loop.distributor().publish(message);
                 sent.complete(AckLevel.RECEIVED);
                 return;
@@ -86,7 +89,14 @@ public final class Messages {
   private void store(
       Loop loop, Message message, ChosenMembers chosen, CompletableFuture<AckLevel> sent) {
     boolean shared = services.store().isShared();
-    var append = new Command.Append(message, null, 0, 0, chosen.served(services.store().node()));
+    var append =
+        new Command.Append(
+            message,
+            null,
+            0,
+            0,
+            chosen.served(services.store().node()),
+            System.currentTimeMillis());
     Consumer<Outcome> answer =
         outcome -> {
           if (outcome instanceof Outcome.Appended stored) {

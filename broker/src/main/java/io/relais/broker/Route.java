@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nodes other nodes of the cluster with subscribers
 /// @param remoteGroups matching shared groups with members on other nodes
 /// @param durableQosMax the highest QoS of the matching durable subscriptions; -1: none
+/// @param recorded whether a stream of the store matches
 /// @param delayed the parsed topic if it starts with `$delayed/`; otherwise null
 /// @param refusal why clients may not publish to this topic; null: they may
 /// @param ackLevel the level of the rule for this topic; null: that of the listener
@@ -43,6 +44,7 @@ record Route(
     RemoteNode[] nodes,
     RemoteGroup[] remoteGroups,
     int durableQosMax,
+    boolean recorded,
     @Nullable DelayedTopic delayed,
     @Nullable Refusal refusal,
     @Nullable AckLevel ackLevel) {
@@ -66,6 +68,18 @@ record Route(
     return byLoop != transientByLoop;
   }
 
+  /// Whether the store keeps a message of this QoS, even if it is not retained, before it is
+  /// acknowledged.
+  boolean isDurable(int qos) {
+    return qos > 0 && (durableQosMax > 0 || recorded);
+  }
+
+  /// The time of a message in streams; 0: there are none. Only messages for a stream need the
+  /// clock.
+  long arrivalMillis() {
+    return recorded ? System.currentTimeMillis() : 0;
+  }
+
   /// Whether clients of other nodes subscribe to the topic.
   boolean hasOtherNodes() {
     return nodes.length > 0 || remoteGroups.length > 0;
@@ -84,7 +98,7 @@ record Route(
   }
 
   boolean isEmpty() {
-    return groups.length == 0 && !hasOtherNodes() && durableQosMax < 0 && !hasLists();
+    return groups.length == 0 && !hasOtherNodes() && durableQosMax < 0 && !recorded && !hasLists();
   }
 
   /// Whether anybody would get a QoS 0 message.

@@ -114,6 +114,7 @@ final class Router {
         nodes(leaves),
         remoteGroups,
         durableQosMax,
+        durable.hasStream(topic),
         DelayedTopic.parse(topic),
         refusal(topic),
         ackLevel);

@@ -171,7 +171,7 @@ public final class ClusterNode {
       var opened =
           new ClusterControl(settings, members, peers, Objects.requireNonNull(log), requests);
       control = opened;
-      isDiskFull = order::isOwnDiskFull;
+      isDiskFull = order.space()::isFull;
       if (asking.getState() == Thread.State.NEW) {
         asking.start();
       }

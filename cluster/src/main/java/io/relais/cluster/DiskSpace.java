@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// quarter more than the reserve. So acknowledgements and deletions always have room, and no write
 /// fails because the disk is full.
 ///
-/// Owner: the applier. Any thread may call [#isFull()].
+/// Owner: the applier. Any thread may call [#isFull] and [#spareBytes].
 final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
   static final Outcome FULL =
@@ -27,7 +27,7 @@ final class DiskSpace {
 
   private final Tables tables;
   private final long reserveBytes;
-  private long usable; // as of the last look
+  private volatile long usable; // as of the last look
   private long taken; // since then
   private long lookedAt;
   private long reclaimedAt;
@@ -42,6 +42,11 @@ final class DiskSpace {
   /// Any thread.
   boolean isFull() {
     return full;
+  }
+
+  /// What is free beyond the reserve. Any thread.
+  long spareBytes() {
+    return Math.max(0, usable - reserveBytes);
   }
 
   /// Counts what a command stores, and says whether there is room for it. If a disk is nearly full,

@@ -6,6 +6,7 @@ import io.relais.storage.KeptState;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
 import io.relais.storage.State.RetainedPage;
+import io.relais.storage.StreamBlock;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,6 +29,16 @@ public interface Lane {
   /// Submits a command without a waiting client. It causes no sync. Its outcome comes with the next
   /// sync, perhaps after those of later commands.
   void submitLater(Command command, Consumer<Outcome> outcome);
+
+  /// Like [#submitLater], for a message that must not slow anybody down. It does not count for
+  /// [#isCongested].
+  ///
+  /// @return false if too many of these are waiting. Nothing was submitted then
+  boolean offer(Command.RecordMessage command, Consumer<Outcome> outcome);
+
+  /// Reads a page of a stream. It has only messages that survive a power cut, so no offset is ever
+  /// seen with two different messages.
+  void readStream(long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page);
 
   /// Reads a page of a queue. On a single node, it includes everything that was submitted before.
   /// In a cluster, earlier commands may still be on their way.

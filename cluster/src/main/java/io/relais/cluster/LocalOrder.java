@@ -50,6 +50,7 @@ final class LocalOrder implements Order {
     this.requests = requests;
     this.space = new DiskSpace(own.tables, reserveBytes);
     this.incarnation = state.incarnation(node) + 1;
+    state.beginBatch(System.currentTimeMillis());
     apply(new Command.NodeUp(node, incarnation));
     state.commit(System.currentTimeMillis());
     disownAll(node);
@@ -137,6 +138,7 @@ final class LocalOrder implements Order {
   /// batch.
   private void apply(ArrayDeque<Request> batch, long now) {
     long before = state.position();
+    state.beginBatch(System.currentTimeMillis());
     boolean awaited = own.applyWhatIsDue(now);
     List<Request> applied = new ArrayList<>(batch.size());
     while (!batch.isEmpty() && state.publishedBytes() <= 2 * BATCH_BYTES) { // due ones leave room
@@ -174,6 +176,11 @@ final class LocalOrder implements Order {
   @Override
   public boolean isDiskFull() {
     return space.isFull();
+  }
+
+  @Override
+  public DiskSpace space() {
+    return space;
   }
 
   @Override

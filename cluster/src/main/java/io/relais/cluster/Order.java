@@ -27,6 +27,9 @@ interface Order {
   /// See [Store#isDiskFull]. Any thread.
   boolean isDiskFull();
 
+  /// The disk of this node. Any thread.
+  DiskSpace space();
+
   /// See [Store#silentMillis]. Any thread.
   long silentMillis();
 

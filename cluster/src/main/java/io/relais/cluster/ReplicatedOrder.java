@@ -542,6 +542,7 @@ final class ReplicatedOrder implements Order {
     boolean isRepeated = ((Outcome.Begun) state.apply(entry.begin(), now)).repeated();
     if (!isRepeated) {
       own.effects.onEntry(entry.begin().node(), isOwn);
+      state.beginBatch(entry.wallMillis());
       own.applyWhatIsDue(state.logTimeMillis());
       apply(entry.commands(), now, isOwn ? waiting : null);
     }
@@ -639,9 +640,9 @@ final class ReplicatedOrder implements Order {
     return space.isFull() || isDiskFullElsewhere();
   }
 
-  /// Any thread.
-  boolean isOwnDiskFull() {
-    return space.isFull();
+  @Override
+  public DiskSpace space() {
+    return space;
   }
 
   private boolean isDiskFullElsewhere() {

@@ -7,6 +7,7 @@ import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
 import io.relais.storage.State;
 import io.relais.storage.State.RetainedPage;
+import io.relais.storage.StreamBlock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -26,14 +27,17 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: each lane belongs to its loop, the rest to the applier. Limits: if more than
 /// [#CONGESTED_AT] requests or [#CONGESTED_BYTES] are waiting, loops stop reading from publishers.
+/// Offered messages have their own limit, [#OFFERED_BYTES_MAX].
 final class Requests {
   private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
   private static final int CONGESTED_AT = 50_000;
   private static final long CONGESTED_BYTES = 16 << 20;
+  private static final long OFFERED_BYTES_MAX = 32 << 20;
 
   private final ConcurrentLinkedQueue<List<Request>> arrived = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong waitingBytes = new AtomicLong();
+  private final AtomicLong offeredBytes = new AtomicLong();
   private final List<LoopLane> answered = new ArrayList<>(); // the applier's
   private volatile @Nullable Thread applier;
 
@@ -73,12 +77,24 @@ final class Requests {
 
   /// Removes requests from the number of waiting ones.
   void onApplied(Collection<Request> applied) {
+    count(applied, -1);
+  }
+
+  private void count(Collection<Request> requests, int sign) {
+    int count = 0;
     long bytes = 0;
-    for (Request request : applied) {
-      bytes += request.bytes();
+    long offered = 0;
+    for (Request request : requests) {
+      if (request instanceof Submission one && one.command instanceof Command.RecordMessage) {
+        offered += request.bytes();
+      } else {
+        count++;
+        bytes += request.bytes();
+      }
     }
-    waiting.addAndGet(-applied.size());
-    waitingBytes.addAndGet(-bytes);
+    waiting.addAndGet(sign * count);
+    waitingBytes.addAndGet(sign * bytes);
+    offeredBytes.addAndGet(sign * offered);
   }
 
   /// Returns requests with their answers, with one task for each loop. Clears the list.
@@ -169,6 +185,7 @@ final class Requests {
     int bytes() {
       return switch (command) {
         case Command.Append append -> append.message().bytes();
+        case Command.RecordMessage recorded -> recorded.message().bytes();
         case Command.Delay delay -> delay.message().bytes();
         case Command.Claim claim -> claim.will() == null ? 0 : claim.will().message().bytes();
         default -> 0;
@@ -183,6 +200,7 @@ final class Requests {
     private final Function<? super State, T> question;
     private final Consumer<T> listener;
     final boolean isImmediate;
+    private boolean needsSync;
     private @Nullable T found;
 
     private Read(
@@ -203,7 +221,7 @@ final class Requests {
 
     @Override
     boolean isAwaited() {
-      return false;
+      return needsSync;
     }
 
     @Override
@@ -215,6 +233,7 @@ final class Requests {
   final class LoopLane implements Lane {
     private final Executor loop;
     private List<Request> gathered = new ArrayList<>(); // in this turn; the loop's
+    private long offeredInTurn; // bytes; the loop's
     private @Nullable List<Request> answers; // of this batch; the applier's
 
     LoopLane(Executor loop) {
@@ -236,6 +255,24 @@ final class Requests {
     @Override
     public void submitLater(Command command, Consumer<Outcome> outcome) {
       gathered.add(new Submission(this, command, outcome, false));
+    }
+
+    @Override
+    public boolean offer(Command.RecordMessage command, Consumer<Outcome> outcome) {
+      if (offeredBytes.get() + offeredInTurn > OFFERED_BYTES_MAX) {
+        return false;
+      }
+      offeredInTurn += command.message().bytes();
+      submitLater(command, outcome);
+      return true;
+    }
+
+    @Override
+    public void readStream(
+        long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
+      var read = new Read<>(this, true, state -> state.readStream(stream, from, bytesMax), page);
+      read.needsSync = true;
+      gathered.add(read);
     }
 
     @Override
@@ -290,12 +327,8 @@ final class Requests {
       }
       List<Request> batch = gathered;
       gathered = new ArrayList<>();
-      long bytes = 0;
-      for (Request request : batch) {
-        bytes += request.bytes();
-      }
-      waiting.addAndGet(batch.size());
-      waitingBytes.addAndGet(bytes);
+      count(batch, 1);
+      offeredInTurn = 0;
       arrived.add(batch);
       wake();
     }

@@ -8,6 +8,7 @@ import io.relais.storage.DurableSubscriptions;
 import io.relais.storage.Effects;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
+import io.relais.storage.Streams;
 import io.relais.storage.Users;
 import io.relais.storage.table.StoreFailure;
 import io.relais.storage.table.Tables;
@@ -226,6 +227,11 @@ public final class Store implements AutoCloseable {
     return own.state.clientIds();
   }
 
+  /// Any thread.
+  public Streams streams() {
+    return own.state.streams();
+  }
+
   public StateSizes sizes() {
     return own.state.sizes();
   }
@@ -250,6 +256,11 @@ public final class Store implements AutoCloseable {
   /// Whether messages are refused because the disk is nearly full. Any thread.
   public boolean isDiskFull() {
     return order.isDiskFull();
+  }
+
+  /// How much more the disk of this node can take before messages are refused. Any thread.
+  public long spareBytes() {
+    return order.space().spareBytes();
   }
 
   /// The clock for all expiries, in milliseconds. It starts with the system time, but does not

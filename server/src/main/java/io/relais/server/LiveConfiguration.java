@@ -25,6 +25,7 @@ import io.relais.server.config.Stored;
 import io.relais.server.log.StderrLog;
 import io.relais.storage.Command;
 import io.relais.storage.StoreLimits;
+import io.relais.telemetry.Telemetry;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ final class LiveConfiguration implements RunningConfiguration {
   private final AuthenticationSources sources;
   private final Authorization authorization;
   private final Rewriting rewriting;
+  private final Telemetry telemetry;
   private Loaded wanted;
   private Stored stored;
   private @Nullable String unfit;
@@ -72,7 +74,8 @@ final class LiveConfiguration implements RunningConfiguration {
       Broker broker,
       Listeners listeners,
       Authorization authorization,
-      Rewriting rewriting) {
+      Rewriting rewriting,
+      Telemetry telemetry) {
     this.start = beginning.loaded();
     this.wanted = start;
     this.stored = beginning.stored();
@@ -83,6 +86,7 @@ final class LiveConfiguration implements RunningConfiguration {
     this.sources = beginning.sources();
     this.authorization = authorization;
     this.rewriting = rewriting;
+    this.telemetry = telemetry;
   }
 
   // ---- current values
@@ -363,6 +367,7 @@ final class LiveConfiguration implements RunningConfiguration {
     broker.change(Settings.broker(to));
     authorization.change(Settings.rules(to), rulesOrigin(next));
     rewriting.change(Settings.rewrites(to), rewriteOrigin(next));
+    telemetry.change(Settings.telemetry(to));
     if (!from.metrics().slowSubscribers().equals(to.metrics().slowSubscribers())) {
       broker.administration().measurements().setSlowLimits(Watched.slow(to));
     }

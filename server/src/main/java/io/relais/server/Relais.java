@@ -27,6 +27,8 @@ import io.relais.server.config.StoreKind;
 import io.relais.server.config.TlsConfiguration;
 import io.relais.server.config.UsernameFrom;
 import io.relais.storage.Command;
+import io.relais.storage.DataDirectory;
+import io.relais.telemetry.Telemetry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -70,6 +72,7 @@ public final class Relais implements AutoCloseable {
   }
 
   private final Broker broker;
+  private final @Nullable Telemetry telemetry;
   private final @Nullable AdminServer admin;
   private final List<AutoCloseable> closedAfter;
   private final Listeners listeners;
@@ -78,12 +81,14 @@ public final class Relais implements AutoCloseable {
 
   private Relais(
       Broker broker,
+      @Nullable Telemetry telemetry,
       @Nullable AdminServer admin,
       List<AutoCloseable> closedAfter,
       Listeners listeners,
       @Nullable LiveConfiguration configuration,
       boolean apiSecure) {
     this.broker = broker;
+    this.telemetry = telemetry;
     this.admin = admin;
     this.closedAfter = List.copyOf(closedAfter);
     this.listeners = listeners;
@@ -151,6 +156,7 @@ public final class Relais implements AutoCloseable {
     var listeners = new Listeners(broker);
     ClusterControl control = store.control();
     LiveConfiguration live = null;
+    Telemetry telemetry = null;
     AdminServer admin = null;
     try {
       Authorization authorization =
@@ -167,7 +173,14 @@ public final class Relais implements AutoCloseable {
       if (extensions.policy() != Policy.OPEN) {
         broker.administration().access().setPolicy(extensions.policy());
       }
-      live = new LiveConfiguration(beginning, onDisk, broker, listeners, authorization, rewriting);
+      telemetry =
+          Telemetry.start(
+              store,
+              onDisk ? configuration.data().resolve(DataDirectory.HISTORY) : null,
+              Settings.telemetry(configuration));
+      live =
+          new LiveConfiguration(
+              beginning, onDisk, broker, listeners, authorization, rewriting, telemetry);
       admin =
           new AdminServer(
               adminSettings(loaded, onDisk, version, listeners, live),
@@ -176,7 +189,8 @@ public final class Relais implements AutoCloseable {
               signIns,
               authorization,
               rewriting,
-              webhooks);
+              webhooks,
+              telemetry);
       for (Webhook one : webhooks) {
         one.start(broker.administration().messages()::tap);
       }
@@ -185,7 +199,7 @@ public final class Relais implements AutoCloseable {
       }
       listeners.follow(configuration, configuration);
     } catch (IOException | RuntimeException e) {
-      new Relais(broker, admin, closedAfter, listeners, live, false).close();
+      new Relais(broker, telemetry, admin, closedAfter, listeners, live, false).close();
       throw e;
     }
     ClusterConfiguration cluster = configuration.cluster();
@@ -204,7 +218,13 @@ public final class Relais implements AutoCloseable {
     Thread memory = MemoryReturn.start(broker.administration().measurements());
     closedAfter.add(memory::interrupt);
     return new Relais(
-        broker, admin, closedAfter, listeners, live, configuration.admin().tls() != null);
+        broker,
+        telemetry,
+        admin,
+        closedAfter,
+        listeners,
+        live,
+        configuration.admin().tls() != null);
   }
 
   /// Warns that nobody can connect to a listener until there are users.
@@ -318,6 +338,9 @@ public final class Relais implements AutoCloseable {
     broker.administration().documentChanges().close();
     if (admin != null) {
       admin.close();
+    }
+    if (telemetry != null) {
+      telemetry.close();
     }
     broker.close();
     closeAll(closedAfter);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: one thread, while nothing is written.
 final class CheckedTables {
-  private static final String TABLES = "abcdeghiklmnopqrsuwxy"; // in their order
+  private static final String TABLES = "abcdeghiklmnopqrstuvwxy"; // in their order
 
   private final Tables tables;
   private final StoreCheck.Findings found;

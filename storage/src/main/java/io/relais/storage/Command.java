@@ -112,9 +112,24 @@ public sealed interface Command {
   /// @param clientId the publisher; null: the broker itself
   /// @param receivedId the packet ID of a QoS 2 message from a persistent session; 0: none
   /// @param served the shared groups that the publisher's node knows, and how each gets the message
+  /// @param arrivalMillis by the system clock, for streams; 0: the time of the batch
   record Append(
-      Message message, @Nullable String clientId, long epoch, int receivedId, List<Served> served)
-      implements Command {}
+      Message message,
+      @Nullable String clientId,
+      long epoch,
+      int receivedId,
+      List<Served> served,
+      long arrivalMillis)
+      implements Command {
+    public Append(
+        Message message,
+        @Nullable String clientId,
+        long epoch,
+        int receivedId,
+        List<Served> served) {
+      this(message, clientId, epoch, receivedId, served, 0);
+    }
+  }
 
   /// @param node the node with the chosen member, or [#BY_QUEUE]
   record Served(SubscriptionFilter group, String node) {
@@ -235,6 +250,31 @@ public sealed interface Command {
   }
 
   record DropDocument(String collection, String id) implements Command {}
+
+  /// Replaces the streams that a node wants. A stream exists, and has a follower, as long as any
+  /// node wants that. So a node with an older configuration deletes no backlog.
+  record WantStreams(String node, List<WantedStream> streams) implements Command {}
+
+  /// @param id for the stream if it is new: a positive random number
+  record WantedStream(String name, long id, String filter, List<String> followers) {}
+
+  /// Adds a message to the matching streams, and to nothing else. [Append] does that too.
+  ///
+  /// @param arrivalMillis by the system clock
+  record RecordMessage(Message message, long arrivalMillis) implements Command {}
+
+  /// A follower has finished with the messages below an offset. The other numbers are added to
+  /// those of its [StreamState.Position].
+  record Followed(
+      long stream, String follower, long offset, long unread, long written, long rejected)
+      implements Command {}
+
+  /// Deletes messages that all followers have passed, and those beyond the limits. If there are
+  /// many, it deletes only some.
+  ///
+  /// @param bytesMax for all streams together. It also applies to later messages
+  /// @param oldestMillis older messages are deleted, in log time
+  record TrimStreams(long bytesMax, long oldestMillis) implements Command {}
 
   /// Does what is due. Refused if it has changed since it was scheduled.
   record Fire(Due due) implements Command {}

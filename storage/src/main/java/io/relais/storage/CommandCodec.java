@@ -47,12 +47,17 @@ public final class CommandCodec {
   private static final int PUT_DOCUMENT = 27;
   private static final int DROP_DOCUMENT = 28;
   private static final int BEGIN_BATCH = 29;
+  private static final int WANT_STREAMS = 30;
+  private static final int RECORD_MESSAGE = 31;
+  private static final int FOLLOWED = 32;
+  private static final int TRIM_STREAMS = 33;
 
   // The flags of an APPEND. Most messages have a publisher and nothing else.
   private static final int BY_PUBLISHER = 1; // its client is the publisher of the message
   private static final int BY_OTHER = 2;
   private static final int HAS_ID = 4;
   private static final int HAS_SERVED = 8;
+  private static final int HAS_ARRIVAL = 16;
 
   private CommandCodec() {}
 
@@ -156,6 +161,22 @@ public final class CommandCodec {
               .u1(c.isNew() ? 1 : 0)
               .sized(c.content());
       case Command.DropDocument c -> to.u1(DROP_DOCUMENT).sized(c.collection()).sized(c.id());
+      case Command.WantStreams c ->
+          list(to.u1(WANT_STREAMS).sized(c.node()), c.streams(), CommandCodec::wantedStream);
+      case Command.RecordMessage c -> {
+        Records.writeMessage(to.u1(RECORD_MESSAGE), c.message());
+        to.variable(c.arrivalMillis());
+      }
+      case Command.Followed c ->
+          to.u1(FOLLOWED)
+              .u8(c.stream())
+              .sized(c.follower())
+              .variable(c.offset())
+              .variable(c.unread())
+              .variable(c.written())
+              .variable(c.rejected());
+      case Command.TrimStreams c ->
+          to.u1(TRIM_STREAMS).variable(c.bytesMax()).variable(c.oldestMillis());
       case Command.Fire _, Command.Sweep _ ->
           throw new IllegalArgumentException("Every node derives this by itself: " + command);
     }
@@ -210,6 +231,18 @@ public final class CommandCodec {
         yield new Command.Delay(
             Records.readMessage(from), dueAtMillis, clientId, epoch, receivedId);
       }
+      case WANT_STREAMS ->
+          new Command.WantStreams(from.string(), list(from, CommandCodec::wantedStream));
+      case RECORD_MESSAGE -> new Command.RecordMessage(Records.readMessage(from), from.variable());
+      case FOLLOWED ->
+          new Command.Followed(
+              from.u8(),
+              from.string(),
+              from.variable(),
+              from.variable(),
+              from.variable(),
+              from.variable());
+      case TRIM_STREAMS -> new Command.TrimStreams(from.variable(), from.variable());
       case DROP_DELAYED -> new Command.DropDelayed(from.variable());
       case PUBREL_RECEIVED ->
           new Command.PubrelReceived(from.string(), from.variable(), from.variableInt());
@@ -246,7 +279,8 @@ public final class CommandCodec {
     to.u1(
         (isPublisher ? BY_PUBLISHER : by != null ? BY_OTHER : 0)
             | (c.receivedId() != 0 ? HAS_ID : 0)
-            | (c.served().isEmpty() ? 0 : HAS_SERVED));
+            | (c.served().isEmpty() ? 0 : HAS_SERVED)
+            | (c.arrivalMillis() == 0 ? 0 : HAS_ARRIVAL));
     Records.writeMessage(to, c.message());
     to.variable(c.epoch());
     if (by != null && !isPublisher) {
@@ -263,6 +297,9 @@ public final class CommandCodec {
             filter(writer, served.group());
             writer.sized(served.node());
           });
+    }
+    if (c.arrivalMillis() != 0) {
+      to.variable(c.arrivalMillis());
     }
   }
 
@@ -282,7 +319,8 @@ public final class CommandCodec {
         receivedId,
         (flags & HAS_SERVED) != 0
             ? list(from, reader -> new Command.Served(group(reader), reader.string()))
-            : List.of());
+            : List.of(),
+        (flags & HAS_ARRIVAL) != 0 ? from.variable() : 0);
   }
 
   private static void claim(ByteWriter to, Command.Claim c) {
@@ -320,6 +358,16 @@ public final class CommandCodec {
   }
 
   // ---- fields
+
+  private static void wantedStream(ByteWriter to, Command.WantedStream stream) {
+    to.sized(stream.name()).u8(stream.id()).sized(stream.filter());
+    list(to, stream.followers(), ByteWriter::sized);
+  }
+
+  private static Command.WantedStream wantedStream(ByteReader from) {
+    return new Command.WantedStream(
+        from.string(), from.u8(), from.string(), list(from, ByteReader::string));
+  }
 
   private static void subscription(ByteWriter to, StoredSubscription subscription) {
     filter(to, subscription.filter());

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the caller that opened it, who must close it after the tables.
 public final class DataDirectory implements AutoCloseable {
   /// The version of the data on disk, see docs/store.md.
-  public static final int FORMAT = 4;
+  public static final int FORMAT = 5;
 
   private static final String FORMAT_PREFIX = "relais store format ";
   private static final int FORMAT_BYTES_MAX = 200;
@@ -37,6 +37,9 @@ public final class DataDirectory implements AutoCloseable {
   /// The folder in which a backup is created.
   public static final String BACKUP = "backup";
 
+  /// The folder of the telemetry history.
+  public static final String HISTORY = "history";
+
   private static final Set<String> OURS =
       Set.of(
           LOCK,
@@ -45,6 +48,7 @@ public final class DataDirectory implements AutoCloseable {
           "state",
           BACKUP,
           "traces",
+          HISTORY,
           "admin-password",
           "log",
           "checkpoints",

@@ -11,6 +11,7 @@ public enum DropReason {
   NOT_AUTHORIZED("not-authorized"),
   NO_MEMBER("no-member"),
   NODE_BEHIND("node-behind"),
+  NOT_RECORDED("not-recorded"),
   SESSION_ENDED("session-ended");
 
   private final String label;

@@ -8,16 +8,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The subscriptions of all persistent sessions. For each message, the applier finds the sessions
-/// and shared groups that need it in their queues. Loops only ask whether there are any ([#qosMax],
-/// [#hasQueue]).
+/// The subscriptions of all persistent sessions, and the filters of streams. For each message, the
+/// applier finds the sessions and shared groups that need it in their queues. Loops only ask
+/// whether there are any ([#qosMax], [#hasQueue]).
 ///
-/// Owner: the applier. Any thread reads the tree, and `qosMax` and `queues` of a leaf.
+/// Owner: the applier. Any thread reads the tree, and `qosMax`, `queues` and `streams` of a leaf.
 public final class DurableSubscriptions {
   private static final int CACHED_TOPICS_MAX = 10_000;
   private static final int CACHED_SIZE_MAX = 1_024; // characters of a topic, and what matches it
@@ -28,9 +30,10 @@ public final class DurableSubscriptions {
     @Nullable StoredSubscription exclusive;
     final Map<String, SharedQueue> queues = new ConcurrentHashMap<>(1); // by group
     volatile int qosMax = -1;
+    volatile List<StoredStream> streams = List.of();
 
     boolean isEmpty() {
-      return byClient.isEmpty() && exclusive == null && queues.isEmpty();
+      return byClient.isEmpty() && exclusive == null && queues.isEmpty() && streams.isEmpty();
     }
 
     /// Any thread may call it, since it only reads sizes.
@@ -78,8 +81,9 @@ public final class DurableSubscriptions {
   private final TopicTree<Leaf> tree = new TopicTree<>();
   private final Map<String, List<Leaf>> cached = new HashMap<>();
   private long cachedVersion;
+  private final AtomicInteger streamCount = new AtomicInteger();
 
-  /// Changes whenever [#qosMax] may return something else.
+  /// Changes whenever [#qosMax] or [#hasStream] may return something else.
   public long version() {
     return tree.version();
   }
@@ -155,6 +159,51 @@ public final class DurableSubscriptions {
       tree.remove(filter);
     } else {
       leaf.qosMax = qosMax(leaf);
+      tree.put(filter, leaf);
+    }
+  }
+
+  /// Whether a stream matches a topic. Any thread.
+  public boolean hasStream(String topic) {
+    if (streamCount.get() == 0) {
+      return false;
+    }
+    boolean[] found = {false};
+    tree.match(topic, leaf -> found[0] |= !leaf.streams.isEmpty());
+    return found[0];
+  }
+
+  List<StoredStream> streams(String topic) {
+    List<StoredStream> found = List.of();
+    for (Leaf leaf : leaves(topic)) {
+      found = joined(found, leaf.streams);
+    }
+    return found;
+  }
+
+  private static List<StoredStream> joined(List<StoredStream> one, List<StoredStream> other) {
+    if (one.isEmpty() || other.isEmpty()) {
+      return one.isEmpty() ? other : one;
+    }
+    List<StoredStream> both = new ArrayList<>(one);
+    both.addAll(other);
+    return both;
+  }
+
+  void put(StoredStream stream) {
+    Leaf leaf = Objects.requireNonNullElseGet(tree.get(stream.filter), Leaf::new);
+    leaf.streams = joined(leaf.streams, List.of(stream));
+    streamCount.incrementAndGet();
+    tree.put(stream.filter, leaf); // changes the version
+  }
+
+  void remove(String filter, StoredStream stream) {
+    Leaf leaf = requireNonNull(tree.get(filter));
+    leaf.streams = leaf.streams.stream().filter(one -> one != stream).toList();
+    streamCount.decrementAndGet();
+    if (leaf.isEmpty()) {
+      tree.remove(filter);
+    } else {
       tree.put(filter, leaf);
     }
   }

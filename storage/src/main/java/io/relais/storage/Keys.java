@@ -29,6 +29,8 @@ final class Keys {
   static final char RETAINED = 'r'; // topic -> message
   static final char DELAYED = 'y'; // number -> time, message
   static final char DUE = 'd'; // time, number -> what is due
+  static final char STREAM = 't'; // stream -> name, filter, offsets, followers
+  static final char BLOCK = 'v'; // stream, offset after the block, log time, bytes -> messages
 
   private Keys() {}
 

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Stores messages in the queues of all matching sessions and shared groups, and as retained
-/// messages. If a limit is reached, it drops older messages. Also removes messages after clients
-/// have acknowledged them.
+/// Stores messages in the queues of all matching sessions and shared groups, in streams, and as
+/// retained messages. If a limit is reached, it drops older messages. Also removes messages after
+/// clients have acknowledged them.
 ///
 /// Owner: the applier.
 final class Messages {
@@ -21,6 +21,7 @@ final class Messages {
   private final RetainedMessages retained;
   private final Sessions sessions;
   private final DurableSubscriptions subscriptions;
+  private final Streams streams;
   private final Effects effects;
   private long publishedBytes;
 
@@ -31,6 +32,7 @@ final class Messages {
       RetainedMessages retained,
       Sessions sessions,
       DurableSubscriptions subscriptions,
+      Streams streams,
       Effects effects) {
     this.usage = usage;
     this.pool = pool;
@@ -38,6 +40,7 @@ final class Messages {
     this.retained = retained;
     this.sessions = sessions;
     this.subscriptions = subscriptions;
+    this.streams = streams;
     this.effects = effects;
   }
 
@@ -49,12 +52,12 @@ final class Messages {
       return Sessions.moved(c.clientId());
     }
     if (publisher == null || c.receivedId() == 0) {
-      return keep(c.message(), c.served());
+      return keep(c.message(), c.served(), c.arrivalMillis());
     }
     if (publisher.hasReceived(c.receivedId())) {
       return Outcome.Appended.DUPLICATE; // [MQTT-4.3.3-10]
     }
-    Outcome outcome = keep(c.message(), c.served());
+    Outcome outcome = keep(c.message(), c.served(), c.arrivalMillis());
     if (outcome instanceof Outcome.Appended) {
       sessions.receive(publisher, c.receivedId());
     }
@@ -65,7 +68,7 @@ final class Messages {
   /// everybody else.
   void publish(Message message) {
     publishedBytes += message.bytes();
-    Outcome outcome = keep(message, List.of());
+    Outcome outcome = keep(message, List.of(), 0);
     if (outcome instanceof Outcome.Refused refused) {
       effects.dropped("", message, refused.cause());
     }
@@ -88,7 +91,7 @@ final class Messages {
   // ---- one message
 
   /// @param served shared groups with a chosen member do not get the message in their queue
-  private Outcome keep(Message message, List<Command.Served> served) {
+  private Outcome keep(Message message, List<Command.Served> served, long arrivalMillis) {
     List<Match> matches = subscriptions.match(message);
     List<SharedQueue> groups =
         message.qos() == 0 ? List.of() : without(served, subscriptions.queues(message.topic()));
@@ -138,6 +141,7 @@ final class Messages {
       queues.add(group.queue, entry, pooledId);
       effects.offered(group.filter, entry);
     }
+    streams.add(message, arrivalMillis);
     return new Outcome.Appended(queued, false, filters(groups));
   }
 

@@ -67,6 +67,7 @@ final class RecordCheck {
     tables.each(Keys.RETAINED, "retained message", this::retained);
     tables.each(Keys.DELAYED, "delayed message", this::delayed);
     tables.each(Keys.DUE, "due", this::due);
+    new StreamCheck(tables).run();
     tables.attempt("the references to messages", this::references);
     sums();
   }

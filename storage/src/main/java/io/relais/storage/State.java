@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// stored as safely as the [Tables] can.
 ///
 /// Owner: the applier's thread. Any thread may call [#hasSession], [#clientIds], [#durable],
-/// [#users], [#documents] and [#sizes]. Limits: [StoreLimits], set by a command.
+/// [#users], [#documents], [#streams] and [#sizes]. Limits: [StoreLimits], set by a command.
 public final class State implements KeptState, AutoCloseable {
   private final Tables tables;
   private final Batch batch;
@@ -33,6 +33,7 @@ public final class State implements KeptState, AutoCloseable {
   private final Wills wills;
   private final DurableSubscriptions durable = new DurableSubscriptions();
   private final ExclusiveFilters exclusive;
+  private final Streams streams;
   private final Messages messages;
   private final DelayedMessages delayed;
   private final SharedQueues sharedQueues;
@@ -56,7 +57,8 @@ public final class State implements KeptState, AutoCloseable {
     sessions = new Sessions(batch, usage);
     wills = new Wills(batch, usage);
     exclusive = new ExclusiveFilters(batch, usage);
-    messages = new Messages(usage, pool, queues, retained, sessions, durable, effects);
+    streams = new Streams(batch, progress, durable);
+    messages = new Messages(usage, pool, queues, retained, sessions, durable, streams, effects);
     delayed = new DelayedMessages(batch, progress, usage, schedule, sessions, messages);
     sharedQueues = new SharedQueues(batch, progress, queues, sessions, durable, effects);
     subscriptions =
@@ -104,6 +106,7 @@ public final class State implements KeptState, AutoCloseable {
     users.restore(from);
     documents.restore(from);
     exclusive.restore(from);
+    streams.restore(from);
     Map<Long, Queue> found = queues.restore(from, meta.queuedMessages());
     sessions.restore(from, found);
     sharedQueues.restore(from, found);
@@ -112,6 +115,11 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   // ---- commands
+
+  /// Sets the time that wills and delayed messages of the next commands have in streams.
+  public void beginBatch(long wallClockMillis) {
+    streams.beginBatch(wallClockMillis);
+  }
 
   /// Applies one command.
   ///
@@ -169,6 +177,13 @@ public final class State implements KeptState, AutoCloseable {
       case Command.DropUser c -> users.drop(c);
       case Command.PutDocument c -> documents.put(c);
       case Command.DropDocument c -> documents.drop(c);
+      case Command.WantStreams c -> streams.want(c);
+      case Command.RecordMessage c -> {
+        streams.add(c.message(), c.arrivalMillis());
+        yield Outcome.DONE;
+      }
+      case Command.Followed c -> streams.onFollowed(c);
+      case Command.TrimStreams c -> streams.trim(c);
       case Command.Fire c -> new Outcome.Found(fire(c.due()));
       case Command.Sweep c -> {
         queues.sweep();
@@ -202,7 +217,9 @@ public final class State implements KeptState, AutoCloseable {
 
   private void endBatch(long wallClockMillis, boolean sync) {
     wallMillis = wallClockMillis;
+    streams.endBatch();
     write(sync);
+    streams.publish();
     messages.onBatchEnded();
     publishSizes();
   }
@@ -210,6 +227,7 @@ public final class State implements KeptState, AutoCloseable {
   private void write(boolean sync) {
     pool.flush();
     queues.flush();
+    streams.flush();
     batch.write(sync, meta().numbers());
     wills.onWritten();
     delayed.onWritten();
@@ -353,6 +371,10 @@ public final class State implements KeptState, AutoCloseable {
     return documents;
   }
 
+  public Streams streams() {
+    return streams;
+  }
+
   public StateSizes sizes() {
     return sizes;
   }
@@ -373,6 +395,11 @@ public final class State implements KeptState, AutoCloseable {
   public List<QueueEntry> readQueue(String clientId, long from, int entriesMax, long bytesMax) {
     StoredSession session = session(clientId);
     return session == null ? List.of() : queues.read(session.queue, from, entriesMax, bytesMax);
+  }
+
+  /// Reads a page of a stream, starting with the block that has an offset.
+  public List<StreamBlock> readStream(long stream, long from, long bytesMax) {
+    return streams.read(stream, from, bytesMax);
   }
 
   /// Reads a page of a shared queue.

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Passes on everything that tables hold, item by item. Garbage is left out, and so are the limits,
-/// which a node sets when it starts.
+/// which a node sets when it starts. Streams are left out too.
 ///
 /// Owner: one thread, while nothing is written. Limits: one session or entry at a time is in
 /// memory, besides the numbers of ended queues and what [PoolReferences] needs.

@@ -49,6 +49,12 @@ class CommandCodecTest {
         new Command.EndShared(filter, 4, Long.MAX_VALUE),
         new Command.Delay(MESSAGE, 1_000, "c", 9, 1),
         new Command.DropDelayed(5),
+        new Command.Append(MESSAGE, "c", 9, 0, List.of(), 1_800_000_000_000L),
+        new Command.WantStreams(
+            "n1", List.of(new Command.WantedStream("s", 7, "t/#", List.of("a", "b")))),
+        new Command.RecordMessage(MESSAGE, 12),
+        new Command.Followed(7, "a", 4, 3, 2, 1),
+        new Command.TrimStreams(1_000, 5),
         new Command.PubrelReceived("c", -1, 5),
         new Command.PubrecReceived("c", 9, 5),
         new Command.Acknowledge("c", 9, new long[] {5, 6}),

@@ -53,6 +53,7 @@ public enum Counter {
   DROPPED_NO_MEMBER,
   DROPPED_SESSION_ENDED,
   DROPPED_NODE_BEHIND,
+  DROPPED_NOT_RECORDED,
   DROPPED_EVENTS;
 
   public static final Counter[] ALL = values();
@@ -67,6 +68,7 @@ public enum Counter {
       case SLOW_CONSUMER -> DROPPED_SLOW_CONSUMER;
       case NOT_AUTHORIZED -> DROPPED_NOT_AUTHORIZED;
       case NO_MEMBER -> DROPPED_NO_MEMBER;
+      case NOT_RECORDED -> DROPPED_NOT_RECORDED;
       case NODE_BEHIND -> DROPPED_NODE_BEHIND;
       case SESSION_ENDED -> DROPPED_SESSION_ENDED;
     };

@@ -12,7 +12,9 @@ public enum WebhookEvent {
   CLIENT_SUBSCRIBED,
   CLIENT_UNSUBSCRIBED,
   MESSAGE_DROPPED,
-  MESSAGE_PUBLISHED;
+  MESSAGE_PUBLISHED,
+  ALARM_RAISED,
+  ALARM_CLEARED;
 
   /// The name in the configuration and in requests: `client.connected`.
   public String label() {

@@ -17,7 +17,8 @@ public record WebhookConfiguration(
         String url,
     @Key(
             "Events to send: `client.connected`, `client.disconnected`, `client.subscribed`,"
-                + " `client.unsubscribed`, `message.dropped`, `message.published`.")
+                + " `client.unsubscribed`, `message.dropped`, `message.published`,"
+                + " `alarm.raised`, `alarm.cleared`.")
         List<String> events,
     @Key(value = "Topic filters for `message.published`.", standard = "") List<String> topics,
     @Key("Headers of each request. They can contain secrets.")

@@ -1,0 +1,6 @@
+package io.relais.telemetry;
+
+import io.relais.telemetry.rule.Rule;
+
+/// A rule of the current configuration. Its errors stay when it is edited.
+record ActiveRule(Rule rule, RuleErrors errors) {}

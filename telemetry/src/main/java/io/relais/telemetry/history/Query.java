@@ -1,0 +1,57 @@
+package io.relais.telemetry.history;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// Asks for the values of a field over time.
+///
+/// @param field null: all fields without aggregation, which only exports allow
+/// @param belowMillis the first time after the range
+/// @param stepMillis ignored for the aggregate `none`
+public record Query(
+    String measurement,
+    @Nullable String field,
+    TagFilter tags,
+    long fromMillis,
+    long belowMillis,
+    String aggregate,
+    long stepMillis) {
+  private static final Pattern AGGREGATE =
+      Pattern.compile("mean|min|max|last|count|sum|none|p[1-9]\\d?");
+  private static final int POINTS = 600;
+
+  /// From a minute on, steps are whole minutes, so that summaries can answer.
+  private static final int[] STEP_SECONDS = {
+    1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1_200, 1_800, 3_600, 7_200, 10_800,
+    14_400, 21_600, 43_200
+  };
+
+  public Query {
+    if (!isAggregate(aggregate) || stepMillis < 1) {
+      throw new IllegalArgumentException(
+          "No query has the aggregate " + aggregate + " with step " + stepMillis);
+    }
+  }
+
+  public static boolean isAggregate(String name) {
+    return AGGREGATE.matcher(name).matches();
+  }
+
+  /// A round step that gives about 600 points.
+  public static long stepFor(long rangeMillis) {
+    long least = rangeMillis / (POINTS + POINTS / 4);
+    return LongStream.concat(
+            LongStream.of(1, 2, 5, 10, 20, 50, 100, 200, 500),
+            Arrays.stream(STEP_SECONDS).mapToLong(seconds -> seconds * 1_000L))
+        .filter(step -> step >= least)
+        .findFirst()
+        .orElse(TimeUnit.DAYS.toMillis(TimeUnit.MILLISECONDS.toDays(least) + 1));
+  }
+
+  public boolean isRaw() {
+    return aggregate.equals("none");
+  }
+}

@@ -1,0 +1,18 @@
+package io.relais.telemetry.history;
+
+import java.util.Map;
+import java.util.Set;
+
+/// Selects series. A series must have each of these tags, with one of the values.
+public record TagFilter(Map<String, Set<String>> tags) {
+  public static final TagFilter ALL = new TagFilter(Map.of());
+
+  public boolean matches(Series series) {
+    return tags.isEmpty() || matches(series.tags());
+  }
+
+  public boolean matches(Map<String, String> own) {
+    return tags.entrySet().stream()
+        .allMatch(tag -> tag.getValue().contains(own.getOrDefault(tag.getKey(), "")));
+  }
+}
