@@ -58,7 +58,7 @@ final class Database implements AutoCloseable {
     options.setProperty("autoinstall_known_extensions", "false");
     options.setProperty("autoload_known_extensions", "false");
     // With streaming, the driver hides errors that occur after the start of a statement.
-options.setProperty(DuckDBDriver.JDBC_STREAM_RESULTS, "false");
+    options.setProperty(DuckDBDriver.JDBC_STREAM_RESULTS, "false");
     options.setProperty(DuckDBDriver.JDBC_INSTANCE_CACHE, "false");
     Database database;
     try {

@@ -140,7 +140,8 @@ public final class Queries {
       long bytesMax = Math.min(EXPORT_BYTES_MAX, spareBytes.getAsLong() / 2);
       read(
           (catalog, database) -> {
-            String rows = select.run(catalog, database); database.run(
+            String rows = select.run(catalog, database);
+            database.run(
                 "COPY (%s) TO %s (%s, USE_TMP_FILE false)"
                     .formatted(
                         format == ExportFormat.CSV ? UserSql.withIsoTimes(database, rows) : rows,

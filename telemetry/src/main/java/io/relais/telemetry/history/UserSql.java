@@ -1,6 +1,5 @@
 package io.relais.telemetry.history;
 
-import java.util.stream.Collectors;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -92,40 +92,61 @@ final class UserSql {
   }
 
   static Rows run(Database database, String sql) throws SQLException {
- String select = checked(database, sql);
- List<Described> columns = describe(database, select);
- var values = new StringJoiner(", ");
- var sizes = new StringJoiner(", ", "strlen(concat(", "))");
- for (Described column : columns) {
-  values.add(PLAIN_TYPE.matcher(column.type).matches() ? column.place : "left((%s)::VARCHAR, %s)".formatted(column.value(), VALUE_CHARS_MAX));
-  sizes.add(column.place);
- }
- // The database cuts the result, because its memory limit does not count results.
- String rows = "SELECT %s FROM (%s) LIMIT %s".formatted(values, select, ROWS_MAX + 1);
- String size = "(" + sizes + " + " + 24 * columns.size() + ")";
- return database.read("SELECT *, sum(%s) OVER (ROWS UNBOUNDED PRECEDING) AS relais_bytes FROM (%s) QUALIFY relais_bytes - %s <= %s".formatted(size, rows, size, BYTES_MAX),
-   found -> read(columns.stream().map(Described::name).toList(), found));
-}
+    String select = checked(database, sql);
+    List<Described> columns = describe(database, select);
+    var values = new StringJoiner(", ");
+    var sizes = new StringJoiner(", ", "strlen(concat(", "))");
+    for (Described column : columns) {
+      values.add(
+          PLAIN_TYPE.matcher(column.type).matches()
+              ? column.place
+              : "left((%s)::VARCHAR, %s)".formatted(column.value(), VALUE_CHARS_MAX));
+      sizes.add(column.place);
+    }
+    // The database cuts the result, because its memory limit does not count results.
+    String rows = "SELECT %s FROM (%s) LIMIT %s".formatted(values, select, ROWS_MAX + 1);
+    String size = "(" + sizes + " + " + 24 * columns.size() + ")";
+    return database.read(
+        "SELECT *, sum(%s) OVER (ROWS UNBOUNDED PRECEDING) AS relais_bytes FROM (%s) QUALIFY relais_bytes - %s <= %s"
+            .formatted(size, rows, size, BYTES_MAX),
+        found -> read(columns.stream().map(Described::name).toList(), found));
+  }
 
-/// The same statement, with its times as texts in ISO 8601.
-static String withIsoTimes(Database database, String select) throws SQLException {
- return describe(database, select).stream().map(column -> column.value() + " AS " + Database.name(column.name)).collect(Collectors.joining(", ", "SELECT ", " FROM (" + select + ")"));
-}
+  /// The same statement, with its times as texts in ISO 8601.
+  static String withIsoTimes(Database database, String select) throws SQLException {
+    return describe(database, select).stream()
+        .map(column -> column.value() + " AS " + Database.name(column.name))
+        .collect(Collectors.joining(", ", "SELECT ", " FROM (" + select + ")"));
+  }
 
-/// @param place like `#1`
-private record Described(String place, String name, String type) {
- String value() { return type.matches("TIMESTAMP[A-Z_ ]*") ? "replace(replace(" + place + "::VARCHAR, '+00', ''), ' ', 'T') || 'Z'" : place; }
-}
+  /// @param place like `#1`
+  private record Described(String place, String name, String type) {
+    String value() {
+      return type.matches("TIMESTAMP[A-Z_ ]*")
+          ? "replace(replace(" + place + "::VARCHAR, '+00', ''), ' ', 'T') || 'Z'"
+          : place;
+    }
+  }
 
-private static List<Described> describe(Database database, String select) throws SQLException {
- List<Described> columns = new ArrayList<>();
- database.each("DESCRIBE " + select, row -> columns.add(new Described("#" + (columns.size() + 1), row.getString("column_name"), row.getString("column_type"))));
- return columns;
-}
+  private static List<Described> describe(Database database, String select) throws SQLException {
+    List<Described> columns = new ArrayList<>();
+    database.each(
+        "DESCRIBE " + select,
+        row ->
+            columns.add(
+                new Described(
+                    "#" + (columns.size() + 1),
+                    row.getString("column_name"),
+                    row.getString("column_type"))));
+    return columns;
+  }
 
-private static Rows read(List<String> names, ResultSet from) throws SQLException {
+  private static Rows read(List<String> names, ResultSet from) throws SQLException {
     List<List<@Nullable Object>> rows = new ArrayList<>();
-    while (from.next()) { if (rows.size() == ROWS_MAX || from.getDouble(names.size() + 1) > BYTES_MAX) { return new Rows(names, rows, true); }
+    while (from.next()) {
+      if (rows.size() == ROWS_MAX || from.getDouble(names.size() + 1) > BYTES_MAX) {
+        return new Rows(names, rows, true);
+      }
       List<@Nullable Object> row = new ArrayList<>(names.size());
       for (int i = 1; i <= names.size(); i++) {
         row.add(from.getObject(i));

@@ -316,7 +316,10 @@ class HistoryTest {
     }
 
     assertThat(sql("SELECT count(*) FROM plant, range(3)")).isEqualTo("[[3]]");
-    assertThat(history.queries().sql("SELECT '" + "x".repeat(9_000) + "' FROM range(5000)")).matches(Rows::truncated).matches(found -> found.rows().size() < 1_000); assertThat(sql("SHOW TABLES")).isEqualTo("[[plant]]");
+    assertThat(history.queries().sql("SELECT '" + "x".repeat(9_000) + "' FROM range(5000)"))
+        .matches(Rows::truncated)
+        .matches(found -> found.rows().size() < 1_000);
+    assertThat(sql("SHOW TABLES")).isEqualTo("[[plant]]");
     assertThat(history.queries().sql("FROM range(1000000000)").truncated()).isTrue();
   }
 
