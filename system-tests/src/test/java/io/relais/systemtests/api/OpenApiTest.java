@@ -3,6 +3,7 @@ package io.relais.systemtests.api;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.api.Json;
 import io.relais.systemtests.EmbeddedRelais;
@@ -12,6 +13,7 @@ import io.relais.testkit.MqttSocket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -112,6 +114,14 @@ class OpenApiTest {
                       .forEach(method -> calls.add(method + " " + path.getKey())));
 
       assertThat(calls).containsAll(PROMISED);
+      api.put("/api/v1/rules/t", Api.json("{'filter': 'rule/+'}")).is(204);
+      for (String payload : List.of("{", "1")) {
+        api.post("/api/v1/publish", Api.json("{'topic': 'rule/a', 'payload': '" + payload + "'}"))
+            .is(200);
+      }
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> api.get("/api/v1/history/latest").get("items").size() == 1);
       List<String> wrong = new ArrayList<>();
       int checked = 0;
       for (String call : calls) {
@@ -131,7 +141,8 @@ class OpenApiTest {
             path.replace("{clientId}", "c")
                 .replace("{name}", "t")
                 .replace("{id}", messageId)
-                .replace("{number}", "1");
+                .replace("{number}", "1")
+                .replace("history/query", "history/query?measurement=t&field=value");
         Api.Answer answer = api.get(asked).is(200);
         check(document, schema, answer.content(), path, wrong);
         checked++;

@@ -56,7 +56,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     }
   }
 
-  Path home() {
+  public Path home() {
     return home;
   }
 
@@ -70,8 +70,14 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     awaitReady(names);
   }
 
+  /// Starts a node that is in no cluster, and waits for it.
+  public void startAlone(String name, Map<String, String> environment, String... settings) {
+    launch(name, environment, List.of(settings));
+    awaitReady(name);
+  }
+
   /// Starts a node without waiting for it.
-  ServerProcess launch(String name, String... members) {
+  public ServerProcess launch(String name, String... members) {
     String list =
         Stream.of(members).map(one -> one + "=" + address(one)).collect(Collectors.joining(","));
     return launch(name, Map.of(), List.of("cluster.members=" + list));
@@ -81,7 +87,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     Map<String, String> environment = new TreeMap<>(variables);
     environment.put("RELAIS_ADMIN_PASSWORD", Api.PASSWORD);
     List<String> all = new ArrayList<>(settings);
-    all.addAll(List.of("node.id=" + name, "store=disk", "data=" + home.resolve(name)));
+    all.addAll(0, List.of("node.id=" + name, "store=disk", "data=" + home.resolve(name)));
     RelaisProcess node = RelaisProcess.launch(environment, all.toArray(String[]::new));
     opened.add(node);
     nodes.put(name, node);
@@ -89,7 +95,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return node.process();
   }
 
-  void awaitReady(String... names) {
+  public void awaitReady(String... names) {
     Stream.of(names).forEach(name -> awaitOutput(name, "Relais is ready"));
   }
 
@@ -149,7 +155,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   }
 
   /// A field of all nodes, as this one tells it.
-  Map<String, String> status(String name, String field) {
+  public Map<String, String> status(String name, String field) {
     Map<String, String> all = new TreeMap<>();
     api(name)
         .get("/api/v1/nodes")

@@ -20,6 +20,10 @@ import tools.jackson.databind.json.JsonMapper;
 /// Limits: [#ROWS_MAX], [#BYTES_MAX] and [#VALUE_CHARS_MAX] for an answer.
 final class UserSql {
   private static final int SQL_CHARS_MAX = 20_000;
+
+  /// The parser needs time and memory with the square of their number, and cannot be cancelled.
+  private static final int PARENTHESES_MAX = 200;
+
   private static final int ROWS_MAX = 10_000;
   private static final int BYTES_MAX = 8 << 20;
   private static final int VALUE_CHARS_MAX = 10_000;
@@ -44,6 +48,10 @@ final class UserSql {
     if (sql.length() > SQL_CHARS_MAX || sql.indexOf('\0') >= 0) {
       throw new QueryFailure(
           "The statement has more than " + SQL_CHARS_MAX + " characters, or the character 0");
+    }
+    if (sql.chars().filter(c -> c == '(').count() > PARENTHESES_MAX) {
+      throw new QueryFailure(
+          "The statement has more than " + PARENTHESES_MAX + " opening parentheses");
     }
     JsonNode parsed;
     try {

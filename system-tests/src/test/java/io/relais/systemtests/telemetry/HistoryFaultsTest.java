@@ -1,0 +1,195 @@
+package io.relais.systemtests.telemetry;
+
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static io.relais.systemtests.telemetry.Asking.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.ReasonCode;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.FaultyDisk;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Real processes that are killed, lose their power, or fill their disk while they record.
+class HistoryFaultsTest {
+  private static final String RULE = "telemetry.rules.plant.filter=plant/{kind}";
+  private static final int WINDOW = 50;
+
+  @RegisterExtension private final ProcessCluster nodes = new ProcessCluster();
+  private final BitSet acknowledged = new BitSet();
+  private int next;
+
+  /// Sends numbers at QoS 1, and others at QoS 0 between them. No number is sent twice.
+  private void send(MqttSocket client) {
+    for (int i = 1; i <= WINDOW; i++) {
+      client
+          .sendPublish("plant/sure", "" + next, 1, i)
+          .sendPublish("plant/quick", "" + next++, 0, 0);
+    }
+  }
+
+  private void publish(MqttSocket client) {
+    send(client);
+    for (int i = 1; i <= WINDOW; i++) {
+      assertThat(client.expect(Packet.Puback.class).reason()).isEqualTo(ReasonCode.SUCCESS);
+    }
+    acknowledged.set(next - WINDOW, next);
+  }
+
+  private void hasEachPointOnce(String node) {
+    Api api = nodes.api(node);
+    soon(
+        () -> {
+          var missing = (BitSet) acknowledged.clone();
+          api.post(
+                  "/api/v1/history/sql/export",
+                  "{\"sql\": \"SELECT value::INT FROM plant WHERE kind = 'sure'\"}")
+              .is(200)
+              .body()
+              .lines()
+              .skip(1)
+              .forEach(line -> missing.clear(Integer.parseInt(line)));
+          assertThat(missing.cardinality())
+              .as("lost on %s, from %d on", node, missing.nextSetBit(0))
+              .isZero();
+        });
+    assertThat(sql(api, "SELECT count(*) - count(DISTINCT (kind, value)) FROM plant"))
+        .as("doubled on %s", node)
+        .isEqualTo("[[0]]");
+  }
+
+  @Test
+  void kills_and_power_cuts_neither_lose_nor_double_a_point() throws IOException {
+    long seed = Long.getLong("relais.chaos.seed", 18);
+    System.out.println("seed " + seed);
+    var random = new Random(seed);
+    var disk = new FaultyDisk(Files.createDirectory(nodes.home().resolve("disk")));
+    String data = "data=" + disk.watched().resolve("data");
+
+    for (int round = 0; round < Integer.getInteger("relais.chaos.rounds", 5); round++) {
+      nodes.startAlone("n", disk.environment(), RULE, data);
+      MqttSocket client = nodes.connect("n", "device", how -> how);
+      publish(client);
+      hasEachPointOnce("n");
+      long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(1_500));
+      while (System.nanoTime() < end) {
+        publish(client);
+      }
+      assertThat(Files.readAllLines(Path.of("/proc/" + nodes.node("n").pid() + "/maps")))
+          .as("the temporary copy of DuckDB")
+          .filteredOn(line -> line.contains("libduckdb"))
+          .isNotEmpty()
+          .allMatch(line -> line.endsWith("(deleted)"));
+      send(client);
+      nodes.kill("n");
+      if (round % 2 == 1) {
+        System.out.println(
+            disk.cut(
+                FaultyDisk.Remains.values()[random.nextInt(FaultyDisk.Remains.values().length)],
+                random));
+      }
+    }
+
+    nodes.startAlone("n", disk.environment(), RULE, data);
+    publish(nodes.connect("n", "device", how -> how));
+    hasEachPointOnce("n");
+    System.out.println(acknowledged.cardinality() + " points were acknowledged");
+  }
+
+  @Test
+  void on_a_nearly_full_disk_the_history_waits_and_the_broker_goes_on() throws Exception {
+    Path disk = Files.createDirectory(nodes.home().resolve("disk"));
+    assumeTrue(
+        run("mount", "-t", "tmpfs", "-o", "size=256m", "tmpfs", disk.toString()),
+        "only root can mount a small file system");
+    try {
+      nodes.startAlone(
+          "n", Map.of(), RULE, "data=" + disk.resolve("data"), "limits.disk-reserve-bytes=16MiB");
+      MqttSocket client = nodes.connect("n", "device", how -> how);
+      Path filler = disk.resolve("filler");
+
+      assertThat(run("fallocate", "-l", "170M", filler.toString())).isTrue();
+      soon(
+          () -> {
+            publish(client);
+            assertThat(nodes.api("n").get("/api/v1/sinks").body())
+                .contains("The disk is nearly full");
+          });
+      Files.delete(filler);
+
+      hasEachPointOnce("n");
+    } finally {
+      run("umount", "--lazy", disk.toString());
+    }
+  }
+
+  private static boolean run(String... command) throws IOException, InterruptedException {
+    return new ProcessBuilder(command).start().waitFor() == 0;
+  }
+
+  @Test
+  void each_node_gets_the_same_history_and_a_new_leader_continues_the_sink() throws IOException {
+    String[] names = {"n1", "n2", "n3"};
+    nodes.create(names);
+    try (var service = new Service()) {
+      soon(
+          () ->
+              nodes
+                  .api("n1")
+                  .send(
+                      "PATCH",
+                      "/api/v1/configuration",
+                      Api.json(
+                          "{'changes': {'telemetry.sinks.web': {'type': 'http', 'url': '%s'}, 'telemetry.rules.plant': {'filter': 'plant/{kind}', 'to': ['history', 'web']}}}"
+                              .formatted(service.url())))
+                  .is(200));
+      String leader =
+          await()
+              .atMost(ProcessCluster.PATIENCE)
+              .until(
+                  () ->
+                      nodes.status("n1", "role").entrySet().stream()
+                          .filter(one -> one.getValue().equals("leader"))
+                          .findFirst(),
+                  Optional::isPresent)
+              .orElseThrow()
+              .getKey();
+      String other = leader.equals("n2") ? "n3" : "n2";
+      MqttSocket client = nodes.connect(other, "device", how -> how);
+      publish(client);
+      soon(() -> assertThat(service.values()).contains(WINDOW - 1));
+      service.status = 503;
+      publish(client);
+
+      nodes.kill(leader);
+      service.status = 204;
+      publish(nodes.connect(other, "second", how -> how));
+      soon(() -> assertThat(service.values()).containsAll(acknowledged.stream().boxed().toList()));
+      nodes.launch(leader, names);
+      nodes.awaitReady(leader);
+
+      String all = "FROM plant ORDER BY time";
+      for (String name : names) {
+        hasEachPointOnce(name);
+        soon(() -> assertThat(sql(nodes.api(name), all)).isEqualTo(sql(nodes.api(other), all)));
+      }
+      assertThat(nodes.api(other).whole("/api/v1/sinks").content().findValuesAsString("name"))
+          .containsExactly("history", "history", "history", "web");
+      soon(() -> nodes.api(other).delete("/api/v1/history/measurements/plant").is(204));
+      assertThat(nodes.api(leader).get("/api/v1/history/series").get("items")).isEmpty();
+    }
+  }
+}
