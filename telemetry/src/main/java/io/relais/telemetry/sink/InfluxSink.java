@@ -194,8 +194,8 @@ final class InfluxSink implements Sink {
     // Versions 2 and 3 can complain about the empty body after they have checked everything else.
     boolean onlyEmpty =
         answer.status() == 400
-            && (answer.message().contains("requires points")
-                || answer.message().contains("write was empty"));
+            && (answer.body().contains("requires points")
+                || answer.body().contains("write was empty"));
     if (!answer.isSuccess() && !onlyEmpty) {
       throw new IOException(requests.describe(answer));
     }

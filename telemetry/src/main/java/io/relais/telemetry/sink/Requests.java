@@ -47,7 +47,7 @@ final class Requests implements AutoCloseable {
   private static final int ANSWER_BYTES_MAX = 2 << 20;
 
   /// @param json missing if the body is something else, or too long
-  record Answer(int status, JsonNode json) {
+  record Answer(int status, String body, JsonNode json) {
     boolean isSuccess() {
       return status / 100 == 2;
     }
@@ -84,7 +84,8 @@ final class Requests implements AutoCloseable {
     try {
       HttpResponse<byte[]> response =
           pending.get(endpoint.timeout().toMillis(), TimeUnit.MILLISECONDS);
-      return new Answer(response.statusCode(), parse(response.body()));
+      String text = new String(response.body(), UTF_8);
+      return new Answer(response.statusCode(), text, parse(text));
     } catch (TimeoutException e) {
       throw new IOException(
           "%s did not answer within %d ms".formatted(endpoint, endpoint.timeout().toMillis()), e);
@@ -152,7 +153,7 @@ final class Requests implements AutoCloseable {
     }
   }
 
-  private static JsonNode parse(byte[] body) {
+  private static JsonNode parse(String body) {
     try {
       return JsonMapper.shared().readTree(body);
     } catch (JacksonException notJson) {

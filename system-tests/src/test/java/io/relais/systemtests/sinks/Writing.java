@@ -1,0 +1,68 @@
+package io.relais.systemtests.sinks;
+
+import io.relais.telemetry.rule.Point;
+import io.relais.telemetry.rule.Point.Field;
+import io.relais.telemetry.sink.Batch;
+import io.relais.telemetry.sink.Destination;
+import io.relais.telemetry.sink.Sink;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/// Writes batches to a sink, and remembers what it rejects.
+final class Writing implements AutoCloseable {
+  static final long TIME = 1_750_000_000_000_000_000L;
+  static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final Sink sink;
+  int rejected;
+  String reason = "";
+
+  Writing(Destination destination) {
+    sink = destination.open();
+  }
+
+  static Point point(long nanos, String device, Field... fields) {
+    return point(nanos, Map.of("device", device), fields);
+  }
+
+  static Point point(long nanos, Map<String, String> tags, Field... fields) {
+    return new Point(TIME + nanos, new TreeMap<>(tags), List.of(fields));
+  }
+
+  /// Points that are a nanosecond apart, with the field `n` counting from 0.
+  static List<Point> numbered(String device, int count) {
+    return IntStream.range(0, count).mapToObj(i -> point(i, device, Field.of("n", i))).toList();
+  }
+
+  /// All texts of one to three characters that have a meaning in line protocol, SQL or JSON.
+  static List<String> hostileTexts() {
+    List<String> parts = List.of("", "a", "\\", "\"", "'", ",", "=", " ", "\n", "\0", "?", "😀");
+    return parts.stream()
+        .flatMap(a -> parts.stream().flatMap(b -> parts.stream().map(c -> a + b + c)))
+        .filter(text -> !text.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  void write(String measurement, Point... points) throws IOException, InterruptedException {
+    write(measurement, List.of(points));
+  }
+
+  void write(String measurement, List<Point> points) throws IOException, InterruptedException {
+    sink.write(
+        new Batch(measurement, 1, 0, points.size(), 0, 0, points),
+        (count, why) -> {
+          rejected += count;
+          reason = why;
+        });
+  }
+
+  @Override
+  public void close() {
+    sink.close();
+  }
+}
