@@ -111,7 +111,7 @@ record Bench(Path root, Children children) {
     };
   }
 
-  private static Path java() {
+  static Path java() {
     return Path.of(System.getProperty("java.home"), "bin", "java");
   }
 
@@ -197,7 +197,7 @@ record Bench(Path root, Children children) {
     return launcher;
   }
 
-  private static String onPath(String name) {
+  static String onPath(String name) {
     List<Path> places =
         List.of(Path.of("/usr/sbin"), Path.of("/usr/local/sbin"), Path.of("/usr/bin"));
     return places.stream()

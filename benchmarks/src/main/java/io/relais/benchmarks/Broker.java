@@ -166,6 +166,56 @@ sealed interface Broker {
     }
   }
 
+  /// Debian's InfluxDB 1. It is not a broker, but it starts and stops like one.
+  record Influx() implements Launched {
+    @Override
+    public String name() {
+      return "influxd";
+    }
+
+    @Override
+    public Set<Need> lacks() {
+      return EnumSet.allOf(Need.class);
+    }
+
+    @Override
+    public List<String> versionCommand() {
+      return List.of("influxd", "version");
+    }
+
+    @Override
+    public Pattern versionLine() {
+      return Pattern.compile("^InfluxDB ");
+    }
+
+    @Override
+    public Launch launch(Seat seat) throws IOException {
+      Files.writeString(
+          seat.directory().resolve("influxdb.conf"),
+          """
+          reporting-disabled = true
+          bind-address = "127.0.0.1:0"
+          [meta]
+          dir = "%1$s/meta"
+          [data]
+          dir = "%1$s/data"
+          wal-dir = "%1$s/wal"
+          query-log-enabled = false
+          cache-snapshot-write-cold-duration = "2s"
+          [monitor]
+          store-enabled = false
+          [http]
+          bind-address = "127.0.0.1:%2$s"
+          log-enabled = false
+          """
+              .formatted(seat.directory(), seat.port()));
+      return new Launch(
+          List.of("influxd", "-config", "influxdb.conf"),
+          Map.of(),
+          Pattern.compile("Listening for signals"));
+    }
+  }
+
   /// HiveMQ Community Edition through `load/peers/hivemq/HiveMqNode.java`, with the JVM's own
   /// choice of heap and collector.
   ///

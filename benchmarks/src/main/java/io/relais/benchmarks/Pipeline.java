@@ -1,0 +1,201 @@
+package io.relais.benchmarks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The processes that take a value from MQTT to a chart. Topics are `plant/SITE/MACHINE`.
+///
+/// Owner: the main thread.
+sealed interface Pipeline extends AutoCloseable {
+  RunningBroker broker();
+
+  List<Long> pids();
+
+  /// The rows that a query finds.
+  long count() throws IOException, InterruptedException;
+
+  /// Queries the field `value` of one machine, and returns the answer as JSON.
+  String curve(String machine, String aggregate, long fromMillis, long toMillis, int stepSeconds)
+      throws IOException, InterruptedException;
+
+  /// The bytes of the stored values in their compressed form. Only [#close] may follow.
+  long finalBytes() throws IOException, InterruptedException;
+
+  @Override
+  void close() throws IOException;
+
+  /// The values of all pairs `[time, value]` in an answer.
+  static double[] values(String json) {
+    return Pattern.compile("\\[[\\d.E]+,([-\\d.eE+]+)]")
+        .matcher(json)
+        .results()
+        .mapToDouble(pair -> Double.parseDouble(pair.group(1)))
+        .toArray();
+  }
+
+  /// A file that disappears meanwhile counts as empty.
+  private static long size(File file) {
+    File[] below = file.listFiles();
+    return below == null ? file.length() : Arrays.stream(below).mapToLong(Pipeline::size).sum();
+  }
+
+  /// Relais alone.
+  record Node(RunningBroker broker, Operator operator, Path directory) implements Pipeline {
+    static Node start(Bench bench, Path directory, List<String> settings)
+        throws IOException, InterruptedException {
+      var relais =
+          new Broker.Relais("relais", bench.root().resolve("relais"), settings, "")
+              .administeredBy(Operator.PASSWORD);
+      RunningBroker running =
+          RunningBroker.start(
+              relais, directory, RunningBroker.Stay.KEPT, Pinning.NONE, bench.children());
+      return new Node(running, new Operator(running), directory);
+    }
+
+    @Override
+    public List<Long> pids() {
+      return List.of(broker.pid().orElseThrow());
+    }
+
+    @Override
+    public long count() throws IOException, InterruptedException {
+      if (!operator
+          .call("GET", "/api/v1/history/series?limit=1&measurement=plant", null)
+          .contains("\"value\"")) {
+        return 0;
+      }
+      String sql = "{\"sql\":\"SELECT 0, count(value) FROM plant\"}";
+      return (long) values(operator.call("POST", "/api/v1/history/sql", sql))[0];
+    }
+
+    @Override
+    public String curve(
+        String machine, String aggregate, long fromMillis, long toMillis, int stepSeconds)
+        throws IOException, InterruptedException {
+      return operator.call(
+          "GET",
+          "/api/v1/history/query?measurement=plant&field=value&tag=machine:%s&aggregate=%s&from=%d&to=%d&step=%ds"
+              .formatted(machine, aggregate, fromMillis, toMillis, stepSeconds),
+          null);
+    }
+
+    /// A counter of the only rule; 0 without a rule.
+    long counter(String name) throws IOException, InterruptedException {
+      Matcher found =
+          Pattern.compile("\"" + name + "\":(\\d+)")
+              .matcher(operator.call("GET", "/api/v1/rules", null));
+      return found.find() ? Long.parseLong(found.group(1)) : 0;
+    }
+
+    @Override
+    public long finalBytes() throws IOException {
+      broker.close();
+      return size(directory.resolve("data/history").toFile());
+    }
+
+    @Override
+    public void close() throws IOException {
+      broker.close();
+      RunningBroker.deleteTree(directory);
+    }
+  }
+
+  /// mosquitto, the [Forwarder] and InfluxDB.
+  record Chain(
+      RunningBroker broker, Process forwarder, RunningBroker influx, Path stored, HttpClient http)
+      implements Pipeline {
+    static Chain start(Bench bench, Path directory) throws IOException, InterruptedException {
+      Children children = bench.children();
+      Path stored = directory.resolve("influxd");
+      var mosquitto =
+          new Broker.Mosquitto(
+              Bench.onPath("mosquitto"),
+              List.of("persistence false", "max_inflight_messages 65535"));
+      RunningBroker broker =
+          RunningBroker.start(mosquitto, directory.resolve("mosquitto"), Pinning.NONE, children);
+      RunningBroker influx =
+          RunningBroker.start(new Broker.Influx(), stored, Pinning.NONE, children);
+      Process forwarder =
+          children.start(
+              new ProcessBuilder(
+                      Bench.java().toString(),
+                      "-XX:+UseSerialGC",
+                      "-Xms16m",
+                      "-Xmx128m",
+                      "-cp",
+                      System.getProperty("java.class.path"),
+                      Forwarder.class.getName(),
+                      Integer.toString(broker.port()),
+                      Integer.toString(influx.port()))
+                  .redirectError(ProcessBuilder.Redirect.INHERIT));
+      if (forwarder.inputReader(UTF_8).readLine() == null) {
+        throw new IOException("the forwarder ended before it was ready");
+      }
+      var chain =
+          new Chain(
+              broker,
+              forwarder,
+              influx,
+              stored,
+              HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
+      chain.query("CREATE DATABASE plant");
+      return chain;
+    }
+
+    private String query(String statement) throws IOException, InterruptedException {
+      return Forwarder.post(
+          http,
+          influx.port(),
+          "/query?db=plant&epoch=ms&q=" + URLEncoder.encode(statement, UTF_8),
+          "");
+    }
+
+    @Override
+    public List<Long> pids() {
+      return List.of(broker.pid().orElseThrow(), forwarder.pid(), influx.pid().orElseThrow());
+    }
+
+    @Override
+    public long count() throws IOException, InterruptedException {
+      return (long) Arrays.stream(values(query("SELECT count(value) FROM plant"))).sum();
+    }
+
+    @Override
+    public String curve(
+        String machine, String aggregate, long fromMillis, long toMillis, int stepSeconds)
+        throws IOException, InterruptedException {
+      return query(
+          "SELECT %s(value) FROM plant WHERE machine = '%s' AND time >= %dms AND time < %dms GROUP BY time(%ds) fill(none)"
+              .formatted(aggregate, machine, fromMillis, toMillis, stepSeconds));
+    }
+
+    /// InfluxDB compresses its log when it is idle, not when it stops.
+    @Override
+    public long finalBytes() throws IOException, InterruptedException {
+      for (int waited = 0; size(stored.resolve("wal").toFile()) > 0; waited++) {
+        if (waited == 600) {
+          throw new IOException("InfluxDB did not compress its log within a minute");
+        }
+        Thread.sleep(100);
+      }
+      return size(stored.resolve("data/plant/autogen").toFile());
+    }
+
+    @Override
+    public void close() throws IOException {
+      forwarder.destroyForcibly().onExit().join();
+      http.close();
+      broker.close();
+      influx.close();
+    }
+  }
+}
