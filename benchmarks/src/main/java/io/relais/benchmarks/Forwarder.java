@@ -49,7 +49,7 @@ final class Forwarder {
         new DataInputStream(
             new BufferedInputStream(
                 new FilterInputStream(socket.getInputStream()) {
-                  /// Sends everything that has collected, before it waits for more.
+                  // Sends the collected packets before it waits for more.
                   @Override
                   public int read(byte[] bytes, int offset, int length) throws IOException {
                     out.writeTo(socket.getOutputStream());
