@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
@@ -25,6 +26,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -413,5 +416,46 @@ class ConfigurationApiTest {
     assertThat(removed.is(400).body()).contains("rules.a.to needs the sink 'db'");
     assertThat(reloaded.is(400).body()).contains("rules.b.to needs the sink 'db'");
     assertThat(value(api(start(ONE_LISTENER)), "telemetry.rules.a.to")).isEqualTo("[db]");
+  }
+
+  @Test
+  void a_sink_uses_a_changed_secret_after_a_reload() throws IOException {
+    List<String> tokens = new CopyOnWriteArrayList<>();
+    HttpServer service =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    service.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.getRequestBody().readAllBytes();
+            tokens.add(exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.sendResponseHeaders(204, -1);
+          }
+        });
+    service.start();
+    open.add(() -> service.stop(0));
+    String yaml =
+        ONE_LISTENER
+            + """
+            telemetry:
+              sinks: {db: {type: http, url: 'http://127.0.0.1:%d', token: first, batch-time: 0s}}
+              rules: {a: {filter: a, to: [db]}}
+            """
+                .formatted(service.getAddress().getPort());
+    Relais relais = start(yaml);
+    MqttSocket client = clients(port(relais, 0)).connected(MQTT_5);
+    client.publish("a", "1", 1);
+    Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> tokens.contains("Bearer first"));
+
+    Files.writeString(file(), yaml.replace("first", "second"));
+    api(relais).send("POST", PATH + "/reload", null).is(200);
+
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(
+            () -> {
+              client.publish("a", "2", 1);
+              return tokens.contains("Bearer second");
+            });
   }
 }

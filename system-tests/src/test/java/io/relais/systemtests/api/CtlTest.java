@@ -104,6 +104,89 @@ class CtlTest {
   }
 
   @Test
+  void a_rule_is_tried_and_set_and_its_values_are_queried_exported_and_deleted() throws Exception {
+    Api api = Api.ready(relais);
+    var key = Map.of("RELAIS_KEY", String.valueOf(api.token()));
+    Path file = folder.resolve("plant.json");
+    Path csv = folder.resolve("plant.csv");
+
+    ctl(
+            key,
+            "telemetry",
+            "set",
+            "plant",
+            "--filter=p/{site}",
+            "--field=t=temp",
+            "--retention=never")
+        .done();
+    Files.writeString(file, ctl(key, "telemetry", "show", "plant", "--json").done().out());
+    MqttSocket client = clients.connected(MQTT_5);
+    client.publish("p/lyon", "{broken", 1);
+    client.publish("p/lyon", "{\"t\": 21.5}", 1);
+    client.publish("p/oslo", "{\"t\": -3}", 1);
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> api.get("/api/v1/rules").content().at("/items/0/written").asInt(0) == 2);
+
+    assertThat(
+            ctl(key, "telemetry", "try", "--file=" + file, "-t", "p/rome", "-m", "{\"t\": 7}")
+                .done()
+                .out())
+        .contains("rome", "\"temp\":7");
+    assertThat(ctl(key, "telemetry").done().out()).contains("p/{site}");
+    assertThat(ctl(key, "telemetry", "failures", "plant").done().out())
+        .contains("{broken", "invalid-json");
+    assertThat(ctl(key, "history", "measurements").done().out()).contains("plant", "temp");
+    assertThat(ctl(key, "history", "latest", "--tag=site:lyon").done().out())
+        .contains("21.5")
+        .doesNotContain("oslo");
+    assertThat(
+            ctl(
+                    key,
+                    "history",
+                    "query",
+                    "plant",
+                    "temp",
+                    "--from",
+                    "-10m",
+                    "--tag=site:lyon",
+                    "--tag=site:rome")
+                .done()
+                .out())
+        .contains("21.5")
+        .doesNotContain("oslo");
+    assertThat(ctl(key, "history", "sql", "select sum(temp) as total from plant").done().out())
+        .isEqualToIgnoringWhitespace("total 18.5");
+    ctl(key, "history", "sql", "select min(site) as s from plant", "-o", csv.toString()).done();
+    assertThat(Files.readAllLines(csv)).containsExactly("s", "lyon");
+    ctl(key, "history", "export", "plant", "-o", csv.toString()).done();
+    assertThat(Files.readString(csv)).contains("lyon,21.5", "oslo,-3");
+    assertThat(ctl(key, "history", "delete", "plant").code()).isEqualTo(2);
+    ctl(key, "history", "delete", "plant", "--tag=site:oslo").done();
+    ctl(key, "telemetry", "remove", "plant").done();
+    assertThat(api.get("/api/v1/rules").get("items")).isEmpty();
+    assertThat(ctl(key, "history", "series", "plant").done().out())
+        .contains("lyon")
+        .doesNotContain("oslo");
+  }
+
+  @Test
+  void a_sink_is_set_tested_and_removed() throws Exception {
+    Api api = Api.ready(relais);
+    var key = Map.of("RELAIS_KEY", String.valueOf(api.token()));
+
+    ctl(key, "sinks", "set", "plant-db", "type=http", "url=http://127.0.0.1:1").done();
+    Ran listed = ctl(key, "sinks").done();
+    Ran tested = ctl(key, "sinks", "test", "plant-db");
+    ctl(key, "sinks", "remove", "plant-db").done();
+
+    assertThat(listed.out()).contains("plant-db", "127.0.0.1:1");
+    assertThat(tested.code()).isEqualTo(1);
+    assertThat(tested.err()).contains("'plant-db' does not work");
+    assertThat(api.get("/api/v1/sinks").is(200).body()).doesNotContain("plant-db");
+  }
+
+  @Test
   void following_a_client_ends_with_the_key_and_says_so() throws Exception {
     Api api = Api.ready(relais);
     Api.Answer key =
