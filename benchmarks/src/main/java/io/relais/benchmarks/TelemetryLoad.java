@@ -314,7 +314,7 @@ final class TelemetryLoad {
                 "telemetry.sinks.db.database=plant",
                 "telemetry.sinks.db.url=http://127.0.0.1:" + influx.port());
         var sensors = new Sensors(node.broker(), "sensors")) {
-      sensors.run(10_000, 10, 1, asked.warmSeconds());
+      sensors.run(5000, 10, 1, asked.warmSeconds());
       acks("running", node, sensors);
       influx.kill();
       acks("killed", node, sensors);
