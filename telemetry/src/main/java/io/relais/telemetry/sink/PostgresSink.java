@@ -146,7 +146,7 @@ final class PostgresSink implements Sink {
       properties.setProperty("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
     }
     properties.setProperty("ApplicationName", "Relais");
-    properties.setProperty("socketTimeout", String.valueOf(destination.timeout().toSeconds() + 1));
+    properties.setProperty("socketTimeout", String.valueOf(destination.timeout().toSeconds() + 5));
     properties.setProperty("maxResultBuffer", "1M");
     properties.setProperty("prepareThreshold", "0"); // the columns change, and poolers need it
     properties.setProperty("logServerErrorDetail", "false"); // it would repeat whole rows
