@@ -5,8 +5,10 @@ import {
   Bell,
   Book,
   Cable,
+  ChartLine,
   CircleGauge,
   ClockFading,
+  Database,
   FileClock,
   Filter,
   Globe,
@@ -22,6 +24,7 @@ import {
   ShieldCheck,
   SlidersHorizontal,
   Snail,
+  TableProperties,
   Trash2,
   UserRound,
   UsersRound,
@@ -43,7 +46,7 @@ export type PageOf = {
   load(): Promise<{ default: FunctionComponent<Names> }>;
 };
 
-/** The navigation, from top to bottom. Telemetry and instances get their groups here. */
+/** The navigation, from top to bottom. */
 export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: readonly PageOf[] }[] = [
   {
     name: "monitoring",
@@ -60,6 +63,15 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
       { path: "/slow-subscribers", name: "slow", icon: Snail, load: () => import("./pages/slow-subscribers") },
       { path: "/drops", name: "drops", icon: Trash2, load: () => import("./pages/drops") },
       { path: "/alarms", name: "alarms", icon: Bell, load: () => import("./pages/alarms") },
+    ],
+  },
+  {
+    name: "telemetry",
+    pages: [
+      { path: "/history", name: "history", icon: ChartLine, load: () => import("./pages/telemetry/history") },
+      { path: "/rules", name: "rules", icon: TableProperties, load: () => import("./pages/telemetry/rules") },
+      { path: "/rules/:name", load: () => import("./pages/telemetry/rule") },
+      { path: "/sinks", name: "sinks", icon: Database, load: () => import("./pages/telemetry/sinks") },
     ],
   },
   {

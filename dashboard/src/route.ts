@@ -49,17 +49,19 @@ addEventListener("popstate", () => {
   route.value = next;
 });
 
-/** Goes to a page. */
-export function go(to: string, how: "push" | "replace" = "push"): void {
+/** Goes to a page. A `step` does not scroll, and Back undoes it. */
+export function go(to: string, how: "push" | "step" | "replace" = "push"): void {
   if (keeper && new URL(to, location.href).pathname !== route.value.path) {
     askKeeper(to);
     return;
   }
-  if (how === "push") {
+  if (how !== "replace") {
     history.pushState(null, "", to);
-    scrollTo(0, 0);
   } else {
     history.replaceState(null, "", to);
+  }
+  if (how === "push") {
+    scrollTo(0, 0);
   }
   route.value = read();
 }

@@ -24,21 +24,23 @@ export class Failure extends Error {
 
 type Options<K extends keyof Calls> = {
   path?: Record<Calls[K]["path"], string>;
-  query?: Partial<Record<Calls[K]["query"], string | number | boolean | null | undefined>>;
+  query?: Partial<Record<Calls[K]["query"], string | readonly string[] | number | boolean | null | undefined>>;
   body?: Calls[K]["body"];
   /** A body that is no JSON of ours: a file as it is. */
   raw?: { type: string; text: string };
   signal?: AbortSignal;
 };
 
-/** Where a call goes: path parameters are encoded, empty query parameters left out. */
+/** Where a call goes: path parameters are encoded, empty query parameters left out, lists repeated. */
 export function address<K extends keyof Calls>(name: K, options: Options<K> = {}): string {
   const path = name.slice(name.indexOf(" ") + 1).replace(/\{(\w+)\}/g, (_, parameter: string) => {
     return encodeURIComponent((options.path as Record<string, string>)[parameter] ?? "");
   });
   const query = new URLSearchParams();
   for (const [parameter, value] of Object.entries(options.query ?? {})) {
-    if (value !== undefined && value !== null && value !== "") {
+    if (Array.isArray(value)) {
+      value.forEach((one) => query.append(parameter, one));
+    } else if (value !== undefined && value !== null && value !== "") {
       query.set(parameter, String(value));
     }
   }

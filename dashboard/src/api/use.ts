@@ -186,7 +186,7 @@ export function usePaged<T>(
 }
 
 /** The first `wanted` items, by as few calls as the API allows. */
-async function all<T>(
+export async function all<T>(
   ask: (page: { limit: number; cursor?: string | undefined }, signal: AbortSignal) => Promise<Page<T>>,
   wanted: number,
   signal: AbortSignal,

@@ -60,12 +60,15 @@ function measured(name: string, of: number): string {
     case "connections-high":
     case "store-nearly-full":
     case "cpu-high":
+    case "backlog-high":
       return percent(of);
     case "disk-nearly-full":
       return bytes(of);
     case "sync-slow":
     case "node-stalls":
       return millis(of);
+    case "value-missing":
+      return duration(of);
     case "certificate-expires":
       return duration(of * 86_400);
     case "connects-refused":
@@ -78,7 +81,7 @@ function measured(name: string, of: number): string {
 
 /** Some alarms say that something is so; there is nothing to measure. */
 function isMeasured(of: Alarm): boolean {
-  return !["listener-down", "configuration-differs", "node-gone", "no-quorum"].includes(of.name);
+  return !["listener-down", "configuration-differs", "node-gone", "no-quorum", "sink-failing", "history-damaged"].includes(of.name);
 }
 
 function Severity({ of }: { of: Alarm["severity"] }) {

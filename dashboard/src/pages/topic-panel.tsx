@@ -8,6 +8,7 @@ import { Badge, Button, Card, CheckField, CopyButton, cut, Empty, Facts, Icon, N
 import { Chart } from "../ui/Chart";
 import { Payload } from "../ui/Payload";
 import { PublishDialog } from "./publish";
+import { StoredTopic } from "./telemetry/topic";
 import type { Recorded, TopicHistory } from "./topic-history";
 import { ShortValue } from "./topic-rows";
 import type { TopicTree } from "./topic-tree";
@@ -171,6 +172,7 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
           )}
         </div>
       </Card>
+      <StoredTopic tree={tree} topic={topic} last={last} />
       {history && history.fields.length > 0 && <Values history={history} version={history.version} />}
       {history && history.messages.length > 0 && (
         <Past history={history} chosen={past} onChoose={(one) => setPast(one === history.messages.at(-1) ? null : one)} />

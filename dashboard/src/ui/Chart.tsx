@@ -4,17 +4,25 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { axisTime, bytes, compact, dateTime } from "../text/format";
 import { language, t } from "../text";
 import { theme } from "../theme";
+import { cut } from "./Told";
+
+/** One for each time. Null breaks the line. Undefined does not: the time belongs to another line. */
+export type Values = readonly (number | null | undefined)[];
 
 export type Line = {
   label: string;
-  /** One for each time; null where there is none. */
-  values: readonly (number | null)[];
+  values: Values;
+  /** What to compare it with: a dashed line of the same colour. */
+  earlier?: Values | undefined;
 };
 
-/** Steps of a scale of bytes: 1, 2, 4, and so on. */
-const BYTE_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
+/** A line with more values has dots only where a value stands alone. */
+const DOTS_MAX = 40;
 
-/** Values over time. Up to five lines; what they are now, or where the pointer is, stands above them. */
+/** Steps of a scale of bytes or states: 1, 2, 4, and so on. */
+const POWERS_OF_TWO = Array.from({ length: 50 }, (_, power) => 2 ** power);
+
+/** Values over time. Up to ten lines; what they are now, or where the pointer is, stands above them. */
 export function Chart({
   label,
   times,
@@ -22,6 +30,9 @@ export function Chart({
   format = compact,
   height = 180,
   min = 0,
+  range,
+  stepped,
+  onZoom,
 }: {
   /** What it shows, for who cannot see it. */
   label: string;
@@ -32,12 +43,18 @@ export function Chart({
   height?: number;
   /** Where the scale begins; null: at what is there. */
   min?: number | null;
+  /** The seconds that it shows, also where there are no values. */
+  range?: [from: number, to: number];
+  /** The values number states. Each lasts until the next. */
+  stepped?: boolean;
+  /** Somebody has dragged over these seconds. Charts that zoom share their crosshair. */
+  onZoom?: ((from: number, to: number) => void) | undefined;
 }) {
   const place = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
   const [pointed, setPointed] = useState<number | null>(null);
-  const shown = useRef({ format });
-  shown.current = { format };
+  const shown = useRef({ format, range, onZoom });
+  shown.current = { format, range, onZoom };
 
   useEffect(() => {
     const element = place.current!;
@@ -49,16 +66,40 @@ export function Chart({
     };
     const grid = { stroke: colour("--line"), width: 1 };
     const font = `12px ${getComputedStyle(document.body).fontFamily}`;
+    const drawn = (index: number): uPlot.Series => {
+      const stroke = colour(`--chart-${index + 1}`);
+      return {
+        stroke,
+        width: lines.length > 3 ? 1.5 : 2,
+        points: {
+          show: false,
+          size: 5,
+          fill: stroke,
+          filter: (u, line) => (range ? dots(u.data[line] as Values) : null),
+        },
+        spanGaps: false,
+        ...(stepped ? { paths: uPlot.paths.stepped!({ align: 1 }) } : {}),
+      };
+    };
     const made = new uPlot(
       {
         width: Math.max(100, element.clientWidth),
         height,
         legend: { show: false },
-        cursor: { y: false, points: { size: 7 }, drag: { x: false, y: false } },
+        cursor: {
+          y: false,
+          points: { size: 7 },
+          drag: { x: !!onZoom, y: false, setScale: false, dist: 8 },
+          ...(onZoom ? { sync: { key: "zoom", filters: { pub: (type) => !/down|up|click/.test(type) } } } : {}),
+        },
         scales: {
-          x: { time: true },
+          x: { time: true, ...(range ? { range: () => shown.current.range! } : {}) },
           y: {
             range: (_, low, high) => {
+              if (range) {
+                const margin = stepped ? 0.4 : (high - low) * 0.08 || Math.abs(high) * 0.05 || 1;
+                return [low - margin, high + margin];
+              }
               const from = min ?? low;
               // A line at nothing is drawn at the bottom, not in the middle.
               return high <= from ? [from, from + 1] : [from, high + (high - from) * 0.08];
@@ -81,22 +122,36 @@ export function Chart({
             ticks: { show: false },
             font,
             size: 62,
-            space: 36,
-            ...(format === bytes ? { incrs: BYTE_STEPS } : {}),
-            values: (_, splits) => splits.map((value) => shown.current.format(value)),
+            space: stepped ? 18 : 36,
+            ...(stepped ? { incrs: POWERS_OF_TWO } : {}),
+            ...(format === bytes ? { incrs: POWERS_OF_TWO } : {}),
+            values: (_, splits) =>
+              splits.map((value) => {
+                const text = shown.current.format(value);
+                return stepped ? cut(text, 7) : range && Math.abs(value) >= 1e6 ? compact(value) : text;
+              }),
           },
         ],
         series: [
           {},
-          ...lines.map((line, index) => ({
-            label: line.label,
-            stroke: colour(`--chart-${(index % 5) + 1}`),
-            width: 2,
-            points: { show: false },
-            spanGaps: false,
-          })),
+          ...lines.flatMap((line, index) =>
+            line.earlier ? [drawn(index), { ...drawn(index), dash: [4, 4], width: 1, alpha: 0.7 }] : [drawn(index)],
+          ),
         ],
-        hooks: { setCursor: [(u) => setPointed(u.cursor.idx ?? null)] },
+        hooks: {
+          setCursor: [(u) => setPointed(u.cursor.idx ?? null)],
+          setSelect: [
+            (u) => {
+              const { left, width } = u.select;
+              if (width > 0) {
+                uPlot
+                  .sync("zoom")
+                  .plots.forEach((one) => one.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false));
+                shown.current.onZoom?.(u.posToVal(left, "x"), u.posToVal(left + width, "x"));
+              }
+            },
+          ],
+        },
       },
       data(times, lines),
       element,
@@ -114,41 +169,64 @@ export function Chart({
       plot.current = null;
     };
     // What is drawn with: another of these makes another chart; values alone do not.
-  }, [lines.map((line) => line.label).join("\n"), height, min, theme.value, language.value]);
+  }, [
+    lines.map((line) => `${line.label} ${!line.earlier}`).join("\n"),
+    height,
+    min,
+    stepped,
+    theme.value,
+    language.value,
+  ]);
 
   useEffect(() => {
     plot.current?.setData(data(times, lines));
   }, [times, lines]);
 
   const at = pointed !== null && pointed < times.length ? pointed : times.length - 1;
+  const valueAt = (values: Values) => {
+    const value = values.findLast((one, index) => index <= at && one !== undefined);
+    return value === null || value === undefined ? "–" : format(value);
+  };
   return (
-    <div class="chart" role="img" aria-label={`${label}. ${summary(lines, format)}`}>
+    <div class={onZoom ? "chart chart-zooms" : "chart"} role="img" aria-label={`${label}. ${summary(lines, format)}`}>
       <div class="chart-legend" aria-hidden="true">
-        {lines.map((line, index) => {
-          const value = line.values[at];
-          return (
-            <span class="chart-key">
-              <span class={`chart-swatch c${(index % 5) + 1}`} />
-              {line.label}
-              <strong>{value === null || value === undefined ? "–" : format(value)}</strong>
-            </span>
-          );
-        })}
-        {pointed !== null && times[at] !== undefined && <span class="row-end">{dateTime(times[at] * 1_000)}</span>}
+        {lines.map((line, index) => (
+          <span class="chart-key">
+            <span class="chart-swatch" style={{ color: `var(--chart-${index + 1})` }} />
+            <bdi>{line.label}</bdi>
+            <strong>{valueAt(line.values)}</strong>
+            {line.earlier && <span>({valueAt(line.earlier)})</span>}
+          </span>
+        ))}
       </div>
-      <div class="chart-plot" ref={place} style={{ height: `${height}px` }} />
+      <div class="chart-plot">
+        {pointed !== null && times[at] !== undefined && (
+          <span class="chart-time num">{dateTime(times[at] * 1_000)}</span>
+        )}
+        <div ref={place} style={{ height: `${height}px` }} />
+      </div>
     </div>
   );
 }
 
 function data(times: readonly number[], lines: readonly Line[]): uPlot.AlignedData {
-  return [times as number[], ...lines.map((line) => line.values as (number | null)[])];
+  return [
+    times,
+    ...lines.flatMap((line) => (line.earlier ? [line.values, line.earlier] : [line.values])),
+  ] as uPlot.AlignedData;
+}
+
+/** The values that get a dot. */
+function dots(values: Values): number[] {
+  const own = [...values.keys()].filter((index) => values[index] !== undefined);
+  const has = (place: number) => typeof values[own[place] ?? -1] === "number";
+  return own.filter((_, place) => has(place) && (own.length <= DOTS_MAX || !(has(place - 1) || has(place + 1))));
 }
 
 function summary(lines: readonly Line[], format: (value: number) => string): string {
   return lines
     .map((line) => {
-      const known = line.values.filter((value) => value !== null);
+      const known = line.values.filter((value) => typeof value === "number");
       if (known.length === 0) {
         return `${line.label}: –`;
       }

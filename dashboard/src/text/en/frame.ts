@@ -6,6 +6,7 @@ export const frame = {
   closeNavigation: "Close navigation",
   groups: {
     monitoring: "Monitoring",
+    telemetry: "Telemetry",
     access: "Access control",
     diagnostics: "Diagnostics",
     management: "Management",
@@ -23,6 +24,9 @@ export const frame = {
     slow: "Slow subscribers",
     drops: "Dropped messages",
     alarms: "Alarms",
+    history: "History",
+    rules: "Rules",
+    sinks: "Sinks",
     authentication: "Authentication",
     authorization: "Authorization",
     users: "Users",

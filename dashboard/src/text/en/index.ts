@@ -7,7 +7,8 @@ import { messages } from "./messages";
 import { nodes } from "./nodes";
 import { overview } from "./overview";
 import { system } from "./system";
+import { telemetry } from "./telemetry";
 import { topics } from "./topics";
 import { websocket } from "./websocket";
 
-export const en = { access, clients, common, diagnostics, frame, messages, nodes, overview, system, topics, websocket };
+export const en = { access, clients, common, diagnostics, frame, messages, nodes, overview, system, telemetry, topics, websocket };

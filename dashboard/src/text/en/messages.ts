@@ -80,6 +80,10 @@ export const messages = {
       "Store full",
       "The store has reached its limit: limits.store-bytes, or the limit of retained or delayed messages.",
     ],
+    "not-recorded": [
+      "Not recorded",
+      "QoS 0 messages came faster than the store could record them for a telemetry rule. Subscribers still received them. Use QoS 1 if every point matters.",
+    ],
     "disk-full": [
       "Disk full",
       "The disk is nearly full (limits.disk-reserve-bytes). Relais stores no more messages until there is space.",

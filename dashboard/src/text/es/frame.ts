@@ -7,6 +7,7 @@ export const frame: typeof English = {
   closeNavigation: "Cerrar la navegación",
   groups: {
     monitoring: "Supervisión",
+    telemetry: "Telemetría",
     access: "Control de acceso",
     diagnostics: "Diagnóstico",
     management: "Gestión",
@@ -24,6 +25,9 @@ export const frame: typeof English = {
     slow: "Suscriptores lentos",
     drops: "Mensajes descartados",
     alarms: "Alarmas",
+    history: "Historial",
+    rules: "Reglas",
+    sinks: "Destinos",
     authentication: "Autenticación",
     authorization: "Autorización",
     users: "Usuarios",

@@ -80,6 +80,10 @@ export const messages: typeof English = {
       "Almacén lleno",
       "El almacén ha alcanzado su límite: limits.store-bytes, o el límite de mensajes retenidos o aplazados.",
     ],
+    "not-recorded": [
+      "No registrado",
+      "Llegaron mensajes QoS 0 demasiado rápido para que una regla de telemetría los registrara. Los suscriptores sí los recibieron. Use QoS 1 si cada punto importa.",
+    ],
     "disk-full": [
       "Disco lleno",
       "El disco está casi lleno (limits.disk-reserve-bytes). Relais no guarda más mensajes hasta que haya espacio.",

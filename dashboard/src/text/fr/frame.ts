@@ -7,6 +7,7 @@ export const frame: typeof English = {
   closeNavigation: "Fermer la navigation",
   groups: {
     monitoring: "Supervision",
+    telemetry: "Télémétrie",
     access: "Contrôle d’accès",
     diagnostics: "Diagnostic",
     management: "Gestion",
@@ -24,6 +25,9 @@ export const frame: typeof English = {
     slow: "Abonnés lents",
     drops: "Messages perdus",
     alarms: "Alarmes",
+    history: "Historique",
+    rules: "Règles",
+    sinks: "Destinations",
     authentication: "Authentification",
     authorization: "Autorisation",
     users: "Utilisateurs",

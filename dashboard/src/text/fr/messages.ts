@@ -80,6 +80,10 @@ export const messages: typeof English = {
       "Stockage plein",
       "Le stockage a atteint sa limite : limits.store-bytes, ou la limite des messages retenus ou différés.",
     ],
+    "not-recorded": [
+      "Non enregistré",
+      "Des messages QoS 0 sont arrivés trop vite pour être enregistrés par une règle de télémétrie. Les abonnés les ont tout de même reçus. Utilisez QoS 1 si chaque point compte.",
+    ],
     "disk-full": [
       "Disque plein",
       "Le disque est presque plein (limits.disk-reserve-bytes). Relais ne stocke plus de messages tant qu’il n’y a pas de place.",

@@ -8,12 +8,14 @@ import io.relais.systemtests.EmbeddedRelais;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -75,6 +77,51 @@ class MonitoringTest {
     for (JsonNode panel : panels) {
       assertThat(ids.add(panel.get("id").intValue())).isTrue();
       assertThat(panel.get("targets")).isNotEmpty();
+    }
+  }
+
+  @Test
+  void the_history_dashboard_gets_what_it_reads_with_the_key_of_a_viewer() throws IOException {
+    List<JsonNode> queries =
+        Json.MAPPER
+            .readTree(Files.readString(MONITORING.resolve("grafana-history.json")))
+            .findParents("root_selector");
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais)) {
+      api.put("/api/v1/rules/plant", Api.json("{'filter': 'plant/{site}/{field}'}")).is(204);
+      api.post(
+              "/api/v1/publish",
+              Api.json("{'topic': 'plant/lyon/speed', 'payload': '7', 'qos': 1}"))
+          .is(200);
+      Api grafana =
+          api.as(
+              api.post("/api/v1/keys", Api.json("{'name': 'grafana', 'role': 'viewer'}"))
+                  .is(201)
+                  .text("key"));
+      long now = System.currentTimeMillis();
+
+      assertThat(queries).hasSize(4);
+      for (JsonNode query : queries) {
+        String url =
+            query
+                .get("url")
+                .asString()
+                .replace("${measurement:percentencode}", "plant")
+                .replace("${field:percentencode}", "speed")
+                .replace("${aggregate}", "mean")
+                .replace("${__from}", String.valueOf(now - 3_600_000))
+                .replace("${__to}", String.valueOf(now + 1_000));
+        List<String> keys =
+            Pattern.compile("\\.(\\w+)")
+                .matcher(query.get("root_selector").asString())
+                .results()
+                .map(key -> "\"" + key.group(1) + "\"")
+                .toList();
+        Awaitility.await()
+            .atMost(Duration.ofSeconds(60))
+            .untilAsserted(
+                () -> assertThat(grafana.get(url).is(200).body()).as(url).contains(keys));
+      }
     }
   }
 

@@ -38,12 +38,19 @@ class EveryPageTest {
           "/clients/boiler-1?tab=timeline",
           "/subscriptions",
           "/topics",
+          "/topics?topic=plant/boiler/temperature",
           "/topic-metrics",
           "/retained",
           "/delayed",
           "/slow-subscribers",
           "/drops",
           "/alarms",
+          "/history",
+          "/history?tab=latest",
+          "/history?tab=sql",
+          "/rules",
+          "/rules/plant",
+          "/sinks",
           "/authentication",
           "/authorization",
           "/users",
@@ -70,6 +77,8 @@ class EveryPageTest {
 
   @BeforeAll
   void something_to_see() {
+    api.put("/api/v1/rules/plant", Api.json("{'filter': 'plant/{machine}/{field}'}")).is(204);
+    HistoryPagesTest.publish(api, "plant/boiler/state", "{broken");
     MqttSocket boiler = clients.open(ProtocolVersion.MQTT_5);
     boiler.connect("boiler-1", how -> how.sessionExpiry(3_600));
     boiler.subscribe("plant/#", 1);
@@ -86,6 +95,7 @@ class EveryPageTest {
         .is(201);
     api.post("/api/v1/keys", Api.json("{'name': 'grafana', 'role': 'viewer'}")).is(201);
     api.post("/api/v1/topic-metrics", Api.json("{'filter': 'plant/#'}")).is(201);
+    HistoryPagesTest.awaitSeries(api, 1);
   }
 
   @AfterAll

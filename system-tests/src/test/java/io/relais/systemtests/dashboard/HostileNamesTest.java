@@ -29,6 +29,15 @@ class HostileNamesTest {
 
   @Test
   void markup_turned_and_endless_names_are_shown_as_text_and_break_no_page() {
+    api.put("/api/v1/rules/all", Api.json("{'filter': '#'}")).is(204);
+    for (String name : List.of(MARKUP, "x".repeat(100))) {
+      HistoryPagesTest.publish(
+          api,
+          name,
+          io.relais.api.Json.MAPPER.writeValueAsString(java.util.Map.of(name, MARKUP, TURNED, 2)));
+      HistoryPagesTest.publish(api, name, "{" + MARKUP);
+    }
+    HistoryPagesTest.awaitSeries(api, 2);
     List<String> ids = new ArrayList<>();
     for (String name : List.of(MARKUP, TURNED, LONG)) {
       MqttSocket client = clients.open(ProtocolVersion.MQTT_5);
@@ -58,6 +67,10 @@ class HostileNamesTest {
                   "/topics",
                   "/topics?tab=filters",
                   "/retained",
+                  "/history",
+                  "/history?tab=latest",
+                  "/history?tab=sql",
+                  "/rules/all",
                   "/users",
                   "/audit",
                   "/drops",
@@ -68,7 +81,9 @@ class HostileNamesTest {
           .map(
               id -> "/clients/" + URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20"))
           .forEach(pages::add);
-      pages.add("/topics?topic=" + URLEncoder.encode(MARKUP, StandardCharsets.UTF_8));
+      String markup = URLEncoder.encode(MARKUP, StandardCharsets.UTF_8);
+      pages.add("/topics?topic=" + markup);
+      pages.add("/history?measurement=all&field=" + markup + "&tag=topic:" + markup);
       List<String> wrong = new ArrayList<>();
 
       for (String path : pages) {

@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import io.relais.api.Json;
+import io.relais.systemtests.api.Api;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -107,6 +110,37 @@ final class Plant implements AutoCloseable {
             .qos(qos)
             .retain(retain)
             .send();
+  }
+
+  /// Fills the history with the last day of the boilers: a point every four minutes.
+  static void recordDay(Api api) {
+    api.put(
+            "/api/v1/rules/plant",
+            Api.json("{'filter': 'log/{site}/{machine}', 'timeField': 'at'}"))
+        .is(204);
+    long now = System.currentTimeMillis();
+    var noise = new Random(1);
+    for (int site = 0; site < SITES.size(); site++) {
+      List<Map<String, Number>> points = new ArrayList<>();
+      double temperature = 48 + 7 * site;
+      for (int step = 0; step <= 360; step++) {
+        double hour = step / 15.0 - 1.5 * site;
+        double load = (hour > 4 && hour < 10) || (hour > 12 && hour < 18) ? 1 : 0;
+        temperature += (48 + 7 * site + 22 * load - temperature) / 16 + noise.nextGaussian() / 4;
+        double power = 2 + 1.5 * site + load * (14 - temperature / 10) + noise.nextGaussian() / 7;
+        points.add(
+            Map.of(
+                "at",
+                now - (360 - step) * 240_000L,
+                "temperature",
+                Math.round(temperature * 10) / 10.0,
+                "power",
+                Math.round(power * 100) / 100.0));
+      }
+      HistoryPagesTest.publish(
+          api, "log/%s/boiler".formatted(SITES.get(site)), Json.MAPPER.writeValueAsString(points));
+    }
+    HistoryPagesTest.awaitSeries(api, SITES.size());
   }
 
   /// What is set beside the messages, by the API.

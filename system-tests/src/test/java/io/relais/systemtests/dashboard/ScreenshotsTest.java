@@ -35,16 +35,23 @@ class ScreenshotsTest {
   /// What the documents show.
   private static final Map<String, String> SHOWN =
       Map.of(
-          "overview", "/",
-          "topics", "/topics?topic=plant%2Flyon%2Fpress%2Fstate",
-          "explain", "/explain?topic=plant%2Flyon%2Fboiler%2Fstate",
-          "client", "/clients/scada?tab=timeline");
+          "overview",
+          "/",
+          "topics",
+          "/topics?topic=plant%2Flyon%2Fpress%2Fstate",
+          "history",
+          "/history?measurement=plant&field=temperature&tag=machine:boiler&measurement=plant&field=power&tag=machine:boiler&from=-1d",
+          "explain",
+          "/explain?topic=plant%2Flyon%2Fboiler%2Fstate",
+          "client",
+          "/clients/scada?tab=timeline");
 
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Api api = Api.ready(relais);
 
   @Test
   void pages_can_be_taken_as_pictures() throws IOException {
+    Plant.recordDay(api);
     relais.closing(new Plant(relais.tcp()));
     Plant.settings()
         .forEach((call, body) -> api.post(call, body).is(call.endsWith("publish") ? 200 : 201));
@@ -102,6 +109,9 @@ class ScreenshotsTest {
     EveryPageTest.settle(visitor.page());
     assertThat(visitor.page().locator(".live .dot")).hasClass("dot dot-good");
     visitor.page().waitForTimeout(1_000 * liveSeconds);
+    if (path.equals(SHOWN.get("history"))) {
+      visitor.page().locator(".u-over").first().hover();
+    }
     visitor.page().screenshot(new Page.ScreenshotOptions().setPath(to));
   }
 }

@@ -1,0 +1,294 @@
+import { useRef, useState } from "preact/hooks";
+import { CalendarRange, ChevronLeft, ChevronRight, ListFilter, Pause, Play, Plus, X, ZoomIn, ZoomOut } from "lucide";
+import { call, send } from "../../api/call";
+import type { Measurement } from "../../api/types";
+import { useAction, useAsked } from "../../api/use";
+import { go, route } from "../../route";
+import { t } from "../../text";
+import { dateTime, duration, num } from "../../text/format";
+import { Button, Card, CheckField, cut, Dialog, FormActions, Problem, Select, TextField, Unanswered } from "../../ui";
+import { save } from "../save";
+import { aggregateName, Curve, fittingRange, mostTelling, queryOf } from "./curve";
+import { LINES_MAX } from "./lines";
+import { SeriesDialog } from "./series";
+import { DownloadMenu } from "./shared";
+import {
+  addressOf,
+  between,
+  bounds,
+  CHARTS_MAX,
+  type Choice,
+  LENGTHS,
+  type Range,
+  scaled,
+  tagList,
+  type View,
+  viewOf,
+} from "./view";
+
+/** The aggregates that texts have. */
+const OF_TEXTS = ["last", "none"];
+
+function fieldsOf(measurement: Measurement | undefined): string[] {
+  return measurement ? [...new Set([...measurement.fields, ...measurement.textFields])] : [];
+}
+
+/** The options of a list. The chosen one is always among them, because an address can name anything. */
+function options(names: readonly string[], chosen: string, text: (name: string) => string = (name) => cut(name, 50)) {
+  return [...new Set([...names, chosen])].map((name) => [name, text(name)] as const);
+}
+
+export function Charts({ measurements }: { measurements: readonly Measurement[] }) {
+  const words = t().telemetry;
+  const view = viewOf(route.value.query);
+  const { charts, range } = view;
+  const isOpen = range === null || charts.length === 0 || charts.some((chart) => chart.field === "");
+  const completing = useAsked(
+    async (signal) => {
+      if (isOpen) {
+        const asked = route.peek();
+        const given = charts.length > 0 ? charts : [{ measurement: measurements[0]!.name, field: "", tags: [] }];
+        const all = await Promise.all(given.map((chart) => (chart.field ? chart : completed(chart, signal))));
+        const next = { ...view, charts: all, range: range ?? (await fittingRange(all[0]!, signal)) };
+        if (route.peek() === asked) {
+          go(addressOf(next), "replace");
+        }
+      }
+    },
+    [route.value],
+  );
+  const end = useRef(Date.now());
+  const change = (part: Partial<View>) => go(addressOf({ ...view, ...part }), "step");
+  const add = () => {
+    const last = charts.at(-1)!;
+    const shown = charts.filter((one) => one.measurement === last.measurement).map((one) => one.field);
+    const field = fieldsOf(measurements.find((one) => one.name === last.measurement)).find(
+      (one) => !shown.includes(one),
+    );
+    change({ charts: [...charts, { ...last, field: field ?? last.field }] });
+  };
+  if (range === null || charts.length === 0 || completing.failure) {
+    return <Unanswered of={completing} known={false} />;
+  }
+  return (
+    <>
+      <div class="history-bar">
+        <RangeBar range={range} end={() => range.end ?? end.current} onChange={(next) => change({ range: next })} />
+        <div class="row">
+          <Select
+            label={words.aggregation}
+            value={view.aggregate}
+            options={options(Object.keys(words.aggregates), view.aggregate, aggregateName)}
+            onChange={(aggregate) => change({ aggregate })}
+          />
+          <CheckField label={words.compare} checked={view.compare} onChange={(compare) => change({ compare })} />
+        </div>
+      </div>
+      {range.end !== null && (
+        <p class="quiet small num">
+          {dateTime(range.end - range.length)} – {dateTime(range.end)}
+        </p>
+      )}
+      {charts.map((_, index) => (
+        <ChartCard
+          view={{ ...view, range }}
+          index={index}
+          measurements={measurements}
+          onChange={change}
+          onEnd={(millis) => (end.current = millis)}
+        />
+      ))}
+      <div class="row">
+        <Button icon={Plus} disabled={charts.length >= CHARTS_MAX} onClick={add}>
+          {words.addChart}
+        </Button>
+        <span class="quiet small row-end history-hint">{words.zoomHint}</span>
+      </div>
+    </>
+  );
+}
+
+/** Chooses a field. Of too many series, it chooses one. */
+async function completed(chart: Choice, signal: AbortSignal): Promise<Choice> {
+  const query = { measurement: chart.measurement, tag: chart.tags, limit: LINES_MAX + 1 };
+  const { items } = await call("GET /history/latest", { query, signal });
+  const best = mostTelling(items[0]?.values ?? []);
+  return {
+    ...chart,
+    field: best?.field ?? "value",
+    tags: items.length > LINES_MAX ? tagList(items[0]!.tags) : chart.tags,
+  };
+}
+
+function RangeBar({ range, end, onChange }: { range: Range; end(): number; onChange(range: Range): void }) {
+  const words = t().telemetry;
+  const [typing, setTyping] = useState(false);
+  const { length } = range;
+  const live = range.end === null;
+  const chosen = live ? String(length) : "";
+  const move = (by: number) => onChange({ length, end: Math.round(end() + by * length) });
+  return (
+    <div class="row">
+      <Select
+        label={words.range}
+        value={chosen}
+        options={options(LENGTHS.map(String), chosen, (one) =>
+          one ? words.last(duration(Number(one) / 1_000)) : words.fixedRange,
+        )}
+        onChange={(one) => onChange({ length: Number(one), end: null })}
+      />
+      <Button icon={live ? Pause : Play} onClick={() => onChange({ length, end: live ? end() : null })}>
+        {live ? t().topics.pause : words.goLive}
+      </Button>
+      <span class="history-buttons">
+        <Button kind="plain" icon={ChevronLeft} label={words.earlier} onClick={() => move(-0.5)} />
+        <Button kind="plain" icon={ChevronRight} label={words.later} disabled={live} onClick={() => move(0.5)} />
+        <Button kind="plain" icon={ZoomOut} label={words.zoomOut} onClick={() => onChange(scaled(range, 2))} />
+        <Button kind="plain" icon={ZoomIn} label={words.zoomIn} onClick={() => onChange(scaled(range, 0.5))} />
+        <Button kind="plain" icon={CalendarRange} label={words.chooseDates} onClick={() => setTyping(true)} />
+      </span>
+      {typing && (
+        <RangeDialog start={end() - length} end={end()} onChange={onChange} onClose={() => setTyping(false)} />
+      )}
+    </div>
+  );
+}
+
+function RangeDialog({
+  start,
+  end,
+  onChange,
+  onClose,
+}: {
+  start: number;
+  end: number;
+  onChange(range: Range): void;
+  onClose(): void;
+}) {
+  const words = t().telemetry;
+  const local = (at: number) => new Date(at - new Date(at).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
+  const [from, setFrom] = useState(local(start));
+  const [to, setTo] = useState(local(end + 59_999));
+  const isValid = Date.parse(from) < Date.parse(to);
+  return (
+    <Dialog title={words.chooseDates} onClose={onClose}>
+      <form
+        class="form"
+        onSubmit={(event) => {
+          event.preventDefault();
+          onChange(between(Date.parse(from), Date.parse(to)));
+          onClose();
+        }}
+      >
+        <div class="grid-2">
+          <TextField type="datetime-local" label={words.from} value={from} onInput={setFrom} />
+          <TextField
+            type="datetime-local"
+            label={words.to}
+            value={to}
+            onInput={setTo}
+            error={isValid ? undefined : words.endTooEarly}
+          />
+        </div>
+        <FormActions onCancel={onClose} verb={words.show} disabled={!isValid} />
+      </form>
+    </Dialog>
+  );
+}
+
+function ChartCard({
+  view,
+  index,
+  measurements,
+  onChange,
+  onEnd,
+}: {
+  view: View & { range: Range };
+  index: number;
+  measurements: readonly Measurement[];
+  onChange(part: Partial<View>): void;
+  onEnd(millis: number): void;
+}) {
+  const words = t().telemetry;
+  const { charts, range } = view;
+  const chart = charts[index]!;
+  const [choosing, setChoosing] = useState(false);
+  const measurement = measurements.find((one) => one.name === chart.measurement);
+  const isText = measurement?.textFields.includes(chart.field) && !measurement.fields.includes(chart.field);
+  const aggregate = isText && !OF_TEXTS.includes(view.aggregate) ? "last" : view.aggregate;
+  const change = (part: Partial<Choice>) => onChange({ charts: charts.with(index, { ...chart, ...part }) });
+  const download = useAction(async (format: string) => {
+    const response = await send("GET /history/export", {
+      query: { ...queryOf(chart), ...bounds(range), aggregate, format },
+    });
+    save(await response.blob(), `${chart.measurement}-${chart.field}.${format}`);
+  });
+  return (
+    <Card>
+      <div class="stack">
+        <div class="history-choice">
+          <div class="row">
+            <Select
+              label={words.measurement}
+              value={chart.measurement}
+              options={options(
+                measurements.map((one) => one.name),
+                chart.measurement,
+              )}
+              onChange={(name) => change({ measurement: name, field: "", tags: [] })}
+            />
+            <Select
+              label={words.field}
+              value={chart.field}
+              options={options(fieldsOf(measurement), chart.field)}
+              onChange={(field) => change({ field })}
+            />
+            {measurement && measurement.tags.length > 0 && (
+              <Button icon={ListFilter} onClick={() => setChoosing(true)}>
+                {chart.tags.length > 0 ? words.series : words.allSeries(num(measurement.series))}
+              </Button>
+            )}
+            {chart.tags.map((tag) => (
+              <span class="history-tag">
+                <bdi>{cut(tag.replace(":", ": "))}</bdi>
+                <Button
+                  kind="plain"
+                  small
+                  icon={X}
+                  label={words.removeOne(cut(tag))}
+                  onClick={() => change({ tags: chart.tags.filter((one) => one !== tag) })}
+                />
+              </span>
+            ))}
+          </div>
+          <div class="history-buttons">
+            <DownloadMenu onChoose={download.run} />
+            {charts.length > 1 && (
+              <Button
+                kind="plain"
+                icon={X}
+                label={words.removeChart}
+                onClick={() => onChange({ charts: charts.toSpliced(index, 1) })}
+              />
+            )}
+          </div>
+        </div>
+        {download.failure && <Problem of={download.failure} />}
+        {chart.field !== "" && (
+          <Curve
+            choice={chart}
+            range={range}
+            aggregate={aggregate}
+            compare={view.compare}
+            height={charts.length > 1 ? 220 : 380}
+            onZoom={(next) => onChange({ range: next })}
+            onEnd={onEnd}
+          />
+        )}
+      </div>
+      {choosing && (
+        <SeriesDialog chart={chart} onChange={(tags) => change({ tags })} onClose={() => setChoosing(false)} />
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,368 @@
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { Plus, Trash2 } from "lucide";
+import { call } from "../../api/call";
+import type { RuleDefinition } from "../../api/types";
+import { useAction, useAsked } from "../../api/use";
+import { t } from "../../text";
+import {
+  Button,
+  CheckField,
+  cut,
+  Dialog,
+  FormActions,
+  Loading,
+  Problem,
+  SelectField,
+  TextField,
+  toast,
+} from "../../ui";
+import { type AlarmDraft, definitionOf, type Draft, draftOf, numberOf, secondsOf } from "./draft";
+import { namesIn, Preview, type Sample, usePreview } from "./preview";
+import { allRules, allSinks, HISTORY } from "./shared";
+
+type Part = { draft: Draft; change(part: Partial<Draft>): void; fields: readonly string[] };
+
+export function RuleEditor({
+  title,
+  name: given,
+  definition,
+  seen = [],
+  isNew,
+  onSaved,
+  onClose,
+}: {
+  title: string;
+  name: string;
+  definition: RuleDefinition;
+  /** Messages for the preview. */
+  seen?: readonly Sample[];
+  isNew?: boolean;
+  onSaved(name: string): void;
+  onClose(): void;
+}) {
+  const words = t().telemetry;
+  const [name, setName] = useState(given);
+  const [taken, setTaken] = useState<string | null>(null);
+  const [draft, setDraft] = useState(() => draftOf(definition));
+  const [example, setExample] = useState<Sample>({ topic: "", payload: "", encoding: "text" });
+  const rule = definitionOf(draft);
+  // Alarms and fields without a name change no row, and are incomplete while somebody types them.
+  const preview = usePreview(
+    definitionOf({ ...draft, retention: "", alarms: [], fields: draft.fields.filter((one) => one.from) }),
+    seen,
+    example,
+  );
+  const saving = useAction(async (body: RuleDefinition) => {
+    if (isNew && (await allRules()).some((one) => one.name === name)) {
+      setTaken(name);
+      return;
+    }
+    await call("PUT /rules/{name}", { path: { name }, body });
+    toast(words.ruleSaved(name));
+    onClose();
+    onSaved(name);
+  });
+  const change = (next: Partial<Draft>) => setDraft((before) => ({ ...before, ...next }));
+  const part = { draft, change, fields: namesIn(preview.messages ?? [], "fields") };
+  const filterError = preview.failure?.at("rule.filter");
+  return (
+    <Dialog title={title} wide onClose={onClose}>
+      <form
+        class="form"
+        onSubmit={(event) => {
+          event.preventDefault();
+          void (rule && saving.run(rule));
+        }}
+      >
+        <div class="telemetry-head">
+          <TextField
+            label={t().common.name}
+            hint={words.nameHint}
+            error={taken === name ? words.nameTaken : undefined}
+            value={name}
+            onInput={setName}
+            disabled={!isNew}
+            required
+            mono
+          />
+          <TextField
+            label={t().common.filter}
+            hint={words.filterHint}
+            error={filterError}
+            placeholder="plant/{site}/{machine}"
+            value={draft.filter}
+            onInput={(filter) => change({ filter })}
+            required
+            mono
+          />
+        </div>
+        <div class="stack-s">
+          <h3>{words.preview}</h3>
+          {preview.failure ? (
+            !filterError && <Problem of={preview.failure} />
+          ) : preview.messages ? (
+            <Preview messages={preview.messages} />
+          ) : (
+            <Loading />
+          )}
+        </div>
+        <div>
+          <More title={words.tryMessage}>
+            <div class="telemetry-head">
+              <TextField
+                label={t().common.topic}
+                value={example.topic}
+                onInput={(topic) => setExample({ ...example, topic })}
+                mono
+              />
+              <TextField
+                label={t().common.payload}
+                value={example.payload}
+                onInput={(payload) => setExample({ ...example, payload })}
+                lines={2}
+                mono
+              />
+            </div>
+          </More>
+          <Destinations {...part} />
+          <Fields {...part} />
+          <TimeSource {...part} />
+          <Alarms {...part} />
+        </div>
+        {saving.failure && <Problem of={saving.failure} />}
+        <FormActions
+          onCancel={onClose}
+          verb={isNew ? words.startRecording : t().common.save}
+          busy={saving.busy}
+          disabled={!rule || draft.to.length === 0}
+        />
+      </form>
+    </Dialog>
+  );
+}
+
+/** A section that most rules do not need. While it is closed, `state` tells what it holds. */
+function More({ title, state, children }: { title: string; state?: string; children: ComponentChildren }) {
+  return (
+    <details class="telemetry-more" onInvalidCapture={(event) => (event.currentTarget.open = true)}>
+      <summary>
+        {title} <span class="quiet">{cut(state ?? "")}</span>
+      </summary>
+      <div class="stack">{children}</div>
+    </details>
+  );
+}
+
+type Typed = Parameters<typeof TextField>[0];
+
+function NumberField(props: Typed) {
+  return <TextField {...props} error={Number.isNaN(numberOf(props.value)) ? t().telemetry.notNumber : undefined} />;
+}
+
+function DurationField(props: Typed) {
+  return <TextField {...props} error={Number.isNaN(secondsOf(props.value)) ? t().telemetry.notDuration : undefined} />;
+}
+
+/** A list in which each entry is a line of inputs. */
+function Entries<T>({
+  of,
+  add,
+  blank,
+  onChange,
+  children,
+}: {
+  of: T[];
+  add: string;
+  blank: T;
+  onChange(entries: T[]): void;
+  children(entry: T, set: (part: Partial<T>) => void): ComponentChildren;
+}) {
+  return (
+    <>
+      {of.map((entry, index) => (
+        <div class="telemetry-entry">
+          <div>{children(entry, (part) => onChange(of.with(index, { ...entry, ...part })))}</div>
+          <Button
+            kind="plain"
+            icon={Trash2}
+            label={t().common.remove}
+            onClick={() => onChange(of.toSpliced(index, 1))}
+          />
+        </div>
+      ))}
+      <div>
+        <Button small icon={Plus} onClick={() => onChange([...of, blank])}>
+          {add}
+        </Button>
+      </div>
+    </>
+  );
+}
+
+function Destinations({ draft: { to, retention }, change }: Part) {
+  const words = t().telemetry;
+  const sinks = useAsked(allSinks, []);
+  const names = new Set([HISTORY, ...(sinks.data ?? []).map((one) => one.name), ...to]);
+  return (
+    <More title={words.storage} state={[to.join(", "), retention].filter(Boolean).join(" · ")}>
+      {sinks.failure && <Problem of={sinks.failure} onRetry={sinks.refresh} />}
+      <div class="grid-2">
+        <fieldset class="telemetry-group">
+          <legend class="field-label">{words.destinations}</legend>
+          <div class="series-values">
+            {[...names].map((name) => (
+              <CheckField
+                label={name}
+                checked={to.includes(name)}
+                onChange={(on) => change({ to: on ? [...to, name] : to.filter((one) => one !== name) })}
+              />
+            ))}
+          </div>
+          {to.length === 0 && <p class="field-error">{words.noDestination}</p>}
+        </fieldset>
+        <DurationField
+          label={words.retention}
+          hint={words.retentionHint}
+          value={retention}
+          onInput={(text) => change({ retention: text })}
+        />
+      </div>
+    </More>
+  );
+}
+
+function Fields({ draft, change, fields }: Part) {
+  const words = t().telemetry;
+  return (
+    <More title={words.fields} state={draft.fields.map((one) => one.name || one.from).join(", ") || words.allFields}>
+      <p class="quiet small">{words.fieldsHint}</p>
+      <Entries
+        of={draft.fields}
+        add={words.addField}
+        blank={{ from: "", name: "", scale: "", offset: "" }}
+        onChange={(next) => change({ fields: next })}
+      >
+        {(one, set) => (
+          <>
+            <TextField
+              label={words.sourceField}
+              list={fields}
+              value={one.from}
+              onInput={(from) => set({ from })}
+              required
+            />
+            <TextField
+              label={words.storeAs}
+              placeholder={one.from}
+              value={one.name}
+              onInput={(name) => set({ name })}
+            />
+            <NumberField label={words.scale} placeholder="1" value={one.scale} onInput={(scale) => set({ scale })} />
+            <NumberField
+              label={words.offset}
+              placeholder="0"
+              value={one.offset}
+              onInput={(offset) => set({ offset })}
+            />
+          </>
+        )}
+      </Entries>
+      {draft.fields.length > 0 && (
+        <CheckField
+          label={words.otherFields}
+          checked={draft.otherFields}
+          onChange={(otherFields) => change({ otherFields })}
+        />
+      )}
+    </More>
+  );
+}
+
+function TimeSource({ draft, change, fields }: Part) {
+  const words = t().telemetry;
+  return (
+    <More title={t().common.time} state={draft.timeField || words.arrival}>
+      <div class="grid-2">
+        <TextField
+          label={words.timeField}
+          hint={words.timeHint}
+          list={fields}
+          value={draft.timeField}
+          onInput={(timeField) => change({ timeField })}
+        />
+        <SelectField
+          label={words.timeUnit}
+          value={draft.timeUnit}
+          disabled={!draft.timeField}
+          options={[
+            ["", words.automatic],
+            ["s", "s"],
+            ["ms", "ms"],
+            ["us", "µs"],
+            ["ns", "ns"],
+          ]}
+          onChange={(timeUnit) => change({ timeUnit })}
+        />
+      </div>
+    </More>
+  );
+}
+
+function Alarms({ draft: { alarms }, change, fields }: Part) {
+  const words = t().telemetry;
+  const kinds = Object.entries(words.conditions) as [AlarmDraft["kind"], string][];
+  const blank: AlarmDraft = {
+    name: `alarm-${alarms.length + 1}`,
+    field: "",
+    tags: "",
+    kind: "above",
+    above: "",
+    below: "",
+    duration: "5m",
+  };
+  return (
+    <More title={t().frame.pages.alarms} state={alarms.map((one) => one.name).join(", ") || t().common.none}>
+      <p class="quiet small">{words.alarmsHint}</p>
+      <Entries of={alarms} add={words.addAlarm} blank={blank} onChange={(next) => change({ alarms: next })}>
+        {({ kind, ...one }, set) => (
+          <>
+            <TextField label={t().system.alarm} value={one.name} onInput={(name) => set({ name })} required />
+            <TextField
+              label={words.field}
+              list={fields}
+              placeholder={kind === "silence" ? words.allFields : ""}
+              value={one.field}
+              onInput={(field) => set({ field })}
+              required={kind !== "silence"}
+            />
+            <SelectField
+              label={words.condition}
+              value={kind}
+              options={kinds}
+              onChange={(next) => set({ kind: next })}
+            />
+            {(kind === "below" || kind === "outside") && (
+              <NumberField label={words.lowerLimit} value={one.below} onInput={(below) => set({ below })} required />
+            )}
+            {(kind === "above" || kind === "outside") && (
+              <NumberField label={words.upperLimit} value={one.above} onInput={(above) => set({ above })} required />
+            )}
+            <DurationField
+              label={words.lasting}
+              value={one.duration}
+              onInput={(duration) => set({ duration })}
+              required={kind === "silence"}
+            />
+            <TextField
+              label={words.onlyTags}
+              placeholder="site:lyon"
+              value={one.tags}
+              onInput={(tags) => set({ tags })}
+            />
+          </>
+        )}
+      </Entries>
+    </More>
+  );
+}

@@ -1,0 +1,37 @@
+import { may } from "../../api/session";
+import { useAsked } from "../../api/use";
+import { t } from "../../text";
+import { Card, Page, Tabs, Unanswered } from "../../ui";
+import { Charts } from "./charts";
+import { Latest } from "./latest";
+import { allMeasurements, HowToBegin } from "./shared";
+import { Sql } from "./sql";
+
+export default function History() {
+  const words = t().telemetry;
+  const asked = useAsked(allMeasurements, [], 5_000);
+  const measurements = asked.data?.filter((one) => one.series > 0);
+  return (
+    <Page title={t().frame.pages.history} about={words.historyAbout}>
+      {measurements?.length ? (
+        <Tabs
+          label={t().frame.pages.history}
+          of={[
+            { key: "charts", title: words.charts, view: () => <Charts measurements={measurements} /> },
+            {
+              key: "latest",
+              title: words.latest,
+              view: () => <Latest measurements={measurements} onDeleted={asked.refresh} />,
+            },
+            ...(may("operator") ? [{ key: "sql", title: "SQL", view: () => <Sql measurements={measurements} /> }] : []),
+          ]}
+        />
+      ) : (
+        <Card flush>
+          <Unanswered of={asked} known={!!measurements} />
+          {measurements && <HowToBegin title={words.noHistory} />}
+        </Card>
+      )}
+    </Page>
+  );
+}

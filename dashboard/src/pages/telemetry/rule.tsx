@@ -1,0 +1,200 @@
+import { useState } from "preact/hooks";
+import { ChartLine, Pencil, SearchX, Trash2 } from "lucide";
+import { call } from "../../api/call";
+import { may } from "../../api/session";
+import type { RuleDefinition, TelemetryRule } from "../../api/types";
+import { useAsked } from "../../api/use";
+import { go } from "../../route";
+import { t } from "../../text";
+import { bytes, duration, num, value } from "../../text/format";
+import {
+  A,
+  Badge,
+  Button,
+  Card,
+  confirm,
+  cut,
+  Empty,
+  Facts,
+  Name,
+  Notice,
+  Page,
+  Payload,
+  Stat,
+  Time,
+  Unanswered,
+  visible,
+} from "../../ui";
+import { RuleEditor } from "./editor";
+import { allRules, destinations, HISTORY, REFRESH_MILLIS, useRates } from "./shared";
+import { addressOf } from "./view";
+
+export default function Rule({ name = "" }: Record<string, string>) {
+  const words = t().telemetry;
+  const rules = useAsked(allRules, [], REFRESH_MILLIS);
+  const rateOf = useRates(
+    rules.data,
+    (one) => one.name,
+    (one) => one.received,
+  );
+  const rule = rules.data?.find((one) => one.name === name);
+  const [editing, setEditing] = useState(false);
+  const remove = async () => {
+    const act = () => call("DELETE /rules/{name}", { path: { name } });
+    if (await confirm({ title: words.removeOne(name), text: words.removeRuleText, verb: t().common.remove, act })) {
+      go("/rules");
+    }
+  };
+  const actions = rule && (
+    <>
+      {destinations(rule.definition).includes(HISTORY) && (
+        <Button icon={ChartLine} href={addressOf({ charts: [{ measurement: name, field: "", tags: [] }] })}>
+          {words.openHistory}
+        </Button>
+      )}
+      {may("administrator") && !rule.setIn && (
+        <>
+          <Button icon={Pencil} onClick={() => setEditing(true)}>
+            {t().common.edit}
+          </Button>
+          <Button kind="danger" icon={Trash2} onClick={remove}>
+            {t().common.remove}
+          </Button>
+        </>
+      )}
+    </>
+  );
+  return (
+    <Page title={cut(name)} back={{ href: "/rules", text: t().frame.pages.rules }} actions={actions}>
+      <Unanswered of={rules} known={!!rules.data} />
+      {rules.data && !rule && <Empty icon={SearchX} title={words.noSuchRule} />}
+      {rule && (
+        <>
+          <div class="stats">
+            <Stat
+              label={words.received}
+              value={rateOf(rule)}
+              unit={t().common.perSecond}
+              note={words.totals(num(rule.received), num(rule.written))}
+            />
+            <Stat label={words.backlog} value={num(rule.backlog)} note={bytes(rule.backlogBytes)} />
+            <Stat label={words.failed} value={num(rule.failed)} note={words.failedNote} />
+            <Stat label={words.lost} value={num(rule.lost)} note={words.lostNote} />
+          </div>
+          {rule.lastError && (
+            <Notice tone="warn">
+              {t().system.lastError} · <Time of={rule.lastErrorAt} />
+              <p lang="en">{visible(rule.lastError)}</p>
+            </Notice>
+          )}
+          <Definition of={rule.definition} setIn={rule.setIn} />
+          {Object.keys(rule.failures).length > 0 && <Failures of={rule} />}
+          {editing && (
+            <RuleEditor
+              title={words.editRule}
+              name={name}
+              definition={rule.definition}
+              onSaved={rules.refresh}
+              onClose={() => setEditing(false)}
+            />
+          )}
+        </>
+      )}
+    </Page>
+  );
+}
+
+function Definition({ of, setIn }: { of: RuleDefinition; setIn: string | null | undefined }) {
+  const words = t().telemetry;
+  const fields = (of.fields ?? []).map(({ from, name, scale, offset }) => (
+    <p class="mono">
+      {name && name !== from && `${cut(name)} = `}
+      {cut(from)}
+      {(scale ?? 1) !== 1 && ` × ${scale}`}
+      {!!offset && ` ${offset < 0 ? "−" : "+"} ${Math.abs(offset)}`}
+    </p>
+  ));
+  const alarms = (of.alarms ?? []).map((one) => {
+    const limits = (["below", "above"] as const).flatMap((side) => {
+      const limit = one[side];
+      return typeof limit === "number" ? `${words.conditions[side]} ${value(limit)}` : [];
+    });
+    const seconds = one.silenceSeconds || one.durationSeconds;
+    return (
+      <p>
+        <Badge>{one.name}</Badge> {one.field && <Name of={one.field} mono />}{" "}
+        {limits.join(` ${words.or} `) || words.conditions.silence} {!!seconds && words.during(duration(seconds))}{" "}
+        {!!one.tags?.length && `(${cut(one.tags.join(", "), 200)})`}
+      </p>
+    );
+  });
+  return (
+    <Card title={words.definition}>
+      <Facts
+        of={[
+          [t().common.filter, <Name of={of.filter} mono />],
+          [words.destinations, <A href="/sinks">{destinations(of).join(", ")}</A>],
+          destinations(of).includes(HISTORY) && [
+            words.retention,
+            of.retentionSeconds ? duration(of.retentionSeconds) : words.defaultRetention,
+          ],
+          [words.fields, fields.length > 0 ? [fields, of.otherFields && words.andOthers] : words.allFields],
+          [
+            t().common.time,
+            of.timeField ? <Name of={of.timeField + (of.timeUnit ? ` (${of.timeUnit})` : "")} mono /> : words.arrival,
+          ],
+          [t().frame.pages.alarms, alarms.length > 0 ? alarms : t().common.none],
+          !!setIn && [words.setIn, <Name of={setIn} mono />],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function Failures({ of }: { of: TelemetryRule }) {
+  const words = t().telemetry;
+  return (
+    <Card title={words.unreadable}>
+      <div class="stack">
+        <div class="row">
+          {Object.entries(of.failures).map(([reason, count]) => (
+            <Badge tone="warn">
+              {reasonName(reason)} · {num(count)}
+            </Badge>
+          ))}
+          <span class="quiet small">{words.sinceStart}</span>
+        </div>
+        {may("operator") && <Payloads name={of.name} />}
+      </div>
+    </Card>
+  );
+}
+
+function Payloads({ name }: { name: string }) {
+  const asked = useAsked((signal) => call("GET /rules/{name}/failures", { path: { name }, signal }), [name], 5_000);
+  return (
+    <>
+      <Unanswered of={asked} known={!!asked.data} />
+      {asked.data?.items.map((one) => (
+        <div class="stack-s telemetry-failure">
+          <div class="row">
+            <Name of={one.topic} mono />
+            <Badge>{reasonName(one.reason)}</Badge>
+            <span class="quiet small row-end">
+              <Time of={one.time} />
+            </span>
+          </div>
+          <p class="quiet" lang="en">
+            {visible(one.detail)}
+          </p>
+          <Payload payload={one.payload} encoding={one.encoding} />
+        </div>
+      ))}
+    </>
+  );
+}
+
+function reasonName(reason: string): string {
+  const names: Record<string, string> = t().telemetry.reasons;
+  return names[reason] ?? reason;
+}

@@ -1,0 +1,102 @@
+import { useState } from "preact/hooks";
+import { Plus } from "lucide";
+import { call } from "../../api/call";
+import { may } from "../../api/session";
+import type { TelemetryRule } from "../../api/types";
+import { usePaged } from "../../api/use";
+import { at, go } from "../../route";
+import { t } from "../../text";
+import { num } from "../../text/format";
+import { A, Ago, Button, Card, List, Name, Page, State } from "../../ui";
+import { RuleEditor } from "./editor";
+import { destinations, HowToBegin, REFRESH_MILLIS, useRates } from "./shared";
+
+/** For this long, an error counts as the state of a rule. */
+const RECENT_MILLIS = 90_000;
+
+export default function Rules() {
+  const words = t().telemetry;
+  const rules = usePaged((query, signal) => call("GET /rules", { query, signal }), [], REFRESH_MILLIS);
+  const rateOf = useRates(
+    rules.items,
+    (one) => one.name,
+    (one) => one.received,
+  );
+  const [adding, setAdding] = useState(false);
+  const href = ({ name }: { name: string }) => at("/rules/:name", { name });
+  return (
+    <Page
+      title={t().frame.pages.rules}
+      about={words.rulesAbout}
+      actions={
+        may("administrator") && (
+          <Button kind="primary" icon={Plus} onClick={() => setAdding(true)}>
+            {words.addRule}
+          </Button>
+        )
+      }
+    >
+      <Card flush>
+        <List
+          of={rules}
+          label={t().frame.pages.rules}
+          rowKey={(one) => one.name}
+          href={href}
+          columns={[
+            { key: "name", title: t().common.name, width: "7rem", cell: (one) => <A href={href(one)}>{one.name}</A> },
+            { key: "state", title: t().common.state, width: "7.5rem", cell: (one) => <RuleState of={one} /> },
+            {
+              key: "filter",
+              title: t().common.filter,
+              width: "16rem",
+              wide: true,
+              cell: (one) => <Name of={one.definition.filter} mono />,
+            },
+            {
+              key: "to",
+              title: words.destinations,
+              width: "9rem",
+              wide: true,
+              cell: (one) => destinations(one.definition).join(", "),
+            },
+            { key: "rate", title: words.messageRate, width: "5rem", end: true, cell: rateOf },
+            ...(["backlog", "failed", "lost"] as const).map((key) => ({
+              key,
+              title: words[key],
+              width: "6rem",
+              end: true,
+              wide: true,
+              cell: (one: TelemetryRule) => num(one[key]),
+            })),
+            {
+              key: "error",
+              title: t().system.lastError,
+              width: "8.5rem",
+              wide: true,
+              cell: (one) => <Ago of={one.lastErrorAt} />,
+            },
+          ]}
+          empty={<HowToBegin title={words.noRules} />}
+        />
+      </Card>
+      {adding && (
+        <RuleEditor
+          title={words.addRule}
+          name=""
+          definition={{ filter: "" }}
+          isNew
+          onSaved={(name) => go(href({ name }))}
+          onClose={() => setAdding(false)}
+        />
+      )}
+    </Page>
+  );
+}
+
+function RuleState({ of }: { of: TelemetryRule }) {
+  const { states } = t().telemetry;
+  if (of.lastErrorAt && Date.now() - Date.parse(of.lastErrorAt) < RECENT_MILLIS) {
+    return <State tone="warn">{states.errors}</State>;
+  }
+  return of.received > 0 ? <State tone="good">{states.working}</State> : <State>{states.waiting}</State>;
+}

@@ -1,0 +1,104 @@
+import { useMemo, useRef } from "preact/hooks";
+import { ChartLine, Download, ListTree } from "lucide";
+import { call } from "../../api/call";
+import { may } from "../../api/session";
+import type { RuleDefinition } from "../../api/types";
+import { all } from "../../api/use";
+import { t } from "../../text";
+import { rate, value } from "../../text/format";
+import { Badge, Button, cut, Empty, Menu, MenuItem, Name } from "../../ui";
+import "./telemetry.css";
+
+/** The name of the sink that every node has. */
+export const HISTORY = "history";
+export const REFRESH_MILLIS = 2_000;
+const ITEMS_MAX = 10_000;
+/** A rate is the mean over this many answers. */
+const RATE_ANSWERS = 6;
+
+export async function allRules(signal = new AbortController().signal) {
+  return (await all((query) => call("GET /rules", { query, signal }), ITEMS_MAX, signal)).items;
+}
+
+export async function allSinks(signal = new AbortController().signal) {
+  return (await all((query) => call("GET /sinks", { query, signal }), ITEMS_MAX, signal)).items;
+}
+
+export async function allMeasurements(signal: AbortSignal) {
+  return (await all((query) => call("GET /history/measurements", { query, signal }), ITEMS_MAX, signal)).items;
+}
+
+export function destinations(rule: RuleDefinition): string[] {
+  return rule.to ?? [HISTORY];
+}
+
+/** How much a counter of each row grows in a second; a dash until there are two answers. */
+export function useRates<T>(rows: readonly T[] | undefined, key: (row: T) => string, count: (row: T) => number) {
+  const answers = useRef<{ at: number; counts: Map<string, number> }[]>([]);
+  const at = useMemo(() => {
+    const answer = { at: performance.now(), counts: new Map(rows?.map((row) => [key(row), count(row)])) };
+    answers.current = [...answers.current, answer].slice(-RATE_ANSWERS);
+    return answer.at;
+  }, [rows]);
+  return (row: T): string => {
+    // A counter that was higher has started again since.
+    const first = answers.current.find((one) => one.at < at && (one.counts.get(key(row)) ?? Infinity) <= count(row));
+    return first ? rate(((count(row) - first.counts.get(key(row))!) * 1_000) / (at - first.at)) : "–";
+  };
+}
+
+export function Tags({ of }: { of: Record<string, string> }) {
+  return (
+    <span class="tags">
+      {Object.entries(of).map(([name, text]) => (
+        <Badge>
+          <bdi class="tag-name">{cut(name, 30)}</bdi> <Name of={text} />
+        </Badge>
+      ))}
+    </span>
+  );
+}
+
+/** The value of a field. */
+export function Reading({ of }: { of: unknown }) {
+  return typeof of === "number" ? (
+    <span class="num" title={String(of)}>
+      {value(of)}
+    </span>
+  ) : (
+    <Name of={of as string | undefined} />
+  );
+}
+
+export function DownloadMenu({ onChoose }: { onChoose(format: string): void }) {
+  return (
+    <Menu icon={Download} label={t().common.download}>
+      {(close) =>
+        ["CSV", "Parquet"].map((format) => (
+          <MenuItem
+            onClick={() => {
+              close();
+              onChoose(format.toLowerCase());
+            }}
+          >
+            {format}
+          </MenuItem>
+        ))
+      }
+    </Menu>
+  );
+}
+
+export function HowToBegin({ title }: { title: string }) {
+  const words = t().telemetry;
+  return (
+    <Empty icon={ChartLine} title={title}>
+      <p>{may("administrator") ? words.begin : words.beginAsk}</p>
+      {may("administrator") && (
+        <Button kind="primary" icon={ListTree} href="/topics">
+          {words.toTopics}
+        </Button>
+      )}
+    </Empty>
+  );
+}

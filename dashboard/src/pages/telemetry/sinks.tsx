@@ -1,0 +1,160 @@
+import { useState } from "preact/hooks";
+import { Database, PlugZap, Plus, Trash2 } from "lucide";
+import { call } from "../../api/call";
+import { ownNode } from "../../api/cluster";
+import { may } from "../../api/session";
+import type { SinkCheck, TelemetrySink } from "../../api/types";
+import { useAction, useAsked } from "../../api/use";
+import { at } from "../../route";
+import { t } from "../../text";
+import { millis, num } from "../../text/format";
+import {
+  A,
+  Badge,
+  Button,
+  Card,
+  confirm,
+  Empty,
+  Facts,
+  Name,
+  Notice,
+  Page,
+  Problem,
+  State,
+  Time,
+  Unanswered,
+  visible,
+} from "../../ui";
+import { allSinks, HISTORY, REFRESH_MILLIS, useRates } from "./shared";
+import { SinkDialog, TYPES } from "./sink-form";
+
+export default function Sinks() {
+  const words = t().telemetry;
+  const sinks = useAsked(allSinks, [], REFRESH_MILLIS);
+  const keyOf = (one: TelemetrySink) => `${one.name}@${one.node}`;
+  const rateOf = useRates(sinks.data, keyOf, (one) => one.written);
+  const [adding, setAdding] = useState(false);
+  return (
+    <Page
+      title={t().frame.pages.sinks}
+      about={words.sinksAbout}
+      actions={
+        may("administrator") && (
+          <Button kind="primary" icon={Plus} onClick={() => setAdding(true)}>
+            {words.addSink}
+          </Button>
+        )
+      }
+    >
+      <Unanswered of={sinks} known={!!sinks.data} />
+      {sinks.data?.map((one) => (
+        <Sink key={keyOf(one)} of={one} rate={rateOf(one)} onRemoved={sinks.refresh} />
+      ))}
+      {sinks.data?.every((one) => one.type === HISTORY) && (
+        <Card>
+          <Empty icon={Database} title={words.noSinks}>
+            <p>{words.noSinksText}</p>
+          </Empty>
+        </Card>
+      )}
+      {adding && <SinkDialog onSaved={sinks.refresh} onClose={() => setAdding(false)} />}
+    </Page>
+  );
+}
+
+function Sink({ of, rate, onRemoved }: { of: TelemetrySink; rate: string; onRemoved(): void }) {
+  const words = t().telemetry;
+  const { name } = of;
+  const isOutside = of.type !== HISTORY;
+  const [check, setCheck] = useState<SinkCheck | null>(null);
+  const test = useAction(async () => {
+    setCheck(null);
+    setCheck(await call("POST /sinks/{name}/test", { path: { name } }));
+  });
+  const remove = () =>
+    confirm({
+      title: words.removeOne(name),
+      text: of.rules.length > 0 ? words.sinkInUse(of.rules.join(", ")) : words.removeSinkText,
+      verb: t().common.remove,
+      act: () =>
+        call("PATCH /configuration", { body: { changes: { [`telemetry.sinks.${name}`]: null } } }).then(onRemoved),
+    });
+  const figures = [
+    [words.pointRate, rate],
+    [words.written, num(of.written)],
+    [words.backlog, num(of.backlog)],
+    [words.rejected, num(of.failed)],
+    [words.lost, num(of.lost)],
+  ];
+  const [tone, state] = of.failing
+    ? (["bad", "failing"] as const)
+    : of.written > 0
+      ? (["good", "working"] as const)
+      : ([undefined, "waiting"] as const);
+  return (
+    <Card
+      title={
+        <>
+          {name} <Badge>{isOutside ? (TYPES[of.type] ?? of.type) : words.builtIn}</Badge>
+        </>
+      }
+      actions={
+        <>
+          {isOutside && may("operator") && (
+            <Button small icon={PlugZap} busy={test.busy} onClick={() => test.run()}>
+              {words.test}
+            </Button>
+          )}
+          {isOutside && may("administrator") && !of.setIn && (
+            <Button small kind="plain" icon={Trash2} label={words.removeOne(name)} onClick={remove} />
+          )}
+        </>
+      }
+    >
+      <div class="stack">
+        <div class="grid-2">
+          <Facts
+            of={[
+              [t().common.state, <State tone={tone}>{words.states[state]}</State>],
+              !!of.address && [t().common.address, <Name of={of.address} mono />],
+              ownNode.value !== null && [t().common.node, <Name of={of.node} />],
+              [
+                t().frame.pages.rules,
+                <span class="row">
+                  {of.rules.map((rule) => (
+                    <A href={at("/rules/:name", { name: rule })}>{rule}</A>
+                  ))}
+                  {of.rules.length === 0 && words.unused}
+                </span>,
+              ],
+              isOutside && !!of.setIn && [words.setIn, <Name of={of.setIn} mono />],
+            ]}
+          />
+          <dl class="sink-figures">
+            {figures.map(([label, figure]) => (
+              <div>
+                <dt class="quiet small">{label}</dt>
+                <dd class="num">{figure}</dd>
+              </div>
+            ))}
+          </dl>
+        </div>
+        {of.lastError && (
+          <Notice tone={of.failing ? "warn" : undefined}>
+            {t().system.lastError} · <Time of={of.lastErrorAt} />
+            <p lang="en">{visible(of.lastError)}</p>
+          </Notice>
+        )}
+        {test.failure && <Problem of={test.failure} />}
+        {check && (
+          <div role="status">
+            <Notice tone={check.works ? "good" : "bad"}>
+              {check.works ? words.testPassed(millis(check.millis)) : words.testFailed}
+              <p lang="en">{visible(check.detail)}</p>
+            </Notice>
+          </div>
+        )}
+      </div>
+    </Card>
+  );
+}

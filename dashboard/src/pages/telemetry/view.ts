@@ -1,0 +1,91 @@
+/** What one chart shows. Tags are like `site:lyon`: different names must all match, the same name twice means either. */
+export type Choice = { measurement: string; field: string; tags: readonly string[] };
+
+/** In milliseconds. Without an end, it follows the present. */
+export type Range = { length: number; end: number | null };
+
+/** All that the page History shows. Without charts or a range, the page chooses them. */
+export type View = { charts: readonly Choice[]; range: Range | null; aggregate: string; compare: boolean };
+
+export const CHARTS_MAX = 6;
+
+const UNITS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
+const LENGTH_MAX = 3_650 * UNITS.d;
+export const LENGTHS = ["1m", "5m", "15m", "1h", "6h", "1d", "7d", "30d", "365d"].map((text) => millisOf(text)!);
+
+/** Reads a duration like `5m`; null: it is none. */
+export function millisOf(text: string): number | null {
+  const found = /^(\d{1,12}) ?(ms|[dhms])$/.exec(text.trim());
+  return found && Number(found[1]) * UNITS[found[2] as keyof typeof UNITS];
+}
+
+/** A duration in the largest unit that loses nothing. */
+export function durationText(millis: number): string {
+  const [unit, size] = Object.entries(UNITS).find(([, one]) => millis % one === 0)!;
+  return `${millis / size}${unit}`;
+}
+
+/** The parameters are those of `history/query`. Each `measurement` begins a chart. */
+export function viewOf(query: URLSearchParams): View {
+  const charts: Choice[] = [];
+  for (const [name, value] of query) {
+    const chart = charts.at(-1);
+    if (name === "measurement") {
+      charts.push({ measurement: value, field: "", tags: [] });
+    } else if (chart && name === "field") {
+      chart.field = value;
+    } else if (chart && name === "tag") {
+      chart.tags = [...chart.tags, value];
+    }
+  }
+  return {
+    charts: charts.slice(0, CHARTS_MAX),
+    range: rangeOf(query.get("from") ?? "", query.get("to") ?? ""),
+    aggregate: query.get("aggregate") || "mean",
+    compare: query.has("compare"),
+  };
+}
+
+function rangeOf(from: string, to: string): Range | null {
+  if (from.startsWith("-")) {
+    const length = millisOf(from.slice(1));
+    return length ? { length, end: null } : null;
+  }
+  const time = (text: string) => (/^\d{1,14}$/.test(text) ? Number(text) : Date.parse(text));
+  return time(from) < time(to) ? between(time(from), time(to)) : null;
+}
+
+export function addressOf({ charts, range, aggregate = "mean", compare }: Partial<View>): string {
+  const query = new URLSearchParams([
+    ...(charts ?? []).flatMap((chart) => [
+      ["measurement", chart.measurement],
+      ...(chart.field ? [["field", chart.field]] : []),
+      ...chart.tags.map((tag) => ["tag", tag]),
+    ]),
+    ...(range ? Object.entries(bounds(range)) : []),
+    ...(aggregate === "mean" ? [] : [["aggregate", aggregate]]),
+    ...(compare ? [["compare", "previous"]] : []),
+  ]);
+  return `/history?${query.toString().replaceAll("%3A", ":")}`;
+}
+
+/** A range as the API takes it. */
+export function bounds({ length, end }: Range): { from: string; to: string } {
+  return end === null
+    ? { from: `-${durationText(length)}`, to: "now" }
+    : { from: new Date(end - length).toISOString(), to: new Date(end).toISOString() };
+}
+
+export function between(from: number, to: number): Range {
+  return { length: Math.min(Math.max(Math.round(to - from), 1_000), LENGTH_MAX), end: Math.round(to) };
+}
+
+/** Longer or shorter, around its middle. A live range stays live. */
+export function scaled(range: Range, factor: number): Range {
+  const { length } = between(0, Math.round((range.length * factor) / 1_000) * 1_000);
+  return { length, end: range.end === null ? null : Math.round(range.end + (length - range.length) / 2) };
+}
+
+export function tagList(tags: Record<string, string>): string[] {
+  return Object.entries(tags).map(([name, value]) => `${name}:${value}`);
+}

@@ -1,0 +1,140 @@
+// Proposed rules, the address of a view, the lines of a chart, and the form of a rule.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { close, load } from "./load.mjs";
+
+after(close);
+const { propose, matched } = await load("/src/pages/telemetry/proposal.ts");
+const { addressOf, viewOf, scaled } = await load("/src/pages/telemetry/view.ts");
+const { drawingOf } = await load("/src/pages/telemetry/lines.ts");
+const { draftOf, definitionOf } = await load("/src/pages/telemetry/draft.ts");
+
+const OBJECT = '{"temperature": 21}';
+
+for (const [topics, payload, filter] of [
+  ["plant/boiler", OBJECT, "plant/boiler"],
+  ["plant/lyon/m1", OBJECT, "plant/lyon/{machine}"],
+  ["plant/lyon/press plant/nantes/robot", OBJECT, "plant/{site}/{machine}"],
+  ["plant/lyon/press plant/nantes/press", OBJECT, "plant/{site}/press"],
+  ["tele/plug/SENSOR tele/lamp/SENSOR tele/lamp/STATE", OBJECT, "tele/{device}/SENSOR"],
+  ["acme/meters/east acme/meters/west", OBJECT, "acme/meters/{meter}"],
+  ["acme/line1/line2", OBJECT, "acme/{line}/{line2}"],
+  ["home/kitchen/light home/hall/noise", "21", "home/{room}/{field}"],
+  ["home/temperature/kitchen home/humidity/hall", "21", "home/{field}/{room}"],
+  ["garage/sensor/distance/state", "21", "garage/sensor/{field}/state"],
+  ["temperature/north temperature/south", "21", "temperature/{device}"],
+  ["/sensors/17", "21", "/sensors/{sensor}"],
+  ["alone", "ON", "alone"],
+  ["a/{b", OBJECT, "a/{device}"],
+]) {
+  test(`${topics} gives the filter ${filter}`, () => {
+    const seen = topics.split(" ").map((topic) => ({ topic, payload }));
+
+    assert.equal(propose(seen[0], seen, []).filter, filter);
+    assert.ok(matched(filter, seen[0].topic));
+  });
+}
+
+test("topics with other payloads do not widen a filter", () => {
+  const seen = [OBJECT, '{"command": 1}', "on"].map((payload, index) => ({ topic: `plant/${"abc"[index]}`, payload }));
+
+  assert.equal(propose(seen[0], seen, []).filter, "plant/a");
+});
+
+test("a proposed name is plain and not taken", () => {
+  const name = (topic, ...taken) => propose({ topic, payload: OBJECT }, [], taken).name;
+
+  assert.equal(name("Île Nord/a"), "ile-nord");
+  assert.equal(name("工場/a"), "values");
+  assert.equal(name("plant/m1/state", "plant"), "plant-state");
+  assert.equal(name("plant/m1", "plant", "plant-2"), "plant-3");
+});
+
+test("a filter gives the tags and the field of a topic", () => {
+  assert.deepEqual(matched("home/{room}/{field}", "home/hall/noise"), { tags: ["room:hall"], field: "noise" });
+  assert.deepEqual(matched("home/#", "home"), { tags: ["topic:home"], field: null });
+  assert.equal(matched("home/{room}", "home/hall/noise"), null);
+  assert.equal(matched("home/{room}", "home"), null);
+  assert.equal(matched("#", "$SYS/uptime"), null);
+});
+
+test("a view comes back from its address, whatever its names hold", () => {
+  const charts = [
+    { measurement: "plant", field: "a&field=b %3A+#", tags: ["site:a:b,c", "site:é"] },
+    { measurement: "plant", field: "speed", tags: [] },
+  ];
+  for (const end of [null, 1_800_000_000_123]) {
+    const view = { charts, range: { length: 90_500, end }, aggregate: "p95", compare: true };
+
+    assert.deepEqual(viewOf(new URL(addressOf(view), "http://node").searchParams), view);
+  }
+});
+
+test("an address with a wrong range has none", () => {
+  for (const query of ["from=-0s", "from=-soon", "from=2000&to=1000", "from=1&to=99999999999999999999", "tag=a:b"]) {
+    assert.deepEqual(viewOf(new URLSearchParams(query)), {
+      charts: [],
+      range: null,
+      aggregate: "mean",
+      compare: false,
+    });
+  }
+});
+
+test("zooming keeps the middle, stays live, and stops at a second", () => {
+  assert.deepEqual(scaled({ length: 4_000, end: 10_000 }, 0.5), { length: 2_000, end: 9_000 });
+  assert.deepEqual(scaled({ length: 1_000, end: null }, 0.1), { length: 1_000, end: null });
+});
+
+const iso = (seconds) => new Date(seconds * 1_000).toISOString();
+
+/** @param series for each name, the values by second */
+function curves(from, series, gaps = []) {
+  const points = (values) => Object.entries(values).map(([second, value]) => [second * 1_000, value]);
+  return {
+    from: iso(from),
+    gaps,
+    series: Object.entries(series).map(([name, of]) => ({ tags: { name }, points: points(of) })),
+  };
+}
+
+test("series and the previous period share one axis", () => {
+  const { times, lines } = drawingOf(curves(10, { b: { 12: 5 }, a: { 11: 1, 13: 2 } }), curves(0, { a: { 2: 7 } }));
+
+  assert.deepEqual(times, [11, 12, 13]);
+  assert.deepEqual(lines[0], { label: "a", values: [1, undefined, 2], earlier: [undefined, 7, undefined] });
+});
+
+test("a line breaks at a long silence and at missed messages", () => {
+  const a = { 1: 1, 2: 2, 3: 3, 4: 4, 5: 5, 60: 6 };
+
+  const { lines } = drawingOf(curves(0, { a }, [{ from: iso(1), to: iso(2) }]), null);
+
+  assert.deepEqual(lines[0].values, [1, null, 2, 3, 4, 5, null, 6]);
+});
+
+test("texts become numbered states", () => {
+  const { states, lines } = drawingOf(curves(0, { door: { 1: "open", 2: "closed", 900: "open" } }), null);
+
+  assert.deepEqual(states, ["closed", "open"]);
+  assert.deepEqual(lines[0].values, [1, 0, 1]);
+});
+
+test("the form changes nothing in a rule, and does not turn a typing error into a default", () => {
+  const rule = {
+    filter: "a/{b}",
+    to: ["db"],
+    retentionSeconds: 90_000,
+    fields: [{ from: "t", name: "celsius", scale: 0.1, offset: 0 }],
+    otherFields: true,
+    timeField: "ts",
+    timeUnit: "ms",
+    alarms: [
+      { name: "warm", field: "celsius", tags: ["b:x,y", "c:z"], above: 8, below: 0, durationSeconds: 300 },
+      { name: "silent", silenceSeconds: 3_600 },
+    ],
+  };
+
+  assert.deepEqual(JSON.parse(JSON.stringify(definitionOf(draftOf(rule)), (_, value) => value ?? undefined)), rule);
+  assert.equal(definitionOf({ ...draftOf(rule), retention: "1 year" }), null);
+});

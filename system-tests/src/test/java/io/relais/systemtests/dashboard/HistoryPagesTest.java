@@ -1,0 +1,160 @@
+package io.relais.systemtests.dashboard;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.BoundingBox;
+import io.relais.api.Json;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/// From a message to a stored curve, and the pages for the history, rules and sinks.
+@ExtendWith(Chromium.class)
+class HistoryPagesTest {
+  @Test
+  void a_new_node_keeps_the_history_of_a_topic_and_has_the_curve_after_a_restart(
+      @TempDir Path data) {
+    try (EmbeddedRelais relais = EmbeddedRelais.start("store=disk", "data=" + data);
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Page page = visitor.turn("/history").page();
+      page.getByText("Choose a topic").click();
+      assertThat(page.locator("main")).containsText("Listening");
+      publish(api, "plant/nantes/robot", "{\"temperature\": 19.5}");
+      publish(api, "plant/lyon/press", "{\"temperature\": 21.5}");
+      assertThat(page.locator(".topic-rows")).containsText("robot");
+      page.locator(".topic-rows").getByText("press").click();
+
+      visitor.button("Keep history").click();
+      assertThat(input(visitor, "Topic filter")).hasValue("plant/{site}/{machine}");
+      assertThat(visitor.dialog().locator("tbody tr")).containsText(new String[] {"21.5", "19.5"});
+      visitor.button("Start recording").click();
+      assertThat(page.locator(".history-stored")).containsText("The rule records from now on");
+      publish(api, "plant/lyon/press", "{\"temperature\": 22.5}");
+
+      assertThat(page.locator(".history-stored .chart-key strong")).hasText("22.5");
+      page.getByText("Open in History").click();
+      assertThat(page.locator(".chart-zooms .chart-key strong")).hasText("22.5");
+    }
+
+    try (EmbeddedRelais relais = EmbeddedRelais.start("store=disk", "data=" + data);
+        Api api = Api.ready(relais, Api.PASSWORD);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator value = visitor.turn("/history").page().locator(".chart-key strong");
+      assertThat(value).hasText("22.5");
+
+      publish(api, "plant/lyon/press", "{\"temperature\": 23.5}");
+      assertThat(value).hasText("23.5");
+    }
+  }
+
+  @Test
+  void stored_values_can_be_zoomed_chosen_downloaded_queried_and_deleted() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Plant.recordDay(api);
+      Page page = visitor.turn("/history?measurement=plant&field=power&from=-1d").page();
+      visitor.button("Add a chart").click();
+      assertThat(page.locator(".chart-key")).hasCount(6);
+      assertThat(page.locator(".u-over")).hasCount(2);
+      Locator curve = page.locator(".curve").first();
+
+      curve.locator(".u-over").hover();
+      assertThat(page.locator(".chart-time")).hasCount(2);
+      BoundingBox plot = curve.locator(".u-over").boundingBox();
+      page.mouse().down();
+      page.mouse().move(plot.x + plot.width * 0.72, plot.y + plot.height / 2);
+      page.mouse().up();
+      assertThat(curve).containsText("steps of 30 sec");
+      page.goBack();
+      assertThat(curve).containsText("steps of 2 min");
+
+      visitor.button("All series (3)").first().click();
+      input(visitor, "nantes").check();
+      visitor.button("Show").click();
+      page.reload();
+      assertThat(curve.locator(".chart-key")).containsText("nantes");
+      visitor.button("Download").first().click();
+      Path file = page.waitForDownload(() -> visitor.button("CSV").click()).path();
+      assertThat(file).content().contains("power", "nantes").doesNotContain("lyon");
+
+      visitor.turn("/history?tab=latest&find=sevilla").button("Delete this series").click();
+      visitor.button("Delete").click();
+      assertThat(page.locator("main")).containsText("No series found");
+      visitor.turn("/history?tab=sql");
+      input(visitor, "Query").fill("SELECT DISTINCT site FROM plant ORDER BY site");
+      visitor.button("Run").click();
+      assertThat(page.locator("main td")).hasText(new String[] {"lyon", "nantes"});
+    }
+  }
+
+  @Test
+  void sinks_and_rules_are_managed_in_forms_and_no_rule_is_overwritten() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator main = visitor.page().locator("main");
+      visitor.turn("/sinks").button("Add a sink").click();
+      input(visitor, "Name").fill("away");
+      input(visitor, "URL").fill("http://127.0.0.1:1");
+      input(visitor, "Database").fill("plant");
+      visitor.button("Add").click();
+      visitor.button("Test").click();
+      assertThat(main).containsText("The test failed");
+      visitor.button("Remove away").click();
+      visitor.button("Remove").click();
+      assertThat(visitor.button("Test")).hasCount(0);
+
+      visitor.turn("/rules").button("Add a rule").click();
+      api.put("/api/v1/rules/plant", Api.json("{'filter': 'plant/#'}")).is(204);
+      input(visitor, "Name").fill("plant");
+      input(visitor, "Topic filter").fill("fridge/{room}");
+      visitor.button("Start recording").click();
+      assertThat(visitor.dialog()).containsText("This name is taken");
+      input(visitor, "Name").fill("fridge");
+      visitor.button("Start recording").click();
+
+      visitor.button("Edit").click();
+      visitor.dialog().locator("summary").getByText("Alarms").click();
+      visitor.button("Add an alarm").click();
+      input(visitor, "Field").fill("value");
+      input(visitor, "Upper limit").fill("8");
+      visitor.button("Save").click();
+      assertThat(main).containsText("value above 8 for 5 min");
+      publish(api, "fridge/bar", "{broken");
+      assertThat(main.locator(".payload")).containsText("{broken");
+
+      visitor.button("Remove").click();
+      visitor.dialog().locator("[type=submit]").click();
+      assertThat(main.locator("tbody tr")).hasCount(1);
+      assertThat(main.locator("tbody tr")).containsText("plant/#");
+    }
+  }
+
+  private static Locator input(Visitor visitor, String label) {
+    return visitor.page().getByLabel(label, new Page.GetByLabelOptions().setExact(true));
+  }
+
+  static void publish(Api api, String topic, String payload) {
+    api.post(
+            "/api/v1/publish",
+            Json.MAPPER.writeValueAsString(Map.of("topic", topic, "payload", payload, "qos", 1)))
+        .is(200);
+  }
+
+  static void awaitSeries(Api api, int count) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> api.get("/api/v1/history/latest").is(200).get("items").size() >= count);
+  }
+}
