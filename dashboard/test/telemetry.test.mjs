@@ -113,6 +113,15 @@ test("a line breaks at a long silence and at missed messages", () => {
   assert.deepEqual(lines[0].values, [1, null, 2, 3, 4, 5, null, 6]);
 });
 
+test("a break covers the times of other series", () => {
+  const { lines } = drawingOf(
+    curves(0, { a: { 1: 1, 9: 2 }, b: { 7: 1, 8: 1 } }, [{ from: iso(2), to: iso(3) }]),
+    null,
+  );
+
+  assert.deepEqual(lines[0].values, [1, null, null, null, 2]);
+});
+
 test("texts become numbered states", () => {
   const { states, lines } = drawingOf(curves(0, { door: { 1: "open", 2: "closed", 900: "open" } }), null);
 

@@ -117,6 +117,7 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
             <Button kind="plain" small icon={X} label={t().common.close} onClick={onClose} />
           </span>
         </div>
+        <StoredTopic tree={tree} topic={topic} last={last} />
         {shown ? (
           <div class="card-body stack">
             <Facts
@@ -172,7 +173,6 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
           )}
         </div>
       </Card>
-      <StoredTopic tree={tree} topic={topic} last={last} />
       {history && history.fields.length > 0 && <Values history={history} version={history.version} />}
       {history && history.messages.length > 0 && (
         <Past history={history} chosen={past} onChoose={(one) => setPast(one === history.messages.at(-1) ? null : one)} />

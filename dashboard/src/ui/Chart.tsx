@@ -73,9 +73,9 @@ export function Chart({
         width: lines.length > 3 ? 1.5 : 2,
         points: {
           show: false,
-          size: 5,
+          size: 6,
           fill: stroke,
-          filter: (u, line) => (range ? dots(u.data[line] as Values) : null),
+          filter: (u, line) => (range || u.data[0].length === 1 ? dots(u.data[line] as Values) : null),
         },
         spanGaps: false,
         ...(stepped ? { paths: uPlot.paths.stepped!({ align: 1 }) } : {}),
@@ -93,7 +93,11 @@ export function Chart({
           ...(onZoom ? { sync: { key: "zoom", filters: { pub: (type) => !/down|up|click/.test(type) } } } : {}),
         },
         scales: {
-          x: { time: true, ...(range ? { range: () => shown.current.range! } : {}) },
+          x: {
+            time: true,
+            range: ({ data: [all] }, from, to) =>
+              shown.current.range ?? (all.length === 1 ? [all[0]! - 60, all[0]!] : [from, to]),
+          },
           y: {
             range: (_, low, high) => {
               if (range) {
@@ -113,7 +117,7 @@ export function Chart({
             ticks: { show: false },
             font,
             size: 26,
-            values: (_, splits, __, ___, step) => splits.map((at) => axisTime(at, step)),
+            values: (_, splits, __, ___, step) => splits.map((at) => axisTime(at, isMidnight(at) ? 86_400 : step)),
             space: 80,
           },
           {
@@ -214,6 +218,10 @@ function data(times: readonly number[], lines: readonly Line[]): uPlot.AlignedDa
     times,
     ...lines.flatMap((line) => (line.earlier ? [line.values, line.earlier] : [line.values])),
   ] as uPlot.AlignedData;
+}
+
+function isMidnight(seconds: number): boolean {
+  return new Date(seconds * 1_000).setHours(0, 0, 0, 0) === seconds * 1_000;
 }
 
 /** The values that get a dot. */

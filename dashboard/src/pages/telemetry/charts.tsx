@@ -49,7 +49,7 @@ export function Charts({ measurements }: { measurements: readonly Measurement[] 
         const asked = route.peek();
         const given = charts.length > 0 ? charts : [{ measurement: measurements[0]!.name, field: "", tags: [] }];
         const all = await Promise.all(given.map((chart) => (chart.field ? chart : completed(chart, signal))));
-        const next = { ...view, charts: all, range: range ?? (await fittingRange(all[0]!, signal)) };
+        const next = { ...view, charts: all, range: range ?? (await fittingRange(all[0]!, LENGTHS.slice(1), signal)) };
         if (route.peek() === asked) {
           go(addressOf(next), "replace");
         }

@@ -6,7 +6,7 @@ import { dateTime, duration, millis, value } from "../../text/format";
 import { cut, Loading, Notice, Problem } from "../../ui";
 import { Chart } from "../../ui/Chart";
 import { drawingOf, LINES_MAX } from "./lines";
-import { between, bounds, type Choice, durationText, LENGTHS, type Range } from "./view";
+import { between, bounds, type Choice, durationText, millisOf, type Range } from "./view";
 
 /** The history is always a moment behind. More than this is worth telling. */
 const LAG_MILLIS = 10_000;
@@ -17,13 +17,14 @@ export function queryOf({ measurement, field, tags }: Choice) {
 }
 
 /** A live range that the newest points fill well. */
-export async function fittingRange(choice: Choice, signal: AbortSignal): Promise<Range> {
+export async function fittingRange(choice: Choice, lengths: readonly number[], signal: AbortSignal): Promise<Range> {
   for (const from of ["-1h", "-1d", "-30d", "-365d"]) {
     const found = await call("GET /history/query", { query: { ...queryOf(choice), from, aggregate: "last" }, signal });
     const starts = found.series.flatMap((one) => one.points.slice(0, 1).map(([at]) => Number(at)));
     if (starts.length > 0) {
-      const age = Date.parse(found.to) - Math.max(Math.min(...starts), Date.parse(found.from));
-      return { length: LENGTHS.slice(1).find((length) => length >= age - 1_000) ?? LENGTHS.at(-1)!, end: null };
+      const age = Date.parse(found.to) - Math.min(...starts);
+      const wanted = Math.min(age * 1.25, millisOf(from.slice(1))!);
+      return { length: lengths.find((length) => length >= wanted)!, end: null };
     }
   }
   return { length: 3_600_000, end: null };

@@ -1,6 +1,9 @@
 import type { RuleDefinition } from "../../api/types";
 import { durationText, millisOf } from "./view";
 
+/** The seconds that the configuration writes as `never`. */
+export const NEVER = 0xffff_ffff;
+
 export type FieldDraft = { from: string; name: string; scale: string; offset: string };
 
 export type AlarmDraft = {
@@ -27,7 +30,8 @@ export type Draft = {
 
 export function draftOf(rule: RuleDefinition): Draft {
   const text = (value: string | number | null | undefined) => String(value ?? "");
-  const time = (seconds: number | null | undefined) => (seconds ? durationText(seconds * 1_000) : "");
+  const time = (seconds: number | null | undefined) =>
+    seconds === NEVER ? "never" : seconds ? durationText(seconds * 1_000) : "";
   return {
     filter: rule.filter,
     to: rule.to ?? ["history"],
@@ -60,7 +64,7 @@ export function numberOf(text: string): number | null {
 
 /** Null if the text is empty, NaN if it is not a duration. */
 export function secondsOf(text: string): number | null {
-  return text.trim() === "" ? null : Math.ceil((millisOf(text) ?? NaN) / 1_000);
+  return text.trim() === "" ? null : text.trim() === "never" ? NEVER : Math.ceil((millisOf(text) ?? NaN) / 1_000);
 }
 
 /** Null if a number or duration cannot be read: JSON would turn it into the default. The node checks the rest. */

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { Plus, Trash2 } from "lucide";
 import { call } from "../../api/call";
 import type { RuleDefinition } from "../../api/types";
@@ -64,7 +64,15 @@ export function RuleEditor({
     onSaved(name);
   });
   const change = (next: Partial<Draft>) => setDraft((before) => ({ ...before, ...next }));
-  const part = { draft, change, fields: namesIn(preview.messages ?? [], "fields") };
+  const stored = namesIn(preview.messages ?? [], "fields");
+  // Once a field is listed, the preview no longer has the others.
+  const [sources, setSources] = useState(stored);
+  useEffect(() => {
+    if (draft.fields.length === 0) {
+      setSources(stored);
+    }
+  }, [preview.messages]);
+  const part = { draft, change, fields: sources };
   const filterError = preview.failure?.at("rule.filter");
   return (
     <Dialog title={title} wide onClose={onClose}>
@@ -128,7 +136,7 @@ export function RuleEditor({
           <Destinations {...part} />
           <Fields {...part} />
           <TimeSource {...part} />
-          <Alarms {...part} />
+          <Alarms {...part} fields={stored} />
         </div>
         {saving.failure && <Problem of={saving.failure} />}
         <FormActions
@@ -356,7 +364,7 @@ function Alarms({ draft: { alarms }, change, fields }: Part) {
             />
             <TextField
               label={words.onlyTags}
-              placeholder="site:lyon"
+              hint={words.tagsHint}
               value={one.tags}
               onInput={(tags) => set({ tags })}
             />

@@ -42,11 +42,14 @@ export function drawingOf(now: Curves, previous: Curves | null): Drawing {
     ? [...new Set(points.flatMap(([, value]) => (value === null ? [] : String(value))))].sort()
     : null;
   const places = new Map(states?.map((state, place) => [state, place]));
-  const aligned = (of: Map<number, Point[1]>) =>
-    times.map((at) => {
+  const aligned = (of: Map<number, Point[1]>) => {
+    let isBroken = false;
+    return times.map((at) => {
       const value = of.get(at);
-      return value === null || value === undefined ? value : states ? places.get(String(value)) : Number(value);
+      isBroken = value === undefined ? isBroken : value === null;
+      return isBroken ? null : value === undefined ? value : states ? places.get(String(value)) : Number(value);
     });
+  };
   return {
     times: times.map((at) => at / 1_000),
     lines: keys.map((key, index) => ({
@@ -68,6 +71,6 @@ function broken(points: Point[], gaps: Curves["gaps"], isState: boolean): Point[
     const [at] = point;
     const pause = pauses[index] ?? 0;
     const breaks = pause > SILENCE * Math.max(usual, 1) || missed.some((middle) => at < middle && middle < at + pause);
-    return breaks ? [point, [at + pause / 2, null]] : [point];
+    return breaks ? [point, [at + 0.5, null]] : [point];
   });
 }

@@ -25,6 +25,7 @@ import {
   Unanswered,
   visible,
 } from "../../ui";
+import { NEVER } from "./draft";
 import { RuleEditor } from "./editor";
 import { allRules, destinations, HISTORY, REFRESH_MILLIS, useRates } from "./shared";
 import { addressOf } from "./view";
@@ -136,7 +137,11 @@ function Definition({ of, setIn }: { of: RuleDefinition; setIn: string | null | 
           [words.destinations, <A href="/sinks">{destinations(of).join(", ")}</A>],
           destinations(of).includes(HISTORY) && [
             words.retention,
-            of.retentionSeconds ? duration(of.retentionSeconds) : words.defaultRetention,
+            of.retentionSeconds === NEVER
+              ? t().common.unlimited
+              : of.retentionSeconds
+                ? duration(of.retentionSeconds)
+                : words.defaultRetention,
           ],
           [words.fields, fields.length > 0 ? [fields, of.otherFields && words.andOthers] : words.allFields],
           [

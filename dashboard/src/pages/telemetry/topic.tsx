@@ -6,14 +6,14 @@ import type { TelemetryRule } from "../../api/types";
 import { useAsked } from "../../api/use";
 import { at } from "../../route";
 import { t } from "../../text";
-import { A, Button, Card, cut, Empty, Notice, Problem, Select, Unanswered, visible } from "../../ui";
+import { A, Button, cut, Empty, Notice, Problem, Select, Unanswered, visible } from "../../ui";
 import type { Last, TopicTree } from "../topic-tree";
 import { Curve, fittingRange, mostTelling } from "./curve";
 import { RuleEditor } from "./editor";
 import type { Sample } from "./preview";
 import { matched, propose } from "./proposal";
 import { allRules, destinations, HISTORY, REFRESH_MILLIS } from "./shared";
-import { addressOf, type Choice } from "./view";
+import { addressOf, type Choice, LENGTHS } from "./view";
 
 /** The stored curve of a topic, or the offer to store it. */
 export function StoredTopic({ tree, topic, last }: { tree: TopicTree; topic: string; last: Last | null }) {
@@ -39,7 +39,7 @@ export function StoredTopic({ tree, topic, last }: { tree: TopicTree; topic: str
     setOffer({ ...propose({ topic, payload: last.payload }, seen, taken), seen });
   };
   return (
-    <Card>
+    <>
       <div class="history-offer">
         <p class="quiet">{may("administrator") ? words.notStored : words.notStoredAsk}</p>
         {may("administrator") && (
@@ -62,7 +62,7 @@ export function StoredTopic({ tree, topic, last }: { tree: TopicTree; topic: str
           }}
         />
       )}
-    </Card>
+    </>
   );
 }
 
@@ -99,54 +99,52 @@ function Stored({ rule, topic, isNew }: { rule: TelemetryRule; topic: string; is
   const place = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (isNew) {
-      place.current!.focus({ preventScroll: true }); // the button that had the focus is gone
-      place.current!.scrollIntoView({ block: "center" });
+      place.current!.focus(); // the button that had the focus is gone
     }
   }, [isNew]);
   return (
-    <div class="history-stored" ref={place} tabIndex={-1}>
-      <Card
-        title={t().frame.pages.history}
-        actions={
-          choice && (
+    <div class="history-stored stack-s" ref={place} tabIndex={-1}>
+      <div class="row">
+        <h3>{t().frame.pages.history}</h3>
+        {choice && (
+          <span class="row-end">
             <Button small icon={ChartLine} href={addressOf({ charts: [choice] })}>
               {words.openHistory}
             </Button>
-          )
-        }
-      >
-        <div class="stack-s">
-          <Unanswered of={latest} known={!!latest.data} />
-          {choice && readings.length > 1 && (
-            <Select
-              label={words.field}
-              value={choice.field}
-              options={readings.map((one) => [one.field, cut(one.field, 40)])}
-              onChange={setChosen}
-            />
-          )}
-          {choice && <Recent choice={choice} isText={typeof reading.value === "string"} />}
-          {latest.data && !choice && (
-            <Empty icon={Hourglass} title={words.waiting}>
-              <p>{words.waitingText}</p>
-            </Empty>
-          )}
-          {latest.data && !choice && rule.lastError && (
-            <Notice tone="warn">
-              <span lang="en">{visible(rule.lastError)}</span>
-            </Notice>
-          )}
-          <A class="small" href={at("/rules/:name", { name: rule.name })}>
-            {words.storedBy(rule.name)}
-          </A>
-        </div>
-      </Card>
+          </span>
+        )}
+      </div>
+      <div class="stack-s">
+        <Unanswered of={latest} known={!!latest.data} />
+        {choice && readings.length > 1 && (
+          <Select
+            label={words.field}
+            value={choice.field}
+            options={readings.map((one) => [one.field, cut(one.field, 40)])}
+            onChange={setChosen}
+          />
+        )}
+        {choice && <Recent choice={choice} isText={typeof reading.value === "string"} />}
+        {latest.data && !choice && (
+          <Empty icon={Hourglass} title={words.waiting}>
+            <p>{words.waitingText}</p>
+          </Empty>
+        )}
+        {latest.data && !choice && rule.lastError && (
+          <Notice tone="warn">
+            <span lang="en">{visible(rule.lastError)}</span>
+          </Notice>
+        )}
+        <A class="small" href={at("/rules/:name", { name: rule.name })}>
+          {words.storedBy(rule.name)}
+        </A>
+      </div>
     </div>
   );
 }
 
 function Recent({ choice, isText }: { choice: Choice; isText: boolean }) {
-  const range = useAsked((signal) => fittingRange(choice, signal), [JSON.stringify(choice)], 60_000);
+  const range = useAsked((signal) => fittingRange(choice, LENGTHS, signal), [JSON.stringify(choice)], 10_000);
   return range.data ? (
     <Curve choice={choice} range={range.data} aggregate={isText ? "last" : "mean"} height={180} />
   ) : (

@@ -161,6 +161,7 @@ export const telemetry = {
   during: (time: string) => `for ${time}`,
   or: "or",
   onlyTags: "Only with tags",
+  tagsHint: "Like site:lyon",
   // Sinks
   sinksAbout: "The databases and services that rules write to",
   noSinks: "Send the points to your own database too",

@@ -166,6 +166,7 @@ export const telemetry: Text["telemetry"] = {
   during: (time) => `durante ${time}`,
   or: "o",
   onlyTags: "Etiquetas",
+  tagsHint: "Como site:lyon",
   // Sinks
   sinksAbout: "Las bases de datos y los servicios en los que escriben las reglas",
   noSinks: "Envíe los puntos también a su propia base de datos",

@@ -165,6 +165,7 @@ export const telemetry: Text["telemetry"] = {
   during: (time) => `pendant ${time}`,
   or: "ou",
   onlyTags: "Étiquettes",
+  tagsHint: "Comme site:lyon",
   // Sinks
   sinksAbout: "Les bases de données et les services dans lesquels les règles écrivent",
   noSinks: "Envoyez aussi les points à votre propre base",

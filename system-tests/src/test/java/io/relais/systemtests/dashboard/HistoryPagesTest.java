@@ -134,10 +134,45 @@ class HistoryPagesTest {
       publish(api, "fridge/bar", "{broken");
       assertThat(main.locator(".payload")).containsText("{broken");
 
-      visitor.button("Remove").click();
+      // The page can ask for the failures once more while the rule is removed.
+      visitor.expecting(fault -> fault.contains("404")).button("Remove").click();
       visitor.dialog().locator("[type=submit]").click();
       assertThat(main.locator("tbody tr")).hasCount(1);
       assertThat(main.locator("tbody tr")).containsText("plant/#");
+    }
+  }
+
+  @Test
+  void a_viewer_sees_values_but_no_payloads_and_no_buttons_that_change_something() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais)) {
+      Plant.recordDay(api);
+      publish(api, "log/lyon/boiler", "{broken");
+      api.post(
+              "/api/v1/accounts",
+              Api.json("{'username': 'vera', 'password': 'veras password', 'role': 'viewer'}"))
+          .is(201);
+
+      Locator main = visitor.go("/history").signIn("vera", "veras password").page().locator("main");
+
+      assertThat(main.locator(".chart-key")).hasCount(3);
+      assertThat(main.locator(".tab")).hasText(new String[] {"Charts", "Latest values"});
+      Map.of(
+              "/history?tab=latest&in=plant",
+              "sevilla",
+              "/rules",
+              "log/",
+              "/rules/plant",
+              "Invalid JSON",
+              "/sinks",
+              "built in")
+          .forEach(
+              (path, text) -> {
+                visitor.turn(path);
+                assertThat(main).containsText(text);
+                assertThat(main.locator("button.button, .payload")).hasCount(0);
+              });
     }
   }
 
