@@ -110,8 +110,8 @@ export function Keys({ asked }: { asked: ReturnType<typeof useAsked<Configuratio
                   .filter((one) => listMaySet(keys, one))
                   .map((one) => (
                     <Button key={one} small icon={Pencil} onClick={() => setList(one)}>
-                      {words.editList}
-                      {one !== group && <span class="mono">{one}</span>}
+                      {one === group ? words.editList : t().common.edit}
+                      {one !== group && <span class="mono key-entry">{one}</span>}
                     </Button>
                   ))
               : undefined

@@ -330,7 +330,7 @@ function Alarms({ draft: { alarms }, change, fields }: Part) {
     duration: "5m",
   };
   return (
-    <More title={t().frame.pages.alarms} state={alarms.map((one) => one.name).join(", ") || t().common.none}>
+    <More title={t().frame.pages.alarms} state={alarms.map((one) => one.name).join(", ") || words.noAlarms}>
       <p class="quiet small">{words.alarmsHint}</p>
       <Entries of={alarms} add={words.addAlarm} blank={blank} onChange={(next) => change({ alarms: next })}>
         {({ kind, ...one }, set) => (

@@ -48,7 +48,7 @@ export default function Rule({ name = "" }: Record<string, string>) {
   };
   const actions = rule && (
     <>
-      {destinations(rule.definition).includes(HISTORY) && (
+      {rule.received > rule.failed && destinations(rule.definition).includes(HISTORY) && (
         <Button icon={ChartLine} href={addressOf({ charts: [{ measurement: name, field: "", tags: [] }] })}>
           {words.openHistory}
         </Button>
@@ -138,7 +138,7 @@ function Definition({ of, setIn }: { of: RuleDefinition; setIn: string | null | 
           destinations(of).includes(HISTORY) && [
             words.retention,
             of.retentionSeconds === NEVER
-              ? t().common.unlimited
+              ? words.forever
               : of.retentionSeconds
                 ? duration(of.retentionSeconds)
                 : words.defaultRetention,
@@ -148,7 +148,7 @@ function Definition({ of, setIn }: { of: RuleDefinition; setIn: string | null | 
             t().common.time,
             of.timeField ? <Name of={of.timeField + (of.timeUnit ? ` (${of.timeUnit})` : "")} mono /> : words.arrival,
           ],
-          [t().frame.pages.alarms, alarms.length > 0 ? alarms : t().common.none],
+          [t().frame.pages.alarms, alarms.length > 0 ? alarms : words.noAlarms],
           !!setIn && [words.setIn, <Name of={setIn} mono />],
         ]}
       />

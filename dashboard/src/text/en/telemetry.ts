@@ -129,6 +129,7 @@ export const telemetry = {
   retention: "Retention",
   retentionHint: "How long the history keeps the points, like 12h or 365d. Leave it empty for the default.",
   defaultRetention: "the default of the history",
+  forever: "unlimited",
   notNumber: "Write a number, like 0.5.",
   notDuration: "Write a duration, like 30s, 5m, 1h or 7d.",
   fields: "Fields",
@@ -147,6 +148,7 @@ export const telemetry = {
   timeUnit: "Unit",
   automatic: "Automatic",
   alarmsHint: "Each series raises its own alarm. You see it under Alarms, in webhooks and on $events.",
+  noAlarms: "none",
   addAlarm: "Add an alarm",
   condition: "Condition",
   conditions: {

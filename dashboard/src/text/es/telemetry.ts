@@ -134,6 +134,7 @@ export const telemetry: Text["telemetry"] = {
   retentionHint:
     "Cuánto tiempo conserva el historial los puntos, como 12h o 365d. Déjelo vacío para usar el valor predeterminado.",
   defaultRetention: "la predeterminada del historial",
+  forever: "ilimitada",
   notNumber: "Escriba un número, como 0.5.",
   notDuration: "Escriba una duración, como 30s, 5m, 1h o 7d.",
   fields: "Campos",
@@ -152,6 +153,7 @@ export const telemetry: Text["telemetry"] = {
   timeUnit: "Unidad",
   automatic: "Automática",
   alarmsHint: "Cada serie activa su propia alarma. Aparece en Alarmas, en los webhooks y en $events.",
+  noAlarms: "ninguna",
   addAlarm: "Añadir una alarma",
   condition: "Condición",
   conditions: {

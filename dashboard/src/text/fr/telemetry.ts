@@ -133,6 +133,7 @@ export const telemetry: Text["telemetry"] = {
   retention: "Conservation",
   retentionHint: "Durée de conservation dans l’historique, comme 12h ou 365d. Laissez vide pour la durée par défaut.",
   defaultRetention: "durée par défaut de l’historique",
+  forever: "illimitée",
   notNumber: "Saisissez un nombre, comme 0.5.",
   notDuration: "Saisissez une durée, comme 30s, 5m, 1h ou 7d.",
   fields: "Champs",
@@ -151,6 +152,7 @@ export const telemetry: Text["telemetry"] = {
   timeUnit: "Unité",
   automatic: "Automatique",
   alarmsHint: "Chaque série déclenche sa propre alarme, visible dans Alarmes, par webhook et sur $events.",
+  noAlarms: "aucune",
   addAlarm: "Ajouter une alarme",
   condition: "Condition",
   conditions: {

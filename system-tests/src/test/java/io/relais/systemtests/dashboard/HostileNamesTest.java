@@ -29,6 +29,7 @@ class HostileNamesTest {
 
   @Test
   void markup_turned_and_endless_names_are_shown_as_text_and_break_no_page() {
+    api.put("/api/v1/rules/" + "x".repeat(60), Api.json("{'filter': '<b>bold/{site}'}")).is(204);
     api.put("/api/v1/rules/all", Api.json("{'filter': '#'}")).is(204);
     for (String name : List.of(MARKUP, "x".repeat(100))) {
       HistoryPagesTest.publish(
@@ -71,6 +72,9 @@ class HostileNamesTest {
                   "/history?tab=latest",
                   "/history?tab=sql",
                   "/rules/all",
+                  "/rules",
+                  "/sinks",
+                  "/configuration?q=telemetry.rules",
                   "/users",
                   "/audit",
                   "/drops",
