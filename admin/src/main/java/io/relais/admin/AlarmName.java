@@ -20,6 +20,7 @@ enum AlarmName {
   NODE_GONE(AlarmSeverity.CRITICAL, 1, 1),
   NO_QUORUM(AlarmSeverity.CRITICAL, 5, 3),
   SINK_FAILING(AlarmSeverity.WARNING, 10, 1),
+  POINTS_REJECTED(AlarmSeverity.WARNING, 1, 1),
   BACKLOG_HIGH(AlarmSeverity.CRITICAL, 1, 1),
   HISTORY_DAMAGED(AlarmSeverity.CRITICAL, 1, 1),
   VALUE_OUT_OF_RANGE(AlarmSeverity.WARNING, 1, 1),

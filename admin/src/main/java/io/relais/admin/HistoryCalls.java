@@ -99,6 +99,7 @@ final class HistoryCalls {
             Role.OPERATOR,
             "Run one SELECT statement; each measurement is a table")
         .looks()
+        .unbounded()
         .takes(SqlQuery.class)
         .gives(SqlResult.class)
         .by(this::sql);
@@ -108,6 +109,7 @@ final class HistoryCalls {
             Role.OPERATOR,
             "Download the result of one SELECT statement")
         .looks()
+        .unbounded()
         .query("format", String.class, FORMAT_IS)
         .takes(SqlQuery.class)
         .givesOther("application/octet-stream")

@@ -174,10 +174,15 @@ public final class Relais implements AutoCloseable {
         broker.administration().access().setPolicy(extensions.policy());
       }
       telemetry =
-          Telemetry.start(
+          new Telemetry(
               store,
               onDisk ? configuration.data().resolve(DataDirectory.HISTORY) : null,
               Settings.telemetry(configuration));
+      // Without the settings of the API, it would delete their backlogs and use the wrong
+      // retention.
+      if (beginning.unfit() == null) {
+        telemetry.change(Settings.telemetry(configuration));
+      }
       live =
           new LiveConfiguration(
               beginning, onDisk, broker, listeners, authorization, rewriting, telemetry);

@@ -65,11 +65,13 @@ final class StoredStream {
     return hasEnded() && first == next;
   }
 
-  /// A new follower begins with the slowest one, so a sink keeps its backlog if it is renamed.
+  /// A follower that a node adds begins at the end. One that replaces another begins with the
+  /// slowest, so a sink keeps its backlog if it is renamed.
   ///
   /// @param names empty: the node does not want the stream
   void want(String node, List<String> names) {
-    long start = state().passed();
+    List<String> before = wanted.get(node);
+    long start = before != null && names.containsAll(before) ? next : state().passed();
     wanted = new TreeMap<>(wanted);
     if (names.isEmpty()) {
       wanted.remove(node);

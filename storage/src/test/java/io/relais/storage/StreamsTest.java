@@ -182,4 +182,15 @@ class StreamsTest {
       default -> message(name, random.nextInt(30_000));
     };
   }
+
+  @Test
+  void an_added_follower_begins_at_the_end_and_a_renamed_one_keeps_its_backlog() {
+    batch(want("n1", wanted("a", "old")), message("a/0", 1));
+
+    batch(want("n1", wanted("a", "old", "added")), want("n1", wanted("a", "renamed", "added")));
+
+    assertThat(stream("a").followers().values())
+        .extracting(StreamState.Position::offset)
+        .containsExactly(1L, 0L);
+  }
 }

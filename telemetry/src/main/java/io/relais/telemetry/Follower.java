@@ -12,6 +12,7 @@ import io.relais.telemetry.sink.Batch;
 import io.relais.telemetry.sink.Sink;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,6 +76,7 @@ final class Follower {
   private final Retry upkeep = new Retry();
   private volatile List<ActiveRule> rules;
   private volatile @Nullable LastError lastError;
+  private volatile @Nullable LastError lastRejection;
   private volatile boolean stopped;
 
   /// @param sink is closed when the follower stops
@@ -269,6 +271,7 @@ final class Follower {
         (count, reason) -> {
           rejected[0] += count;
           lastError = LastError.now(reason);
+          lastRejection = lastError;
           place.active.errors().onSinkError(task.name, reason);
         });
     endsAtStart.remove(place.stream);
@@ -312,6 +315,14 @@ final class Follower {
 
   @Nullable LastError lastError() {
     return lastError;
+  }
+
+  /// Why the sink has rejected a point in the last five minutes; null: it has not.
+  @Nullable String rejection() {
+    LastError last = lastRejection;
+    return last != null && last.at().isAfter(Instant.now().minus(Duration.ofMinutes(5)))
+        ? last.message()
+        : null;
   }
 
   /// The sink has the messages of a rule that arrived before this time; 0: it is not known yet.

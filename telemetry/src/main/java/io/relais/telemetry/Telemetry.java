@@ -51,19 +51,15 @@ public final class Telemetry implements AutoCloseable {
           Thread.ofPlatform().daemon().name("relais-telemetry").factory());
   private volatile List<Trouble> backlogs = List.of();
   private TelemetrySettings settings;
+  private boolean hasBegun;
   private boolean isLooking;
 
-  /// When this returns, the store records messages for the rules.
+  /// Nothing runs before the first [#change]. Until then, the streams of the last run keep
+  /// recording.
   ///
   /// @param store has been started
   /// @param folder for the history; null: it stays in memory
-  public static Telemetry start(Store store, @Nullable Path folder, TelemetrySettings settings) {
-    var telemetry = new Telemetry(store, folder, settings);
-    telemetry.apply();
-    return telemetry;
-  }
-
-  private Telemetry(Store store, @Nullable Path folder, TelemetrySettings settings) {
+  public Telemetry(Store store, @Nullable Path folder, TelemetrySettings settings) {
     this.store = store;
     this.settings = settings;
     keeper = new StreamKeeper(store);
@@ -84,9 +80,11 @@ public final class Telemetry implements AutoCloseable {
             store);
   }
 
-  /// Sinks and rules that have not changed continue undisturbed.
+  /// When this returns, the store records messages for the rules. Sinks and rules that have not
+  /// changed continue undisturbed.
   public synchronized void change(TelemetrySettings next) {
-    if (!next.equals(settings) && !timer.isShutdown()) {
+    if (!(hasBegun && next.equals(settings)) && !timer.isShutdown()) {
+      hasBegun = true;
       settings = next;
       apply();
     }
@@ -235,6 +233,10 @@ public final class Telemetry implements AutoCloseable {
   public List<Trouble> troubles() {
     List<Trouble> found = new ArrayList<>(backlogs);
     for (Follower follower : followers()) {
+      String rejection = follower.rejection();
+      if (rejection != null) {
+        found.add(new Trouble(Trouble.Kind.POINTS_REJECTED, follower.task.name(), 0, 0, rejection));
+      }
       String problem = follower.problem();
       if (problem != null && follower != alarmFollower) {
         found.add(new Trouble(Trouble.Kind.SINK_FAILING, follower.task.name(), 0, 0, problem));

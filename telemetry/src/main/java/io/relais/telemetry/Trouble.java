@@ -6,6 +6,7 @@ package io.relais.telemetry;
 public record Trouble(Kind kind, String subject, double value, double threshold, String message) {
   public enum Kind {
     SINK_FAILING,
+    POINTS_REJECTED,
     BACKLOG_HIGH,
     HISTORY_DAMAGED,
     VALUE_OUT_OF_RANGE,

@@ -10,6 +10,8 @@ import io.relais.telemetry.rule.Rule;
 import io.relais.telemetry.sink.Batch;
 import io.relais.telemetry.sink.Sink;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -288,7 +290,7 @@ final class ValueAlarms implements Sink {
   }
 
   private static String number(double value) {
-    return Double.toString(value).replaceFirst("\\.0$", "");
+    return new BigDecimal(value).round(new MathContext(7)).stripTrailingZeros().toPlainString();
   }
 
   /// Like `1h30m`.

@@ -70,7 +70,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     awaitReady(names);
   }
 
-  /// Starts a node that is in no cluster, and waits for it.
+  /// Starts a node that needs no others, and waits for it.
   public void startAlone(String name, Map<String, String> environment, String... settings) {
     launch(name, environment, List.of(settings));
     awaitReady(name);

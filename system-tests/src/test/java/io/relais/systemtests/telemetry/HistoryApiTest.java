@@ -67,8 +67,8 @@ class HistoryApiTest {
             assertThat(
                     sql(
                         api,
-                        "SELECT list(value::INT ORDER BY value), count(DISTINCT time) FROM plant WHERE time BETWEEN now() - INTERVAL 5 minutes AND now()"))
-                .isEqualTo("[['[10, 11, 12, 20, 21, 22, 30, 31, 32, 40, 50]',11]]"));
+                        "SELECT min(value)::INT FROM plant WHERE time BETWEEN now() - INTERVAL 5 minutes AND now() GROUP BY time ORDER BY 1"))
+                .isEqualTo("[[10],[11],[12],[20],[21],[22],[30],[31],[32],[40],[50]]"));
   }
 
   @Test

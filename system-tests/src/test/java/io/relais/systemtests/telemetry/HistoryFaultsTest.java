@@ -12,6 +12,7 @@ import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.testkit.FaultyDisk;
 import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -191,5 +192,29 @@ class HistoryFaultsTest {
       soon(() -> nodes.api(other).delete("/api/v1/history/measurements/plant").is(204));
       assertThat(nodes.api(leader).get("/api/v1/history/series").get("items")).isEmpty();
     }
+  }
+
+  @Test
+  void a_node_that_cannot_apply_the_rules_of_the_api_keeps_their_messages() {
+    String cluster = "cluster.members=n=127.0.0.1:" + ServerProcess.freePort();
+    String[] whole = {
+      cluster,
+      "telemetry.sinks.web.type=http",
+      "telemetry.sinks.web.url=http://127.0.0.1:" + ServerProcess.freePort()
+    };
+    nodes.startAlone("n", Map.of(), whole);
+    nodes
+        .api("n")
+        .put(
+            "/api/v1/rules/plant", Api.json("{'filter': 'plant/{kind}', 'to': ['history', 'web']}"))
+        .is(204);
+    nodes.kill("n");
+
+    nodes.startAlone("n", Map.of(), cluster);
+    publish(nodes.connect("n", "device", how -> how));
+    nodes.kill("n");
+    nodes.startAlone("n", Map.of(), whole);
+
+    hasEachPointOnce("n");
   }
 }

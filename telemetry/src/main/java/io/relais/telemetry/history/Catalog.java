@@ -109,16 +109,21 @@ final class Catalog implements AutoCloseable {
     return database.read("SELECT count(*) FROM relais.measurements", ResultSet::next);
   }
 
-  Room room(int seriesMax, long memoryBytes) {
+  /// Each measurement can have a hundredth of the series and of the heap, even if others have taken
+  /// everything.
+  Room room(MeasurementWriter of, int seriesMax, long memoryBytes) {
     var room = new Room();
     room.series = seriesMax;
     room.columns = memoryBytes / COLUMN_BYTES;
-    room.heapBytes = Runtime.getRuntime().maxMemory() / 8;
+    long heapBytesMax = Runtime.getRuntime().maxMemory() / 8;
+    room.heapBytes = heapBytesMax;
     for (MeasurementWriter writer : writers.values()) {
       room.series -= writer.measurement.series.size();
       room.columns -= writer.measurement.columns().size();
       room.heapBytes -= writer.heapBytes;
     }
+    room.series = Math.max(room.series, seriesMax / 100 - of.measurement.series.size());
+    room.heapBytes = Math.max(room.heapBytes, heapBytesMax / 100 - of.heapBytes);
     return room;
   }
 

@@ -112,6 +112,12 @@ final class Columns {
           for (Column one : changed) {
             if (one.kind() != Column.Kind.TAG) {
               database.run("ALTER TABLE " + measurement.points() + " " + action.apply(one));
+              // Another field can get this slot.
+              database.run("DELETE FROM " + measurement.minutes() + " WHERE slot = ?", one.slot());
+              database.run(
+                  "DELETE FROM relais.latest WHERE measurement = ? AND slot = ?",
+                  measurement.id,
+                  one.slot());
             }
           }
           store();

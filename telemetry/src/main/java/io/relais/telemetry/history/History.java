@@ -107,7 +107,7 @@ public final class History implements Sink {
           writer.write(
               batch,
               clock.millis(),
-              catalog.room(now.limits.series(), file.memoryBytes),
+              catalog.room(writer, now.limits.series(), file.memoryBytes),
               rejections);
           file.onWritten();
           return true;

@@ -30,6 +30,9 @@ final class MeasurementWriter {
   /// A query reads the newest chunk point by point, which takes a few milliseconds.
   static final int CHUNK_ROWS = 200_000;
 
+  /// In one statement. A longer list needs much memory.
+  private static final int DELETED_SERIES_MAX = 5_000;
+
   private static final TypeReference<TreeMap<String, String>> TAGS = new TypeReference<>() {};
 
   private record Row(Series series, Point point) {}
@@ -89,7 +92,7 @@ final class MeasurementWriter {
               .formatted(newest, measurement.points(), column.sql()),
           row ->
               requireNonNull(byId.get(row.getInt(1)))
-                  .see(column, row.getLong(2), row.getDouble(3), row.getString(4)),
+                  .see(column, row.getLong(2), row.getDouble(3), row.getString(4), Long.MAX_VALUE),
           measurement.id,
           column.slot(),
           chunk);
@@ -125,7 +128,9 @@ final class MeasurementWriter {
     List<Series> added = new ArrayList<>();
     List<Row> rows = new ArrayList<>(points.size());
     for (Point point : points) {
-      String problem = admit(point, room, added, rows);
+      String problem =
+          admit(
+              point, TimeUnit.MILLISECONDS.toNanos(batch.lastMillis() + 60_000), room, added, rows);
       if (problem != null) {
         rejections.add(1, problem);
       }
@@ -154,7 +159,8 @@ final class MeasurementWriter {
   /// Finds or creates the series of a point, and updates its latest values.
   ///
   /// @return why the point or one of its fields is left out; null: nothing is
-  private @Nullable String admit(Point point, Room room, List<Series> added, List<Row> rows) {
+  private @Nullable String admit(
+      Point point, long futureNanos, Room room, List<Series> added, List<Row> rows) {
     String key = Series.key(point.tags());
     Series known = measurement.series.get(key);
     if (known == null && room.series <= 0) {
@@ -175,7 +181,7 @@ final class MeasurementWriter {
       } else if (room.heapBytes <= 0 && !series.has(column)) {
         problem = "The heap is too small for more series (-Xmx in RELAIS_JVM_OPTIONS)";
       } else {
-        grown += series.see(column, point.timeNanos(), field.number(), field.text());
+        grown += series.see(column, point.timeNanos(), field.number(), field.text(), futureNanos);
         hasValue = true;
       }
     }
@@ -319,30 +325,34 @@ final class MeasurementWriter {
   /// @return how many series it has deleted
   int delete(TagFilter filter) throws SQLException {
     List<Series> chosen = measurement.series.values().stream().filter(filter::matches).toList();
-    String condition = filter.tags().isEmpty() ? "true" : "series IN " + Measurement.ids(chosen);
-    delete(chosen, condition, condition);
+    String all = Boolean.toString(filter.tags().isEmpty());
+    delete(chosen, all, all);
     return chosen.size();
   }
 
+  /// Deletes these series, and the rows of others that meet a condition.
   private void delete(List<Series> ended, String ofPoints, String ofLatest) throws SQLException {
     database.inTransaction(
         () -> {
-          database.run("DELETE FROM " + measurement.points() + " WHERE " + ofPoints);
-          database.run("DELETE FROM " + measurement.minutes() + " WHERE " + ofPoints);
-          database.run(
-              "DELETE FROM relais.latest WHERE measurement = ? AND " + ofLatest, measurement.id);
-          for (int from = 0;
-              from < ended.size();
-              from += 5_000) { // a longer list needs much memory
+          deleteRows(ofPoints, ofLatest);
+          for (int from = 0; from < ended.size(); from += DELETED_SERIES_MAX) {
+            String ids =
+                Measurement.ids(
+                    ended.subList(from, Math.min(ended.size(), from + DELETED_SERIES_MAX)));
+            deleteRows("series IN " + ids, "series IN " + ids);
             database.run(
-                "DELETE FROM relais.series WHERE measurement = ? AND id IN "
-                    + Measurement.ids(ended.subList(from, Math.min(ended.size(), from + 5_000))),
-                measurement.id);
+                "DELETE FROM relais.series WHERE measurement = ? AND id IN " + ids, measurement.id);
           }
         });
     ended.forEach(series -> measurement.series.remove(series.key()));
     columns.narrow();
     countHeap();
+  }
+
+  private void deleteRows(String ofPoints, String ofLatest) throws SQLException {
+    database.run("DELETE FROM " + measurement.points() + " WHERE " + ofPoints);
+    database.run("DELETE FROM " + measurement.minutes() + " WHERE " + ofPoints);
+    database.run("DELETE FROM relais.latest WHERE measurement = ? AND " + ofLatest, measurement.id);
   }
 
   private void countHeap() {

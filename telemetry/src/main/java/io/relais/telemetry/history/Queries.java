@@ -18,6 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs what users ask of the history. It has threads of its own, because a virtual thread in
 /// native code would block other API calls.
 ///
-/// Owner: any thread that may wait. Limits: [#THREADS] queries run and [#WAITING_MAX] wait. One
-/// export at a time, with up to [#EXPORT_BYTES_MAX].
+/// Owner: any thread that may wait. Limits: [#THREADS] queries and one SQL statement run, and
+/// [#WAITING_MAX] wait. One export at a time, with up to [#EXPORT_BYTES_MAX].
 public final class Queries {
   private static final int THREADS = 2;
   private static final int WAITING_MAX = 64;
@@ -63,21 +64,21 @@ public final class Queries {
   private final Supplier<Duration> timeout;
   private final LongSupplier spareBytes;
   private final Semaphore exporting = new Semaphore(1);
-  private final ExecutorService threads =
-      new ThreadPoolExecutor(
-          THREADS,
-          THREADS,
-          0,
-          TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(WAITING_MAX),
-          // DuckDB recurses over the parts of a statement, and a native stack overflow ends the
-          // process.
-          Thread.ofPlatform().daemon().stackSize(64 << 20).name("relais-query-", 0).factory());
+  private final ExecutorService threads = pool(THREADS);
+  private final ExecutorService sqlThread = pool(1); // so that no statement blocks the charts
 
   Queries(HistoryFile file, Supplier<Duration> timeout, LongSupplier spareBytes) {
     this.file = file;
     this.timeout = timeout;
     this.spareBytes = spareBytes;
+  }
+
+  private static ExecutorService pool(int size) {
+    // DuckDB recurses over the parts of a statement, and a native stack overflow ends the process.
+    var factory =
+        Thread.ofPlatform().daemon().stackSize(64 << 20).name("relais-query-", 0).factory();
+    return new ThreadPoolExecutor(
+        size, size, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), factory);
   }
 
   /// By name, ignoring case.
@@ -103,11 +104,12 @@ public final class Queries {
   }
 
   public Rows sql(String sql) throws IOException {
-    return read((_, database) -> UserSql.run(database, sql));
+    return read(sqlThread, (_, database) -> UserSql.run(database, sql), timeout.get(), () -> null);
   }
 
   public Export export(Query query, ExportFormat format) throws IOException {
     return copy(
+        threads,
         (catalog, database) -> {
           MeasurementWriter found = catalog.find(query.measurement());
           if (found == null) {
@@ -119,10 +121,11 @@ public final class Queries {
   }
 
   public Export export(String sql, ExportFormat format) throws IOException {
-    return copy((_, database) -> UserSql.checked(database, sql), format);
+    return copy(sqlThread, (_, database) -> UserSql.checked(database, sql), format);
   }
 
-  private Export copy(Work<String> select, ExportFormat format) throws IOException {
+  private Export copy(ExecutorService on, Work<String> select, ExportFormat format)
+      throws IOException {
     requireHistory();
     try {
       if (!exporting.tryAcquire(timeout.get().toMillis(), TimeUnit.MILLISECONDS)) {
@@ -139,6 +142,7 @@ public final class Queries {
 
       long bytesMax = Math.min(EXPORT_BYTES_MAX, spareBytes.getAsLong() / 2);
       read(
+          on,
           (catalog, database) -> {
             String rows = select.run(catalog, database);
             database.run(
@@ -169,6 +173,7 @@ public final class Queries {
       return 0;
     }
     return await(
+        threads,
         () ->
             file.write(
                 catalog -> {
@@ -186,21 +191,20 @@ public final class Queries {
   }
 
   private <T> T read(Work<T> work) throws IOException {
-    return read(work, timeout.get(), () -> null);
+    return read(threads, work, timeout.get(), () -> null);
   }
 
   /// @param excess says which other limit the work has exceeded; null: none
-  private <T> T read(Work<T> work, Duration limit, Supplier<@Nullable String> excess)
+  private <T> T read(
+      ExecutorService on, Work<T> work, Duration limit, Supplier<@Nullable String> excess)
       throws IOException {
     requireHistory();
     record Running(Database database, long sinceNanos) {}
     var running = new AtomicReference<@Nullable Running>();
-    long asked = System.nanoTime();
+
     return await(
+        on,
         () -> {
-          if (System.nanoTime() - asked > 3 * limit.toNanos()) {
-            throw busy();
-          }
           Catalog catalog = file.catalog();
           return file.read(
               database -> {
@@ -220,11 +224,21 @@ public final class Queries {
   }
 
   /// Runs a task, and cancels it again and again while it exceeds a limit.
-  private <T> T await(Callable<T> task, Supplier<@Nullable String> excess, Runnable cancel)
+  private <T> T await(
+      ExecutorService on, Callable<T> task, Supplier<@Nullable String> excess, Runnable cancel)
       throws IOException {
     String exceeded = null;
     try {
-      Future<T> answer = threads.submit(task);
+      var taken = new AtomicBoolean();
+      long busyNanos = System.nanoTime() + 3 * timeout.get().toNanos();
+      Future<T> answer =
+          on.submit(
+              () -> {
+                if (taken.getAndSet(true)) {
+                  throw busy();
+                }
+                return task.call();
+              });
       while (true) {
         try {
           T found = answer.get(20, TimeUnit.MILLISECONDS);
@@ -233,6 +247,9 @@ public final class Queries {
           }
           return found;
         } catch (TimeoutException _) {
+          if (System.nanoTime() - busyNanos > 0 && !taken.getAndSet(true)) {
+            throw busy();
+          }
           exceeded = exceeded == null ? excess.get() : exceeded;
           if (exceeded != null) {
             cancel.run();
@@ -266,5 +283,6 @@ public final class Queries {
 
   void close() {
     threads.shutdown();
+    sqlThread.shutdown();
   }
 }

@@ -72,8 +72,9 @@ public final class Series {
 
   /// Takes a value, unless it knows a newer one.
   ///
+  /// @param futureNanos a known value after this time comes from a wrong clock, and is replaced
   /// @return about how much more heap the series needs
-  int see(Column column, long timeNanos, double number, @Nullable String text) {
+  int see(Column column, long timeNanos, double number, @Nullable String text, long futureNanos) {
     int slot = column.slot();
     @Nullable Value[] all = latest;
     int added = Math.max(0, slot + 1 - all.length);
@@ -82,7 +83,7 @@ public final class Series {
       latest = all;
     }
     Value before = all[slot];
-    if (before == null || before.timeNanos <= timeNanos) {
+    if (before == null || before.timeNanos <= timeNanos || before.timeNanos > futureNanos) {
       all[slot] = new Value(column, timeNanos, number, text == null ? null : beginning(text));
     }
     return before == null ? 4 * added + heapBytes(column) : 0;

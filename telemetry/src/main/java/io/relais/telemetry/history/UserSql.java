@@ -4,8 +4,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,15 +25,6 @@ final class UserSql {
   private static final int ROWS_MAX = 10_000;
   private static final int BYTES_MAX = 8 << 20;
   private static final int VALUE_CHARS_MAX = 10_000;
-
-  /// Other functions in FROM read files, change settings, or run text as SQL.
-  private static final Set<String> TABLE_FUNCTIONS = Set.of("range", "generate_series", "unnest");
-
-  /// These show settings, run text as SQL, or make large values, which the memory limit does not
-  /// count.
-  private static final Pattern FORBIDDEN =
-      Pattern.compile(
-          "current_setting|getenv|write_log|(pg_)?sleep.*|json_.*serialize.*|repeat|[lr]pad|(list|array)_resize|range|generate_series|bitstring(_agg)?|printf|format|(list_|array_)?reduce");
 
   private static final Pattern PLAIN_TYPE =
       Pattern.compile(
@@ -72,31 +61,8 @@ final class UserSql {
     if (parsed.path("statements").size() != 1) {
       throw new QueryFailure("Write exactly one SELECT statement; SQL cannot change the history");
     }
-    check(parsed, false);
+    new SqlGuard().check(parsed);
     return "SELECT * FROM query(" + Database.text(sql) + ")";
-  }
-
-  private static void check(JsonNode node, boolean isInFrom) {
-    String function = string(node, "function_name").toLowerCase(Locale.ROOT);
-    if (isInFrom ? !TABLE_FUNCTIONS.contains(function) : FORBIDDEN.matcher(function).matches()) {
-      throw new QueryFailure("The function " + function + " is not available here");
-    }
-    String table = string(node, "table_name");
-    if (table.matches("(?is).*[/\\\\].*|(duckdb|pg|pragma)_(settings|databases?(_list)?|logs)")) {
-      throw new QueryFailure(
-          "'" + table + "' is not a measurement; SQL cannot read files or settings");
-    }
-    String type = string(node, "type");
-    if (type.equals("RECURSIVE_CTE_NODE")) {
-      throw new QueryFailure("Recursive queries are not available here");
-    }
-    for (JsonNode child : node) {
-      check(child, type.equals("TABLE_FUNCTION") && child == node.get("function"));
-    }
-  }
-
-  private static String string(JsonNode node, String name) {
-    return node.path(name).isString() ? node.path(name).stringValue() : "";
   }
 
   static Rows run(Database database, String sql) throws SQLException {

@@ -76,6 +76,14 @@ public final class NamedFilter {
     }
   }
 
+  /// Whether topics give this tag, even if one has an empty level there. SQL ignores case, so this
+  /// does too.
+  boolean givesTag(String tag) {
+    return tagsTopic && TOPIC.equalsIgnoreCase(tag)
+        || levels.stream()
+            .anyMatch(level -> tag.equalsIgnoreCase(level.name) && !FIELD.equals(level.name));
+  }
+
   /// The MQTT filter, with `+` for each name.
   public String topicFilter() {
     return levels.stream().map(Level::text).collect(Collectors.joining("/"));

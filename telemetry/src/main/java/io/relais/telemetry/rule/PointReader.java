@@ -31,7 +31,7 @@ public final class PointReader {
     if (text.isEmpty()) {
       return List.of();
     }
-    Points points = new Points(rule, mappings, filter.read(topic), arrivalNanos);
+    Points points = new Points(rule, mappings, filter, topic, arrivalNanos);
     char first = text.charAt(0);
     if (first == '{' || first == '[' || first == '"') {
       JsonPayload.read(text, points);

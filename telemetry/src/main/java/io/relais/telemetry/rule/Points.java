@@ -27,6 +27,7 @@ final class Points {
 
   private final Rule rule;
   private final Map<String, Rule.Mapping> mappings;
+  private final NamedFilter filter;
   private final NamedFilter.Match topic;
   private final long arrivalNanos;
   private final List<Row> rows = new ArrayList<>();
@@ -45,10 +46,15 @@ final class Points {
   private record Row(long timeNanos, SortedMap<String, String> tags, Map<String, Field> fields) {}
 
   Points(
-      Rule rule, Map<String, Rule.Mapping> mappings, NamedFilter.Match topic, long arrivalNanos) {
+      Rule rule,
+      Map<String, Rule.Mapping> mappings,
+      NamedFilter filter,
+      String topic,
+      long arrivalNanos) {
     this.rule = rule;
     this.mappings = mappings;
-    this.topic = topic;
+    this.filter = filter;
+    this.topic = filter.read(topic);
     this.arrivalNanos = arrivalNanos;
   }
 
@@ -109,9 +115,14 @@ final class Points {
     }
     name = Texts.name(name);
     Rule.Mapping listed = mappings.get(name);
-    return listed == null && (mappings.isEmpty() || rule.otherFields())
+    return listed == null && (mappings.isEmpty() || rule.otherFields() && !isTarget(name))
         ? new Rule.Mapping(name, name, 1, 0)
         : listed;
+  }
+
+  /// Whether a listed field is stored under this name. No other field may overwrite it.
+  private boolean isTarget(String name) {
+    return rule.fields().stream().anyMatch(listed -> listed.name().equals(name));
   }
 
   private void add(Field field) throws Unreadable {
@@ -129,10 +140,7 @@ final class Points {
 
   /// Ends a point that has tags of its own. Lines with the same tags and time are one point.
   void endLine(SortedMap<String, String> tags) throws Unreadable {
-    // SQL ignores the case of names, so "Site" could pass for the topic's "site".
-    for (String name : topic.tags().keySet()) {
-      tags.keySet().removeIf(name::equalsIgnoreCase);
-    }
+    tags.keySet().removeIf(filter::givesTag);
     tags.putAll(topic.tags());
     Row row = take(tags);
     if (row == null) {

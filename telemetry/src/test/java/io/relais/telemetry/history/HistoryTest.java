@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -125,8 +126,8 @@ class HistoryTest {
             "[[2027-01-01T00:00:00.001Z, lyon, 21.5, null], [2027-01-01T00:00:02Z, oslo, 3.0, open]]");
     assertThat(
             sql(
-                "SELECT time_bucket(INTERVAL 1 hour, time), count(*), list(t ORDER BY t) FROM plant WHERE time > now() - INTERVAL 100 years AND time > current_timestamp - INTERVAL 100 years GROUP BY 1"))
-        .isEqualTo("[[2027-01-01T00:00:00Z, 2, [3.0, 21.5]]]");
+                "SELECT time_bucket(INTERVAL 1 hour, time), count(*), max(t) || ' C' FROM plant WHERE time > now() - INTERVAL 100 years AND time > current_timestamp - INTERVAL 100 years GROUP BY 1"))
+        .isEqualTo("[[2027-01-01T00:00:00Z, 2, 21.5 C]]");
     assertThat(history.offset("plant", 7)).isEqualTo(2);
     assertThat(history.offset("plant", 8)).isZero();
   }
@@ -241,6 +242,13 @@ class HistoryTest {
     assertThat(rejected).filteredOn(reason -> reason.contains("too many fields")).hasSize(4);
     assertThat(sql("SELECT count(t), count(DISTINCT site) FROM plant"))
         .isEqualTo("[[10203, 10000]]");
+    history.change(
+        limits, List.of(Rule.of("plant", "a", Rule.HISTORY), Rule.of("home", "b", Rule.HISTORY)));
+    history.write(
+        new Batch("home", 8, 0, 1, wall, wall, List.of(point(1, "a", "t", 1))), (_, _) -> {});
+    assertThat(sql("SELECT count(*) FROM home"))
+        .as("a small neighbor still has room")
+        .isEqualTo("[[1]]");
     Curves some = history.queries().curves(query("t", "mean"));
     assertThat(some.series()).hasSize(100);
     assertThat(some.truncated()).isTrue();
@@ -309,6 +317,13 @@ class HistoryTest {
             "SELECT repeat('x', 2000000000)",
             "WITH d AS (DELETE FROM relais.points_1 RETURNING *) FROM d",
             "SELEC",
+            "SHOW temp_directory",
+            "SELECT '1'::JSON::VARIANT",
+            "SELECT 'a'.replace('a', 'aa')",
+            "SELECT " + "nullif(".repeat(30) + "1" + ", 2)".repeat(30),
+            IntStream.range(0, 30)
+                .mapToObj(i -> ", a%d + a%d AS a%d".formatted(i, i, i + 1))
+                .collect(Collectors.joining("", "SELECT 1 AS a0", "")),
             "SELECT " + "(".repeat(9_000))) {
       assertThatThrownBy(() -> sql(sql), "%s", sql).isInstanceOf(QueryFailure.class);
       assertThatThrownBy(() -> history.queries().export(sql, ExportFormat.CSV), "%s", sql)
@@ -319,6 +334,14 @@ class HistoryTest {
     assertThat(history.queries().sql("SELECT '" + "x".repeat(9_000) + "' FROM range(5000)"))
         .matches(Rows::truncated)
         .matches(found -> found.rows().size() < 1_000);
+    assertThat(
+            sql(
+                """
+    WITH hours AS (SELECT date_trunc('hour', time) AS h, site, round(avg(t), 1) AS t FROM plant
+      WHERE site LIKE 'a%' AND site IN ('a', 'b') AND time BETWEEN DATE '2020-01-01' AND TIMESTAMP '2030-01-01' GROUP BY ALL)
+    SELECT extract(year FROM h), coalesce(t - lag(t) OVER (PARTITION BY site ORDER BY h), -t)::DECIMAL(4, 1) FROM hours
+    """))
+        .isEqualTo("[[2027, -1.0]]");
     assertThat(sql("SHOW TABLES")).isEqualTo("[[plant]]");
     assertThat(history.queries().sql("FROM range(1000000000)").truncated()).isTrue();
   }
@@ -326,7 +349,7 @@ class HistoryTest {
   @Test
   void a_query_ends_at_its_limits_and_the_history_goes_on() throws IOException {
     write(point(1, "a", "t", 1));
-    assertThatThrownBy(() -> sql("SELECT len(list(range)) FROM range(1000000000)"))
+    assertThatThrownBy(() -> sql("SELECT median(range) FROM range(1000000000)"))
         .hasMessageContaining("Out of Memory");
     limits = new HistoryLimits(limits.retention(), 10, limits.memoryBytes(), Duration.ofSeconds(1));
     reopen();
@@ -412,5 +435,18 @@ class HistoryTest {
     assertThat(values("t", "mean")).isEmpty();
     assertThat(history.queries().measurements()).isEmpty();
     assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void a_point_from_the_future_does_not_stay_the_latest() throws IOException {
+    write(point(DAY + DAY / 2, "a", "t", 1), point(DAY - 1, "a", "t", 2), point(5, "a", "t", 3));
+    assertThat(latest()).extracting(Series.Value::number).containsExactly(2.0);
+
+    wall += 30 * DAY + 60_000;
+    steady = 30 * DAY;
+    history.maintain();
+    reopen();
+
+    assertThat(sql("SELECT count(*) FROM relais.points_1")).isEqualTo("[[0]]");
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -287,5 +288,28 @@ class PointReaderTest {
                         ? String.valueOf(field.number())
                         : '"' + field.text() + '"'))
         .collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void a_payload_can_neither_fill_an_empty_level_nor_overwrite_a_renamed_field() throws Unreadable {
+    var rule =
+        new Rule(
+            "f",
+            "f/{site}/{d}",
+            List.of(),
+            null,
+            List.of(new Rule.Mapping("raw", "t", 2, 0)),
+            true,
+            null,
+            null,
+            List.of());
+
+    Point point =
+        new PointReader(rule)
+            .read("f//m1", "f,site=lyon raw=1,t=666".getBytes(StandardCharsets.UTF_8), 1)
+            .getFirst();
+
+    assertThat(point.tags()).containsOnlyKeys("d");
+    assertThat(point.fields()).containsExactly(Point.Field.of("t", 2));
   }
 }
