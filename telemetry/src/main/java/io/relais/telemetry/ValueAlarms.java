@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.rule.NamedFilter;
 import io.relais.telemetry.rule.Point;
 import io.relais.telemetry.rule.Rule;
 import io.relais.telemetry.sink.Batch;
@@ -46,7 +47,7 @@ final class ValueAlarms implements Sink {
     List<Measurement> measurements() throws IOException;
   }
 
-  private record Key(String rule, Rule.Condition condition) {}
+  private record Key(String rule, String filter, Rule.Condition condition) {}
 
   /// One series under one condition.
   private static final class Watched {
@@ -77,11 +78,12 @@ final class ValueAlarms implements Sink {
     this.steadyMillis = steadyMillis;
   }
 
-  /// Conditions that have not changed keep what they know.
+  /// A condition keeps what it knows, unless it or the filter of its rule has changed.
   synchronized void watch(List<Rule> rules) {
     List<Key> keys =
         rules.stream()
-            .flatMap(rule -> rule.alarms().stream().map(one -> new Key(rule.name(), one)))
+            .flatMap(
+                rule -> rule.alarms().stream().map(one -> new Key(rule.name(), rule.filter(), one)))
             .toList();
     watches.keySet().retainAll(Set.copyOf(keys));
     keys.forEach(key -> watches.computeIfAbsent(key, _ -> new Watch(steadyMillis.getAsLong())));
@@ -103,7 +105,10 @@ final class ValueAlarms implements Sink {
         (key, watch) -> {
           for (Measurement measurement : measurements) {
             if (!watch.knowsPast && measurement.name().equalsIgnoreCase(key.rule)) {
-              measurement.series().values().forEach(series -> learn(key.condition, watch, series));
+              var filter = new NamedFilter(key.filter);
+              measurement.series().values().stream()
+                  .filter(series -> filter.fits(series.tags()))
+                  .forEach(series -> learn(key.condition, watch, series));
             }
           }
           watch.knowsPast = true;

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -239,5 +240,31 @@ class HistoryApiTest {
             assertThat(sql(api, "SELECT value::INT FROM plant ORDER BY 1"))
                 .isEqualTo("[[1],[2],[3],[4]]"));
     relais.close();
+  }
+
+  @Test
+  void a_new_alarm_knows_the_history_but_not_the_series_of_an_earlier_filter() {
+    MqttSocket client = client();
+    for (String filter : List.of("fridge/+", "fridge/{id}")) {
+      api.put("/api/v1/rules/fridge", Api.json("{'filter': '" + filter + "'}")).is(204);
+      int before = get("history/series").get("items").size();
+      soon(
+          () -> {
+            client.publish("fridge/1", "9", 1);
+            assertThat(get("history/series").get("items")).hasSize(before + 1);
+          });
+    }
+
+    api.put(
+            "/api/v1/rules/fridge",
+            Api.json(
+                "{'filter': 'fridge/{id}', 'alarms': [{'name': 'warm', 'field': 'value', 'above': 8}]}"))
+        .is(204);
+
+    soon(
+        () ->
+            assertThat(alarms(api))
+                .filteredOn(alarm -> alarm.startsWith("value"))
+                .containsExactly("value-out-of-range fridge/warm id:1"));
   }
 }

@@ -54,7 +54,10 @@ final class LinePayload {
 
   private void line() throws Unreadable {
     String measurement = word(" ,");
-    expect(!measurement.isEmpty(), "a measurement");
+    // In `temp=21 hum=40`, each temperature would become a series.
+    expect(
+        !measurement.isEmpty() && measurement.indexOf('=') < 0,
+        "a measurement before the fields, like air temp=21,hum=40");
     SortedMap<String, String> tags = new TreeMap<>();
     while (skip(',')) {
       String name = name("a tag, like site=lyon");

@@ -2,6 +2,7 @@ package io.relais.telemetry.rule;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -82,6 +83,18 @@ public final class NamedFilter {
     return tagsTopic && TOPIC.equalsIgnoreCase(tag)
         || levels.stream()
             .anyMatch(level -> tag.equalsIgnoreCase(level.name) && !FIELD.equals(level.name));
+  }
+
+  /// Whether a series can come from this filter, and not only from an earlier one.
+  public boolean fits(Map<String, String> tags) {
+    String topic = tags.get(TOPIC);
+    boolean topicFits =
+        tagsTopic ? topic != null && matches(topic) : topic == null || givesTag(TOPIC);
+    return topicFits
+        && levels.stream()
+            .allMatch(
+                level ->
+                    level.name == null || level.name.equals(FIELD) || tags.containsKey(level.name));
   }
 
   /// The MQTT filter, with `+` for each name.

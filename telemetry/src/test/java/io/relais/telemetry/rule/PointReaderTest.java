@@ -312,4 +312,10 @@ class PointReaderTest {
     assertThat(point.tags()).containsOnlyKeys("d");
     assertThat(point.fields()).containsExactly(Point.Field.of("t", 2));
   }
+
+  @Test
+  void fields_without_a_measurement_are_no_line() {
+    assertThatThrownBy(() -> read(PLANT, "temp=21 hum=40"))
+        .hasMessageContaining("a measurement before the fields");
+  }
 }
