@@ -33,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = HelpCommand.class)
 final class HistoryCommands implements Callable<Integer> {
-  private static final String PATH = "/api/v1/history/";
+  static final String PATH = "/api/v1/history/";
 
   @Spec CommandSpec spec = CommandSpec.create();
 
@@ -179,6 +179,9 @@ final class HistoryCommands implements Callable<Integer> {
             }
           }
           asked.print(asked.json ? curves : rows, "time", "value", "tags");
+          if (rows.isEmpty()) {
+            asked.warn(EmptyQuery.reason(api, measurement, field, tags));
+          }
           if (curves.get("truncated").booleanValue()) {
             asked.warn("there are more values; choose fewer series or a shorter time");
           }

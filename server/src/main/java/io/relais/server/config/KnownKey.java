@@ -181,13 +181,15 @@ public record KnownKey(
   /// set.
   public static @Nullable String problemWithSetting(String key, JsonNode value) {
     String problem = problemWithSetting(key);
-    return problem == null ? problemWithin(schema(key), value, key) : problem;
+    return problem == null
+        ? problemWithin(schema(key), value, value.isArray() ? key + "." : "")
+        : problem;
   }
 
   private static @Nullable String problemWithin(Schema schema, JsonNode value, String at) {
     if (schema instanceof Schema.Many many) {
       for (int i = 0; i < value.size(); i++) {
-        String problem = problemWithin(many.element(), value.path(i), at + "." + i);
+        String problem = problemWithin(many.element(), value.path(i), at + i + ".");
         if (problem != null) {
           return problem;
         }
@@ -198,11 +200,11 @@ public record KnownKey(
         if (inner == null) {
           continue;
         }
-        String key = at + "." + entry.name();
+        String key = at + entry.name();
         String problem =
             entry.setBy() == Setter.FILE
-                ? "has " + key + ", which " + ofTheFile(entry.key().secret())
-                : problemWithin(entry.schema(), inner, key);
+                ? "cannot include " + key + ": it " + ofTheFile(entry.key().secret())
+                : problemWithin(entry.schema(), inner, key + ".");
         if (problem != null) {
           return problem;
         }

@@ -96,7 +96,7 @@ class KnownKeyTest {
                 """);
 
     assertThat(KnownKey.problemWithSetting("webhooks", hooks))
-        .startsWith("has webhooks.0.headers.1.value, which is a secret");
+        .startsWith("cannot include webhooks.0.headers.1.value: it is a secret");
     assertThat(KnownKey.shown("webhooks", hooks).toString())
         .contains("https://example.com/a/...")
         .contains("\"Y\"")

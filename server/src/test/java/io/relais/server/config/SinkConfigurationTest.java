@@ -53,6 +53,7 @@ class SinkConfigurationTest {
   @ParameterizedTest
   @CsvSource({
     "url=postgresql://h, true",
+    "url=postgres://h, true",
     "url=postgresql://h insecure=true, false",
     "url=postgresql://[::1]:5433, false"
   })

@@ -155,6 +155,16 @@ class CtlTest {
                 .out())
         .contains("21.5")
         .doesNotContain("oslo");
+    assertThat(ctl(key, "history", "query", "plan", "temp").done().err())
+        .contains("no measurement 'plan'; it has plant");
+    assertThat(ctl(key, "history", "query", "plant", "tmp").done().err())
+        .contains("no field 'tmp'; it has temp");
+    assertThat(ctl(key, "history", "query", "plant", "temp", "--tag=sit:lyon").done().err())
+        .contains("no tag 'sit'; it has site");
+    assertThat(ctl(key, "history", "query", "plant", "temp", "--tag=site:lion").done().err())
+        .contains("no series has these tags");
+    assertThat(ctl(key, "history", "query", "plant", "temp", "--from=-3d", "--to=-2d").done().err())
+        .contains("no values in this time range");
     assertThat(ctl(key, "history", "sql", "select sum(temp) as total from plant").done().out())
         .isEqualToIgnoringWhitespace("total 18.5");
     ctl(key, "history", "sql", "select min(site) as s from plant", "-o", csv.toString()).done();
