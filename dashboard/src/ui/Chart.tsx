@@ -85,6 +85,8 @@ export function Chart({
       {
         width: Math.max(100, element.clientWidth),
         height,
+        // The last label of the time axis can be centred on the right edge.
+        padding: [null, 38, null, null],
         legend: { show: false },
         cursor: {
           y: false,

@@ -19,7 +19,7 @@ import {
 } from "../../ui";
 import { type AlarmDraft, definitionOf, type Draft, draftOf, numberOf, secondsOf } from "./draft";
 import { namesIn, Preview, type Sample, usePreview } from "./preview";
-import { allRules, allSinks, HISTORY } from "./shared";
+import { allRules, allSinks, HISTORY, UnknownFields, useRetention, useStoredFields } from "./shared";
 
 type Part = { draft: Draft; change(part: Partial<Draft>): void; fields: readonly string[] };
 
@@ -65,6 +65,7 @@ export function RuleEditor({
   });
   const change = (next: Partial<Draft>) => setDraft((before) => ({ ...before, ...next }));
   const stored = namesIn(preview.messages ?? [], "fields");
+  const earlier = useStoredFields(name);
   // Once a field is listed, the preview no longer has the others.
   const [sources, setSources] = useState(stored);
   useEffect(() => {
@@ -136,7 +137,7 @@ export function RuleEditor({
           <Destinations {...part} />
           <Fields {...part} />
           <TimeSource {...part} />
-          <Alarms {...part} fields={stored} />
+          <Alarms {...part} fields={[...new Set([...stored, ...earlier])]} />
         </div>
         {saving.failure && <Problem of={saving.failure} />}
         <FormActions
@@ -212,8 +213,9 @@ function Destinations({ draft: { to, retention }, change }: Part) {
   const words = t().telemetry;
   const sinks = useAsked(allSinks, []);
   const names = new Set([HISTORY, ...(sinks.data ?? []).map((one) => one.name), ...to]);
+  const kept = useRetention(secondsOf(retention));
   return (
-    <More title={words.storage} state={[to.join(", "), retention].filter(Boolean).join(" · ")}>
+    <More title={words.storage} state={[to.join(", "), to.includes(HISTORY) && kept].filter(Boolean).join(" · ")}>
       {sinks.failure && <Problem of={sinks.failure} onRetry={sinks.refresh} />}
       <div class="grid-2">
         <fieldset class="telemetry-group">
@@ -371,6 +373,7 @@ function Alarms({ draft: { alarms }, change, fields }: Part) {
           </>
         )}
       </Entries>
+      <UnknownFields of={alarms} known={fields} />
     </More>
   );
 }

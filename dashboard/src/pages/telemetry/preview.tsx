@@ -113,7 +113,7 @@ export function Preview({ messages }: { messages: readonly RulePreview[] }) {
             columns={[
               {
                 key: "time",
-                title: t().common.time,
+                title: words.pointTime,
                 width: "13rem",
                 wide: true,
                 cell: (row) => <Time of={row.time} />,

@@ -6,6 +6,8 @@ const QUANTITY = /^(temp|temperature|humidity|pressure|power|energy|voltage|curr
 const ID = /\d$|^(0x)?[\da-f:-]{8,}$/i;
 /** Levels that say what the next level is. */
 const COLLECTION = /^(device|sensor|machine|room|site|line|floor|building|meter|vehicle|node|gateway|station|zone)s?$/i;
+/** ESPHome begins its topics with the name of the device. */
+const ESPHOME = /^[^/]+\/(sensor|binary_sensor)\/[^/]+\/state$/;
 const NAMED = /^\{(.+)\}$/;
 
 /** A rule for a topic and for the others that look like it. Its name is not one of `taken`. */
@@ -18,6 +20,9 @@ export function propose(
   const root = Math.max(0, levels.findIndex(Boolean));
   const last = levels.length - 1;
   const keys = keysOf(chosen.payload);
+  if (keys === null && ESPHOME.test(chosen.topic)) {
+    return { name: free(nameOf(levels[1]!), taken, "-"), filter: `{device}/${levels[1]}/{field}/state` };
+  }
   const endsInKind = KIND.test(levels[last]!);
   const siblings = seen
     .map((one) => ({ payload: one.payload, levels: one.topic.split("/") }))
@@ -26,7 +31,13 @@ export function propose(
 
   const field = keys === null ? fieldLevel(levels, endsInKind && last - root >= 3 ? last - 1 : last) : -1;
   const names = new Map<number, string>(field > root ? [[field, "field"]] : []);
-  const varies = (at: number) => ID.test(levels[at]!) || siblings.some((one) => one.levels[at] !== levels[at]);
+  // More devices will come, so each level that may be a name is a tag, unless that takes in other kinds of payloads.
+  const mayBeName = (at: number) =>
+    at > root && levels[at] !== "" && ![KIND, QUANTITY, COLLECTION].some((word) => word.test(levels[at]!));
+  const widest = levels.map((level, at) => (mayBeName(at) || names.has(at) ? "+" : level)).join("/");
+  const isUniform = seen.every((one) => !matched(widest, one.topic) || alike(keys, keysOf(one.payload)));
+  const varies = (at: number) =>
+    (isUniform && mayBeName(at)) || ID.test(levels[at]!) || siblings.some((one) => one.levels[at] !== levels[at]);
   // A filter cannot have a brace as text.
   const tags = [...levels.keys()].filter(
     (at) => !names.has(at) && ((at > root && varies(at)) || /[{}]/.test(levels[at]!)),

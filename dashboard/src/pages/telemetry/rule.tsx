@@ -25,9 +25,17 @@ import {
   Unanswered,
   visible,
 } from "../../ui";
-import { NEVER } from "./draft";
 import { RuleEditor } from "./editor";
-import { allRules, destinations, HISTORY, REFRESH_MILLIS, useRates } from "./shared";
+import {
+  allRules,
+  destinations,
+  HISTORY,
+  REFRESH_MILLIS,
+  UnknownFields,
+  useRates,
+  useRetention,
+  useStoredFields,
+} from "./shared";
 import { addressOf } from "./view";
 
 export default function Rule({ name = "" }: Record<string, string>) {
@@ -39,6 +47,7 @@ export default function Rule({ name = "" }: Record<string, string>) {
     (one) => one.received,
   );
   const rule = rules.data?.find((one) => one.name === name);
+  const stored = useStoredFields(name);
   const [editing, setEditing] = useState(false);
   const remove = async () => {
     const act = () => call("DELETE /rules/{name}", { path: { name } });
@@ -88,6 +97,9 @@ export default function Rule({ name = "" }: Record<string, string>) {
               <p lang="en">{visible(rule.lastError)}</p>
             </Notice>
           )}
+          {destinations(rule.definition).includes(HISTORY) && (
+            <UnknownFields of={rule.definition.alarms ?? []} known={stored} />
+          )}
           <Definition of={rule.definition} setIn={rule.setIn} />
           {Object.keys(rule.failures).length > 0 && <Failures of={rule} />}
           {editing && (
@@ -107,6 +119,7 @@ export default function Rule({ name = "" }: Record<string, string>) {
 
 function Definition({ of, setIn }: { of: RuleDefinition; setIn: string | null | undefined }) {
   const words = t().telemetry;
+  const retention = useRetention(of.retentionSeconds);
   const fields = (of.fields ?? []).map(({ from, name, scale, offset }) => (
     <p class="mono">
       {name && name !== from && `${cut(name)} = `}
@@ -135,14 +148,7 @@ function Definition({ of, setIn }: { of: RuleDefinition; setIn: string | null | 
         of={[
           [t().common.filter, <Name of={of.filter} mono />],
           [words.destinations, <A href="/sinks">{destinations(of).join(", ")}</A>],
-          destinations(of).includes(HISTORY) && [
-            words.retention,
-            of.retentionSeconds === NEVER
-              ? words.forever
-              : of.retentionSeconds
-                ? duration(of.retentionSeconds)
-                : words.defaultRetention,
-          ],
+          destinations(of).includes(HISTORY) && [words.retention, retention],
           [words.fields, fields.length > 0 ? [fields, of.otherFields && words.andOthers] : words.allFields],
           [
             t().common.time,

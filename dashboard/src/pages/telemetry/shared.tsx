@@ -3,10 +3,11 @@ import { ChartLine, Download, ListTree } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
 import type { RuleDefinition } from "../../api/types";
-import { all } from "../../api/use";
+import { all, useAsked } from "../../api/use";
 import { t } from "../../text";
-import { rate, value } from "../../text/format";
-import { Badge, Button, cut, Empty, Menu, MenuItem, Name } from "../../ui";
+import { duration, rate, value } from "../../text/format";
+import { Badge, Button, cut, Empty, Menu, MenuItem, Name, Notice } from "../../ui";
+import { NEVER, secondsOf } from "./draft";
 import "./telemetry.css";
 
 /** The name of the sink that every node has. */
@@ -26,6 +27,37 @@ export async function allSinks(signal = new AbortController().signal) {
 
 export async function allMeasurements(signal: AbortSignal) {
   return (await all((query) => call("GET /history/measurements", { query, signal }), ITEMS_MAX, signal)).items;
+}
+
+export async function allKeys(signal = new AbortController().signal) {
+  return (await all((query) => call("GET /configuration", { query, signal }), ITEMS_MAX, signal)).items;
+}
+
+/** A retention in words. The default has a length only for those who may read the configuration. */
+export function useRetention(seconds: number | null | undefined): string {
+  const words = t().telemetry;
+  const keys = useAsked(async (signal) => (may("operator") ? allKeys(signal) : []), []);
+  const standard = secondsOf(keys.data?.find((one) => one.key === "telemetry.history.retention")?.value ?? "");
+  const text = (length: number) => (length === NEVER ? words.forever : duration(length));
+  return seconds ? text(seconds) : standard ? words.byDefault(text(standard)) : words.defaultRetention;
+}
+
+/** The fields that the history has of a measurement. */
+export function useStoredFields(name: string): string[] {
+  const found = useAsked(allMeasurements, [], 5_000).data?.find((one) => one.name === name);
+  return found ? [...new Set([...found.fields, ...found.textFields])] : [];
+}
+
+/** Warns of alarms whose field is probably misspelled. While no field is known, nobody can tell. */
+export function UnknownFields({ of, known }: { of: readonly { field?: string | null }[]; known: readonly string[] }) {
+  const unknown = new Set(of.flatMap(({ field }) => (field && !known.includes(field) ? field : [])));
+  return known.length > 0 && unknown.size > 0 ? (
+    <Notice tone="warn">
+      {[...unknown].map((field) => (
+        <p>{t().telemetry.unknownField(cut(field), cut(known.join(", "), 200))}</p>
+      ))}
+    </Notice>
+  ) : null;
 }
 
 export function destinations(rule: RuleDefinition): string[] {

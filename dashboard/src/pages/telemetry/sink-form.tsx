@@ -4,12 +4,12 @@ import { useAction } from "../../api/use";
 import { t } from "../../text";
 import { CheckField, Dialog, FormActions, Notice, Problem, SelectField, TextField, toast } from "../../ui";
 import { Snippet } from "../snippet";
-import { allSinks } from "./shared";
+import { allKeys, allSinks } from "./shared";
 
 export const TYPES: Record<string, string> = { influxdb: "InfluxDB", postgresql: "PostgreSQL", http: "HTTP" };
 
 type Key = "database" | "org" | "bucket" | "username";
-type Kind = { fixed: object; url: string; keys: Key[]; secret: "password" | "token" };
+type Kind = { fixed: { type: string; version?: number }; url: string; keys: Key[]; secret: "password" | "token" };
 
 const KINDS: Record<string, Kind> = {
   "InfluxDB 1": {
@@ -39,14 +39,42 @@ const KINDS: Record<string, Kind> = {
   HTTP: { fixed: { type: "http" }, url: "https://example.com/points", keys: [], secret: "token" },
 };
 
-/** Adds a sink. The API takes no secrets, so a sink that needs one is shown as lines for the file. */
-export function SinkDialog({ onSaved, onClose }: { onSaved(): void; onClose(): void }) {
+/** Keys that the form does not show, and that every kind of sink takes. */
+const COMMON = ["batch-points", "batch-time", "timeout", "ca"];
+const RELOAD = "relais ctl config reload";
+const START = "relais start -c relais.yaml";
+
+export type SavedSink = { name: string; keys: Record<string, string> };
+
+/** What the API has set of a sink. */
+export async function savedSink(name: string): Promise<SavedSink> {
+  const prefix = `telemetry.sinks.${name}.`;
+  const keys = (await allKeys()).flatMap(({ key, origin, value }) =>
+    key.startsWith(prefix) && origin === "api" && value ? [[key.slice(prefix.length), value] as const] : [],
+  );
+  return { name, keys: Object.fromEntries(keys) };
+}
+
+/** Adds or edits a sink. The API takes no secrets, so a sink that needs one is shown as lines for the file. */
+export function SinkDialog({
+  saved,
+  onSaved,
+  onClose,
+}: {
+  saved?: SavedSink;
+  onSaved(name: string): void;
+  onClose(): void;
+}) {
   const words = t().telemetry;
-  const [name, setName] = useState("");
+  const { type = "influxdb", version = "1", insecure: wasInsecure, ...given } = saved?.keys ?? {};
+  const [first] = Object.entries(KINDS).find(
+    ([, { fixed }]) => fixed.type === type && (fixed.version ?? 1) === Number(version),
+  )!;
+  const [name, setName] = useState(saved?.name ?? "");
   const [taken, setTaken] = useState<string | null>(null);
-  const [chosen, setChosen] = useState("InfluxDB 1");
-  const [values, setValues] = useState({ url: "", database: "", org: "", bucket: "", username: "" });
-  const [insecure, setInsecure] = useState(false);
+  const [chosen, setChosen] = useState(first);
+  const [values, setValues] = useState({ url: "", database: "", org: "", bucket: "", username: "", ...given });
+  const [insecure, setInsecure] = useState(wasInsecure === "true");
   const [hasSecret, setHasSecret] = useState(false);
   const kind = KINDS[chosen]!;
   const keys = [
@@ -58,22 +86,30 @@ export function SinkDialog({ onSaved, onClose }: { onSaved(): void; onClose(): v
   ];
   const sink = {
     ...kind.fixed,
+    ...Object.fromEntries(Object.entries(given).filter(([key]) => chosen === first || COMMON.includes(key))),
     ...Object.fromEntries(keys.map((key) => [key, values[key]])),
     ...(insecure && { insecure }),
   };
+  const lines = yaml(name, sink, kind.secret);
+  const [checked, setChecked] = useState<string | null>(null);
   const saving = useAction(async () => {
-    if ((await allSinks()).some((one) => one.name === name)) {
+    if (!saved && (await allSinks()).some((one) => one.name === name)) {
       setTaken(name);
       return;
     }
-    await call("PATCH /configuration", { body: { changes: { [`telemetry.sinks.${name}`]: sink } } });
+    const body = { changes: { [`telemetry.sinks.${name}`]: sink } };
+    await call("PATCH /configuration", { query: { dryRun: hasSecret }, body });
+    if (hasSecret) {
+      setChecked(lines);
+      return;
+    }
     toast(words.sinkSaved(name));
-    onSaved();
+    onSaved(name);
     onClose();
   });
   const labels = { ...words.sinkKeys, url: t().system.url, username: t().common.username };
   return (
-    <Dialog title={words.addSink} onClose={onClose}>
+    <Dialog title={saved ? words.editSink : words.addSink} onClose={onClose}>
       <form
         class="form"
         onSubmit={(event) => {
@@ -88,6 +124,7 @@ export function SinkDialog({ onSaved, onClose }: { onSaved(): void; onClose(): v
             error={taken === name ? words.nameTaken : undefined}
             value={name}
             onInput={setName}
+            disabled={!!saved}
             required
             mono
           />
@@ -113,15 +150,23 @@ export function SinkDialog({ onSaved, onClose }: { onSaved(): void; onClose(): v
           <CheckField label={words.insecure} checked={insecure} onChange={setInsecure} />
           <CheckField label={words.hasSecret} checked={hasSecret} onChange={setHasSecret} />
         </div>
-        {hasSecret ? (
+        {hasSecret && checked === lines ? (
           <>
             <Notice>{words.secretText}</Notice>
-            <Snippet label="YAML" text={yaml(name || "plant-db-1", sink, kind.secret)} />
+            <Snippet label="YAML" text={lines} />
+            <p>{words.thenReload}</p>
+            <Snippet label={words.thenReload} text={RELOAD} />
+            <p>{words.withoutFile}</p>
+            <Snippet label={words.withoutFile} text={START} />
           </>
         ) : (
           <>
             {saving.failure && <Problem of={saving.failure} />}
-            <FormActions onCancel={onClose} verb={t().common.add} busy={saving.busy} />
+            <FormActions
+              onCancel={onClose}
+              verb={hasSecret ? words.showLines : saved ? t().common.save : t().common.add}
+              busy={saving.busy}
+            />
           </>
         )}
       </form>

@@ -1,5 +1,5 @@
-import { useState } from "preact/hooks";
-import { Database, PlugZap, Plus, Trash2 } from "lucide";
+import { useEffect, useState } from "preact/hooks";
+import { Database, Pencil, PlugZap, Plus, Trash2 } from "lucide";
 import { call } from "../../api/call";
 import { ownNode } from "../../api/cluster";
 import { may } from "../../api/session";
@@ -26,7 +26,7 @@ import {
   visible,
 } from "../../ui";
 import { allSinks, HISTORY, REFRESH_MILLIS, useRates } from "./shared";
-import { SinkDialog, TYPES } from "./sink-form";
+import { type SavedSink, savedSink, SinkDialog, TYPES } from "./sink-form";
 
 export default function Sinks() {
   const words = t().telemetry;
@@ -34,6 +34,11 @@ export default function Sinks() {
   const keyOf = (one: TelemetrySink) => `${one.name}@${one.node}`;
   const rateOf = useRates(sinks.data, keyOf, (one) => one.written);
   const [adding, setAdding] = useState(false);
+  const [added, setAdded] = useState<string | null>(null);
+  const onAdded = (name: string) => {
+    setAdded(name);
+    sinks.refresh();
+  };
   return (
     <Page
       title={t().frame.pages.sinks}
@@ -48,7 +53,7 @@ export default function Sinks() {
     >
       <Unanswered of={sinks} known={!!sinks.data} />
       {sinks.data?.map((one) => (
-        <Sink key={keyOf(one)} of={one} rate={rateOf(one)} onRemoved={sinks.refresh} />
+        <Sink key={keyOf(one)} of={one} rate={rateOf(one)} isNew={one.name === added} onChanged={sinks.refresh} />
       ))}
       {sinks.data?.every((one) => one.type === HISTORY) && (
         <Card>
@@ -57,12 +62,12 @@ export default function Sinks() {
           </Empty>
         </Card>
       )}
-      {adding && <SinkDialog onSaved={sinks.refresh} onClose={() => setAdding(false)} />}
+      {adding && <SinkDialog onSaved={onAdded} onClose={() => setAdding(false)} />}
     </Page>
   );
 }
 
-function Sink({ of, rate, onRemoved }: { of: TelemetrySink; rate: string; onRemoved(): void }) {
+function Sink({ of, rate, isNew, onChanged }: { of: TelemetrySink; rate: string; isNew: boolean; onChanged(): void }) {
   const words = t().telemetry;
   const { name } = of;
   const isOutside = of.type !== HISTORY;
@@ -71,13 +76,24 @@ function Sink({ of, rate, onRemoved }: { of: TelemetrySink; rate: string; onRemo
     setCheck(null);
     setCheck(await call("POST /sinks/{name}/test", { path: { name } }));
   });
+  useEffect(() => {
+    if (isNew) {
+      void test.run();
+    }
+  }, [isNew]);
+  const [edited, setEdited] = useState<SavedSink | null>(null);
+  const edit = useAction(async () => setEdited(await savedSink(name)));
+  const onSaved = () => {
+    onChanged();
+    void test.run();
+  };
   const remove = () =>
     confirm({
       title: words.removeOne(name),
       text: of.rules.length > 0 ? words.sinkInUse(of.rules.join(", ")) : words.removeSinkText,
       verb: t().common.remove,
       act: () =>
-        call("PATCH /configuration", { body: { changes: { [`telemetry.sinks.${name}`]: null } } }).then(onRemoved),
+        call("PATCH /configuration", { body: { changes: { [`telemetry.sinks.${name}`]: null } } }).then(onChanged),
     });
   const figures = [
     [words.pointRate, rate],
@@ -90,7 +106,7 @@ function Sink({ of, rate, onRemoved }: { of: TelemetrySink; rate: string; onRemo
     ? (["bad", "failing"] as const)
     : of.written > 0
       ? (["good", "working"] as const)
-      : ([undefined, "waiting"] as const);
+      : ([undefined, of.rules.length > 0 ? "waiting" : "unused"] as const);
   return (
     <Card
       title={
@@ -106,7 +122,12 @@ function Sink({ of, rate, onRemoved }: { of: TelemetrySink; rate: string; onRemo
             </Button>
           )}
           {isOutside && may("administrator") && !of.setIn && (
-            <Button small kind="plain" icon={Trash2} label={words.removeOne(name)} onClick={remove} />
+            <>
+              <Button small icon={Pencil} busy={edit.busy} onClick={() => edit.run()}>
+                {t().common.edit}
+              </Button>
+              <Button small kind="plain" icon={Trash2} label={words.removeOne(name)} onClick={remove} />
+            </>
           )}
         </>
       }
@@ -125,6 +146,7 @@ function Sink({ of, rate, onRemoved }: { of: TelemetrySink; rate: string; onRemo
                     <A href={at("/rules/:name", { name: rule })}>{rule}</A>
                   ))}
                   {of.rules.length === 0 && words.unused}
+                  {of.rules.length === 0 && may("administrator") && <A href="/rules">{words.useSink}</A>}
                 </span>,
               ],
               isOutside && !!of.setIn && [words.setIn, <Name of={of.setIn} mono />],
@@ -145,6 +167,7 @@ function Sink({ of, rate, onRemoved }: { of: TelemetrySink; rate: string; onRemo
             <p lang="en">{visible(of.lastError)}</p>
           </Notice>
         )}
+        {edit.failure && <Problem of={edit.failure} />}
         {test.failure && <Problem of={test.failure} />}
         {check && (
           <div role="status">
@@ -155,6 +178,7 @@ function Sink({ of, rate, onRemoved }: { of: TelemetrySink; rate: string; onRemo
           </div>
         )}
       </div>
+      {edited && <SinkDialog saved={edited} onSaved={onSaved} onClose={() => setEdited(null)} />}
     </Card>
   );
 }

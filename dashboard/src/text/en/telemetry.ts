@@ -92,6 +92,7 @@ export const telemetry = {
   states: {
     working: "Working",
     waiting: "Waiting",
+    unused: "Unused",
     errors: "Errors",
     failing: "Failing",
   },
@@ -120,6 +121,7 @@ export const telemetry = {
   nameTaken: "This name is taken. Choose another one.",
   filterHint: "A level like {site} matches anything and becomes a tag. {field} names the field.",
   preview: "What the last messages would give",
+  pointTime: "Time of the point",
   noSamples: "No message has matched the filter yet. Wait for one, or try your own below.",
   noMatch: "The filter does not match this topic.",
   tryMessage: "Try your own message",
@@ -129,6 +131,7 @@ export const telemetry = {
   retention: "Retention",
   retentionHint: "How long the history keeps the points, like 12h or 365d. Leave it empty for the default.",
   defaultRetention: "the default of the history",
+  byDefault: (time: string) => `${time} (default)`,
   forever: "unlimited",
   notNumber: "Write a number, like 0.5.",
   notDuration: "Write a duration, like 30s, 5m, 1h or 7d.",
@@ -148,6 +151,8 @@ export const telemetry = {
   timeUnit: "Unit",
   automatic: "Automatic",
   alarmsHint: "Each series raises its own alarm. You see it under Alarms, in webhooks and on $events.",
+  unknownField: (field: string, known: string) =>
+    `An alarm watches the field ${field}, which has not been seen yet. Known fields: ${known}.`,
   noAlarms: "none",
   addAlarm: "Add an alarm",
   condition: "Condition",
@@ -170,11 +175,13 @@ export const telemetry = {
   noSinksText:
     "Relais writes to InfluxDB, PostgreSQL, TimescaleDB and HTTP services. While a sink is down, its messages wait.",
   addSink: "Add a sink",
-  sinkSaved: (name: string) => `${name} has been added. Now choose it as a destination in a rule.`,
+  editSink: "Edit the sink",
+  sinkSaved: (name: string) => `The sink ${name} has been saved.`,
   removeSinkText: "Relais forgets this sink. The points that it has received stay there.",
   sinkInUse: (rules: string) => `First remove this sink from these rules: ${rules}.`,
   builtIn: "built in",
   unused: "No rule writes here yet",
+  useSink: "Choose it as a destination in a rule",
   pointRate: "Points/s",
   written: "Written",
   rejected: "Rejected",
@@ -190,5 +197,8 @@ export const telemetry = {
   insecure: "Allow an unencrypted connection to another machine",
   hasSecret: "It needs a password or a token",
   secretText:
-    "The dashboard does not take secrets. On each node, copy these lines into the configuration file and put the secret into the file that they name. Then reload the configuration.",
+    "The dashboard does not take secrets. On each node, copy these lines into the configuration file and put the secret into the file that they name.",
+  showLines: "Check and show the YAML",
+  thenReload: "Then reload the configuration:",
+  withoutFile: "If you have no configuration file, save the lines as relais.yaml and restart the node with it:",
 };

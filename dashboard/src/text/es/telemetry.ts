@@ -96,6 +96,7 @@ export const telemetry: Text["telemetry"] = {
   states: {
     working: "En marcha",
     waiting: "En espera",
+    unused: "Sin usar",
     errors: "Errores",
     failing: "Con fallos",
   },
@@ -124,6 +125,7 @@ export const telemetry: Text["telemetry"] = {
   nameTaken: "Este nombre ya existe. Elija otro.",
   filterHint: "Un nivel como {site} acepta cualquier valor y se convierte en etiqueta. {field} da nombre al campo.",
   preview: "Lo que darían los últimos mensajes",
+  pointTime: "Hora del punto",
   noSamples: "Ningún mensaje coincide aún con el filtro. Espere a que llegue uno o pruebe el suyo abajo.",
   noMatch: "El filtro no coincide con este topic.",
   tryMessage: "Probar un mensaje propio",
@@ -134,6 +136,7 @@ export const telemetry: Text["telemetry"] = {
   retentionHint:
     "Cuánto tiempo conserva el historial los puntos, como 12h o 365d. Déjelo vacío para usar el valor predeterminado.",
   defaultRetention: "la predeterminada del historial",
+  byDefault: (time) => `${time} (por defecto)`,
   forever: "ilimitada",
   notNumber: "Escriba un número, como 0.5.",
   notDuration: "Escriba una duración, como 30s, 5m, 1h o 7d.",
@@ -153,6 +156,8 @@ export const telemetry: Text["telemetry"] = {
   timeUnit: "Unidad",
   automatic: "Automática",
   alarmsHint: "Cada serie activa su propia alarma. Aparece en Alarmas, en los webhooks y en $events.",
+  unknownField: (field, known) =>
+    `Una alarma vigila el campo ${field}, que aún no se ha visto. Campos conocidos: ${known}.`,
   noAlarms: "ninguna",
   addAlarm: "Añadir una alarma",
   condition: "Condición",
@@ -175,11 +180,13 @@ export const telemetry: Text["telemetry"] = {
   noSinksText:
     "Relais escribe en InfluxDB, PostgreSQL, TimescaleDB y servicios HTTP. Si un destino está caído, sus mensajes esperan.",
   addSink: "Añadir un destino",
-  sinkSaved: (name) => `Se ha añadido ${name}. Ahora elíjalo como destino en una regla.`,
+  editSink: "Editar el destino",
+  sinkSaved: (name) => `Se ha guardado el destino ${name}.`,
   removeSinkText: "Relais olvida este destino. Los puntos que ya recibió se quedan allí.",
   sinkInUse: (rules) => `Primero quite este destino de estas reglas: ${rules}.`,
   builtIn: "integrado",
   unused: "Ninguna regla escribe aquí todavía",
+  useSink: "Elegirlo como destino en una regla",
   pointRate: "Puntos/s",
   written: "Escritos",
   rejected: "Rechazados",
@@ -195,5 +202,8 @@ export const telemetry: Text["telemetry"] = {
   insecure: "Permitir una conexión sin cifrar a otra máquina",
   hasSecret: "Necesita una contraseña o un token",
   secretText:
-    "El panel no acepta secretos. En cada nodo, copie estas líneas en el archivo de configuración y ponga el secreto en el archivo indicado. Después recargue la configuración.",
+    "El panel no acepta secretos. En cada nodo, copie estas líneas en el archivo de configuración y ponga el secreto en el archivo indicado.",
+  showLines: "Comprobar y mostrar el YAML",
+  thenReload: "Después recargue la configuración:",
+  withoutFile: "Si no tiene archivo de configuración, guarde estas líneas como relais.yaml y reinicie el nodo con él:",
 };

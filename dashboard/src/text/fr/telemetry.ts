@@ -96,6 +96,7 @@ export const telemetry: Text["telemetry"] = {
   states: {
     working: "En service",
     waiting: "En attente",
+    unused: "Inutilisée",
     errors: "Erreurs",
     failing: "En échec",
   },
@@ -124,6 +125,7 @@ export const telemetry: Text["telemetry"] = {
   nameTaken: "Ce nom est déjà pris. Choisissez-en un autre.",
   filterHint: "Un niveau comme {site} accepte toute valeur et devient une étiquette. {field} nomme le champ.",
   preview: "Ce que donneraient les derniers messages",
+  pointTime: "Heure du point",
   noSamples: "Aucun message ne correspond encore au filtre. Attendez-en un, ou essayez le vôtre ci-dessous.",
   noMatch: "Le filtre ne correspond pas à ce topic.",
   tryMessage: "Essayer votre propre message",
@@ -133,6 +135,7 @@ export const telemetry: Text["telemetry"] = {
   retention: "Conservation",
   retentionHint: "Durée de conservation dans l’historique, comme 12h ou 365d. Laissez vide pour la durée par défaut.",
   defaultRetention: "durée par défaut de l’historique",
+  byDefault: (time) => `${time} (par défaut)`,
   forever: "illimitée",
   notNumber: "Saisissez un nombre, comme 0.5.",
   notDuration: "Saisissez une durée, comme 30s, 5m, 1h ou 7d.",
@@ -152,6 +155,8 @@ export const telemetry: Text["telemetry"] = {
   timeUnit: "Unité",
   automatic: "Automatique",
   alarmsHint: "Chaque série déclenche sa propre alarme, visible dans Alarmes, par webhook et sur $events.",
+  unknownField: (field, known) =>
+    `Une alarme surveille le champ ${field}, qui n’a pas encore été vu. Champs connus : ${known}.`,
   noAlarms: "aucune",
   addAlarm: "Ajouter une alarme",
   condition: "Condition",
@@ -174,11 +179,13 @@ export const telemetry: Text["telemetry"] = {
   noSinksText:
     "Relais écrit dans InfluxDB, PostgreSQL, TimescaleDB et des services HTTP. Si une destination est en panne, ses messages attendent.",
   addSink: "Ajouter une destination",
-  sinkSaved: (name) => `La destination ${name} a été ajoutée. Choisissez-la maintenant dans une règle.`,
+  editSink: "Modifier la destination",
+  sinkSaved: (name) => `La destination ${name} a été enregistrée.`,
   removeSinkText: "Relais oublie cette destination. Les points qu’elle a reçus y restent.",
   sinkInUse: (rules) => `Retirez d’abord cette destination de ces règles : ${rules}.`,
   builtIn: "intégré",
   unused: "Aucune règle n’écrit encore ici",
+  useSink: "Choisir cette destination dans une règle",
   pointRate: "Points/s",
   written: "Écrits",
   rejected: "Rejetés",
@@ -194,5 +201,8 @@ export const telemetry: Text["telemetry"] = {
   insecure: "Autoriser une connexion non chiffrée vers une autre machine",
   hasSecret: "Un mot de passe ou un jeton est nécessaire",
   secretText:
-    "Le tableau de bord n’accepte pas de secrets. Sur chaque nœud, copiez ces lignes dans le fichier de configuration et placez le secret dans le fichier indiqué. Rechargez ensuite la configuration.",
+    "Le tableau de bord n’accepte pas de secrets. Sur chaque nœud, copiez ces lignes dans le fichier de configuration et placez le secret dans le fichier indiqué.",
+  showLines: "Vérifier et afficher le YAML",
+  thenReload: "Rechargez ensuite la configuration :",
+  withoutFile: "Sans fichier de configuration, enregistrez ces lignes sous relais.yaml et redémarrez le nœud avec ce fichier :",
 };

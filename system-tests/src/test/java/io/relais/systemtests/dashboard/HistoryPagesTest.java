@@ -106,9 +106,35 @@ class HistoryPagesTest {
       Locator main = visitor.page().locator("main");
       visitor.turn("/sinks").button("Add a sink").click();
       input(visitor, "Name").fill("away");
-      input(visitor, "URL").fill("http://127.0.0.1:1");
       input(visitor, "Database").fill("plant");
+      input(visitor, "It needs a password or a token").check();
+      input(visitor, "User name").fill("relais");
+      input(visitor, "URL").fill("http://127.0.0.1:70000");
+      visitor.expecting(fault -> fault.contains("400")).button("Check and show the YAML").click();
+      assertThat(visitor.dialog()).containsText("it must be 1 to 65535");
+      input(visitor, "URL").fill("http://127.0.0.1:1");
+      visitor.button("Check and show the YAML").click();
+      assertThat(visitor.dialog()).containsText("password-file");
+      input(visitor, "It needs a password or a token").uncheck();
       visitor.button("Add").click();
+      assertThat(main).containsText("The test failed");
+
+      String sink = "{'type': 'http', 'url': 'http://127.0.0.1:1/in?a=b', 'batch-points': 4321}";
+      api.send(
+              "PATCH",
+              "/api/v1/configuration",
+              Api.json("{'changes': {'telemetry.sinks.away': " + sink + "}}"))
+          .is(200);
+      visitor.page().reload();
+      visitor.button("Edit").click();
+      assertThat(input(visitor, "URL")).hasValue("http://127.0.0.1:1/in?a=b");
+      input(visitor, "URL").fill("http://127.0.0.1:2");
+      visitor.button("Save").click();
+      assertThat(main).containsText("127.0.0.1:2");
+      assertThat(main).containsText("The test failed");
+      assertThat(api.get("/api/v1/configuration?limit=1000").get("items").toString())
+          .contains("away.batch-points\",\"value\":\"4321\"");
+      visitor.page().reload();
       visitor.button("Test").click();
       assertThat(main).containsText("The test failed");
       visitor.button("Remove away").click();
@@ -131,6 +157,13 @@ class HistoryPagesTest {
       input(visitor, "Upper limit").fill("8");
       visitor.button("Save").click();
       assertThat(main).containsText("value above 8 for 5 min");
+      assertThat(main).containsText("30 days (default)");
+      publish(api, "fridge/bar", "{\"temp\": 4}");
+      assertThat(main).containsText("value, which has not been seen yet. Known fields: temp.");
+      visitor.button("Edit").click();
+      assertThat(visitor.dialog()).containsText("Known fields: temp.");
+      assertThat(visitor.dialog()).containsText("30 days (default)");
+      visitor.button("Cancel").click();
       publish(api, "fridge/bar", "{broken");
       assertThat(main.locator(".payload")).containsText("{broken");
 
