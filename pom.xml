@@ -24,6 +24,7 @@
     <module>dashboard</module>
     <module>admin</module>
     <module>server</module>
+    <module>manager</module>
     <module>cli</module>
     <module>testkit</module>
     <module>system-tests</module>
@@ -146,6 +147,11 @@
       <dependency>
         <groupId>io.relais</groupId>
         <artifactId>relais-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-manager</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -17,6 +17,10 @@
       <artifactId>relais-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-manager</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
@@ -35,10 +39,6 @@
     <dependency>
       <groupId>com.password4j</groupId>
       <artifactId>password4j</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
   </dependencies>
   <build>

@@ -1,10 +1,13 @@
 package io.relais.cli;
 
+import io.relais.manager.Authority;
+import io.relais.manager.PrivateFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -112,11 +115,11 @@ final class CertsCommand implements Runnable {
   }
 
   private Map<String, String> makeForCluster() {
-    DevelopmentAuthority authority = DevelopmentAuthority.create();
+    Authority authority = authority();
     Map<String, String> files = new LinkedHashMap<>();
     files.put("cluster-ca.crt", authority.certificatePem());
     for (String node : nodes) {
-      DevelopmentAuthority.Issued issued = authority.issueNode(node);
+      Authority.Issued issued = authority.issueNode(node);
       files.put("cluster-" + node + ".crt", issued.certificatePem());
       files.put("cluster-" + node + ".key", issued.keyPem());
     }
@@ -140,16 +143,16 @@ final class CertsCommand implements Runnable {
   }
 
   private Map<String, String> make() {
-    DevelopmentAuthority authority = DevelopmentAuthority.create();
+    Authority authority = authority();
     Set<String> names = new LinkedHashSet<>(List.of("localhost", "127.0.0.1", "::1"));
     names.addAll(hosts);
     Map<String, String> files = new LinkedHashMap<>();
     files.put("ca.crt", authority.certificatePem());
-    DevelopmentAuthority.Issued server = authority.issueServer(new ArrayList<>(names));
+    Authority.Issued server = authority.issueServer(new ArrayList<>(names));
     files.put("server.crt", server.certificatePem());
     files.put("server.key", server.keyPem());
     for (String client : clients) {
-      DevelopmentAuthority.Issued issued = authority.issueClient(client);
+      Authority.Issued issued = authority.issueClient(client);
       files.put("client-" + client + ".crt", issued.certificatePem());
       files.put("client-" + client + ".key", issued.keyPem());
     }
@@ -184,5 +187,9 @@ final class CertsCommand implements Runnable {
         "  mosquitto_pub -h localhost -p 8883 --cafile %s%s -t test -m hello"
             .formatted(dir.resolve("ca.crt"), client));
     out.flush();
+  }
+
+  private static Authority authority() {
+    return Authority.create("Relais development authority", Duration.ofDays(365));
   }
 }

@@ -1,6 +1,8 @@
 package io.relais.cli;
 
 import io.relais.api.ApiFailure;
+import io.relais.manager.GroupBusy;
+import io.relais.manager.WrongInput;
 import io.relais.server.config.InvalidConfiguration;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -13,6 +15,7 @@ import picocli.CommandLine.ParseResult;
 final class Failures implements IExecutionExceptionHandler {
   static final int FAILED = 1;
   static final int WRONG_CONFIGURATION = 2;
+  static final int BUSY = 3;
 
   @Override
   public int handleExecutionException(Exception thrown, CommandLine command, ParseResult parsed) {
@@ -26,6 +29,14 @@ final class Failures implements IExecutionExceptionHandler {
                 "relais: the configuration contains %d mistake%s"
                     .formatted(count, count == 1 ? "" : "s"));
             yield WRONG_CONFIGURATION;
+          }
+          case WrongInput wrong -> {
+            err.println("relais: " + wrong.getMessage());
+            yield WrongUsage.CODE;
+          }
+          case GroupBusy busy -> {
+            err.println("relais: " + busy.getMessage());
+            yield BUSY;
           }
           case ApiFailure failure -> {
             err.println("relais: " + failure.getMessage());

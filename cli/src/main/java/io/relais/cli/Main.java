@@ -4,8 +4,11 @@ import io.relais.cli.bench.BenchCommand;
 import io.relais.cli.client.PubCommand;
 import io.relais.cli.client.RrCommand;
 import io.relais.cli.client.SubCommand;
-import io.relais.cli.cluster.ClusterCommand;
 import io.relais.cli.ctl.CtlCommand;
+import io.relais.cli.manager.ClusterCommand;
+import io.relais.cli.manager.DoctorCommand;
+import io.relais.cli.manager.ManagerCommand;
+import io.relais.cli.manager.TryCommand;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -39,6 +42,8 @@ public final class Main implements Callable<Integer> {
           "rr",
           "bench",
           "cluster",
+          "manager",
+          "doctor",
           "completion",
           "help");
 
@@ -84,7 +89,12 @@ public final class Main implements Callable<Integer> {
       case "sub" -> new SubCommand();
       case "rr" -> new RrCommand();
       case "bench" -> new BenchCommand();
-      case "cluster" -> new ClusterCommand();
+      case "cluster" ->
+          new CommandLine(new ClusterCommand()).addSubcommand(new TryCommand(Version.ofRelais()));
+      case "manager" ->
+          new CommandLine(new ManagerCommand(Version.ofRelais()))
+              .setCaseInsensitiveEnumValuesAllowed(true);
+      case "doctor" -> new DoctorCommand();
       case "completion" -> new CompletionCommand();
       case "help" -> new HelpCommand();
       default -> throw new IllegalStateException(name + " is listed but not made");

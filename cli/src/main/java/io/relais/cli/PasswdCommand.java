@@ -1,5 +1,6 @@
 package io.relais.cli;
 
+import io.relais.manager.PrivateFile;
 import io.relais.server.PasswordHash;
 import java.io.BufferedReader;
 import java.io.Console;

@@ -1,6 +1,7 @@
 package io.relais.cli;
 
 import io.relais.cli.ctl.BackupCommand;
+import io.relais.manager.PrivateFile;
 import io.relais.server.store.StoreFiles;
 import java.io.BufferedReader;
 import java.io.IOException;

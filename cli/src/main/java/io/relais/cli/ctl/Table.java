@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /// Answers of the API for people: columns as wide as what stands in them.
-final class Table {
+public final class Table {
   private static final int WIDTH_MAX = 60;
   private static final String GAP = "  ";
 
   private Table() {}
 
-  static void print(PrintWriter out, JsonNode list, List<String> columns) {
+  public static void print(PrintWriter out, JsonNode list, List<String> columns) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(columns.stream().map(Table::title).toList());
     for (JsonNode item : list) {

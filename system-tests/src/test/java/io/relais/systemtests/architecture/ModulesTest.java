@@ -39,8 +39,10 @@ class ModulesTest {
           List.of("protocol", "storage", "cluster", "broker", "telemetry", "api"),
           "server",
           List.of("protocol", "storage", "cluster", "broker", "telemetry", "admin", "api"),
+          "manager",
+          List.of("api"),
           "cli",
-          List.of("protocol", "server", "api"));
+          List.of("protocol", "server", "manager", "api"));
 
   static List<String> modules() {
     return MAY_USE.keySet().stream().sorted().toList();

@@ -48,21 +48,36 @@ class TryCommandTest {
       }
 
       // No node becomes ready alone, so they must start again together.
-      cluster.children().forEach(ProcessHandle::destroyForcibly);
+      nodes().forEach(ProcessHandle::destroyForcibly);
       assertThat(out.lines().filter(line -> line.contains(" is back")).limit(3)).hasSize(3);
     } finally {
-      List<ProcessHandle> nodes = cluster.children().toList();
+      List<ProcessHandle> nodes = nodes();
       cluster.destroy();
       assertThat(cluster.waitFor(30, TimeUnit.SECONDS)).as("it ends").isTrue();
-      assertThat(nodes).hasSize(3).noneMatch(ProcessHandle::isAlive);
+      assertThat(nodes).hasSize(3);
+      assertThat(nodes()).isEmpty();
     }
-    assertThat(Files.exists(folder.resolve("n1").resolve("data"))).isTrue();
+    assertThat(Files.exists(folder.resolve("try.d/instances/n1/data"))).isTrue();
+  }
+
+  private List<ProcessHandle> nodes() {
+    return ProcessHandle.allProcesses()
+        .filter(
+            process -> {
+              try {
+                return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/cwd"))
+                        .startsWith(folder)
+                    && process.info().command().orElse("").endsWith("/java");
+              } catch (IOException ended) {
+                return false;
+              }
+            })
+        .toList();
   }
 
   /// What the user types after `./relais`.
   private static String[] command(List<String> lines, String name, String... more) {
-    Matcher line =
-        Pattern.compile("\\./relais (" + name + " .*)").matcher(String.join("\n", lines));
+    Matcher line = Pattern.compile("relais (" + name + " .*)").matcher(String.join("\n", lines));
     assertThat(line.find()).as("%s in %s", name, lines).isTrue();
     List<String> words = new ArrayList<>(List.of(line.group(1).replace("'", "").split(" ", -1)));
     words.addAll(List.of(more));

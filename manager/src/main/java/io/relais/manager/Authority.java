@@ -1,16 +1,20 @@
-package io.relais.cli;
+package io.relais.manager;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -34,30 +38,29 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// A certificate authority that lives as long as the command: elliptic curve P-256, one year. Its
-/// certificates begin an hour ago, for clocks that are slow.
+/// A certificate authority with the elliptic curve P-256. Its certificates begin an hour ago, for
+/// clocks that are slow, and end with its own.
 ///
 /// Owner: the thread that made it.
-final class DevelopmentAuthority {
-  private static final Duration LIFETIME = Duration.ofDays(365);
-  private static final X500Name NAME = name("Relais development authority");
+public final class Authority {
 
   private final KeyPair keys;
   private final X509Certificate certificate;
 
   /// A certificate and its private key, both as PEM.
-  record Issued(String certificatePem, String keyPem) {}
+  public record Issued(String certificatePem, String keyPem) {}
 
-  private DevelopmentAuthority(KeyPair keys, X509Certificate certificate) {
+  private Authority(KeyPair keys, X509Certificate certificate) {
     this.keys = keys;
     this.certificate = certificate;
   }
 
-  static DevelopmentAuthority create() {
+  public static Authority create(String commonName, Duration lifetime) {
     return checked(
         () -> {
           KeyPair keys = newKeys();
-          X509v3CertificateBuilder builder = builder(NAME, keys);
+          X509v3CertificateBuilder builder =
+              builder(name(commonName), name(commonName), keys, Instant.now().plus(lifetime));
           JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
           builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
           builder.addExtension(
@@ -66,28 +69,49 @@ final class DevelopmentAuthority {
               Extension.subjectKeyIdentifier,
               false,
               identifiers.createSubjectKeyIdentifier(keys.getPublic()));
-          return new DevelopmentAuthority(keys, sign(builder, keys.getPrivate()));
+          return new Authority(keys, sign(builder, keys.getPrivate()));
         });
   }
 
-  String certificatePem() {
+  /// Continues an authority that was kept.
+  static Authority of(Issued kept) throws GeneralSecurityException {
+    var certificate =
+        (X509Certificate)
+            CertificateFactory.getInstance("X.509")
+                .generateCertificate(
+                    new ByteArrayInputStream(
+                        kept.certificatePem.getBytes(StandardCharsets.US_ASCII)));
+    byte[] key = Base64.getMimeDecoder().decode(kept.keyPem.replaceAll("-----[A-Z ]+-----", ""));
+    return new Authority(
+        new KeyPair(
+            certificate.getPublicKey(),
+            KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key))),
+        certificate);
+  }
+
+  /// Its own certificate and key, to keep it.
+  Issued kept() {
+    return new Issued(certificatePem(), pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
+  }
+
+  public String certificatePem() {
     return checked(() -> pem("CERTIFICATE", certificate.getEncoded()));
   }
 
   /// A certificate for a server that is reached by these names and addresses; the first is its
   /// common name.
-  Issued issueServer(List<String> hosts) {
+  public Issued issueServer(List<String> hosts) {
     GeneralName[] names =
-        hosts.stream().map(DevelopmentAuthority::alternativeName).toArray(GeneralName[]::new);
+        hosts.stream().map(Authority::alternativeName).toArray(GeneralName[]::new);
     return issue(hosts.getFirst(), new GeneralNames(names), KeyPurposeId.id_kp_serverAuth);
   }
 
-  Issued issueClient(String commonName) {
+  public Issued issueClient(String commonName) {
     return issue(commonName, null, KeyPurposeId.id_kp_clientAuth);
   }
 
   /// A certificate for a node of a cluster, which both accepts connections and opens them.
-  Issued issueNode(String name) {
+  public Issued issueNode(String name) {
     return issue(name, null, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
   }
 
@@ -96,7 +120,12 @@ final class DevelopmentAuthority {
     return checked(
         () -> {
           KeyPair own = newKeys();
-          X509v3CertificateBuilder builder = builder(name(commonName), own);
+          X509v3CertificateBuilder builder =
+              builder(
+                  X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()),
+                  name(commonName),
+                  own,
+                  certificate.getNotAfter().toInstant());
           JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
           builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
           builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
@@ -118,13 +147,14 @@ final class DevelopmentAuthority {
         });
   }
 
-  private static X509v3CertificateBuilder builder(X500Name subject, KeyPair keys) {
+  private static X509v3CertificateBuilder builder(
+      X500Name issuer, X500Name subject, KeyPair keys, Instant end) {
     Instant now = Instant.now();
     return new JcaX509v3CertificateBuilder(
-        NAME,
+        issuer,
         new BigInteger(127, new SecureRandom()).add(BigInteger.ONE),
         Date.from(now.minus(Duration.ofHours(1))),
-        Date.from(now.plus(LIFETIME)),
+        Date.from(end),
         subject,
         keys.getPublic());
   }

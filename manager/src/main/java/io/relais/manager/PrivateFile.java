@@ -1,4 +1,4 @@
-package io.relais.cli;
+package io.relais.manager;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -14,19 +14,19 @@ import java.nio.file.attribute.PosixFilePermissions;
 
 /// A file that only its owner may read, replaced as a whole: who reads it sees the old or the new
 /// text, never a part.
-final class PrivateFile {
+public final class PrivateFile {
   private PrivateFile() {}
 
   /// What is written into a file.
-  interface Content {
+  public interface Content {
     void writeTo(Writer out) throws IOException;
   }
 
-  static void replace(Path file, String text) throws IOException {
+  public static void replace(Path file, String text) throws IOException {
     replace(file, out -> out.write(text));
   }
 
-  static void replace(Path file, Content content) throws IOException {
+  public static void replace(Path file, Content content) throws IOException {
     // Through a symbolic link, so that the link stays and its target is replaced.
     Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     Path folder = target.getParent();

@@ -1,4 +1,4 @@
-package io.relais.cli.cluster;
+package io.relais.cli.manager;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -10,8 +10,7 @@ import picocli.CommandLine.Spec;
     name = "cluster",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Runs a cluster on this machine. For running clusters, use 'relais ctl cluster'.",
-    subcommands = TryCommand.class)
+    description = "Runs a cluster on this machine. For running clusters, use 'relais ctl cluster'.")
 public final class ClusterCommand implements Runnable {
   @Spec CommandSpec spec = CommandSpec.create();
 

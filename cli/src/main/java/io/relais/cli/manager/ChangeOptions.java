@@ -1,0 +1,33 @@
+package io.relais.cli.manager;
+
+import java.io.Console;
+import java.io.IOException;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options of commands that change a group.
+final class ChangeOptions {
+  static final int TIMEOUT_SECONDS = 180;
+
+  @Mixin GroupOption group = new GroupOption();
+
+  @Option(names = "--dry-run", description = "Print the plan, and change nothing.")
+  boolean dryRun;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "How long a node may take to start and catch up (default: ${DEFAULT-VALUE}).")
+  int timeout = TIMEOUT_SECONDS;
+
+  /// Lets the user type a name, if there is a terminal.
+  void confirm(String consequence, String name) throws IOException {
+    Console console = Terminal.console();
+    if (console != null
+        && !group.yes
+        && !dryRun
+        && !name.equals(console.readLine("%s%nType '%s' to continue: ", consequence, name))) {
+      throw new IOException("That is not the name, so nothing was changed");
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.relais.cli.manager;
+
+import io.relais.manager.GroupFiles;
+import io.relais.manager.Home;
+import io.relais.manager.WrongInput;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that all commands of the manager have.
+final class GroupOption {
+  @Option(
+      names = {"-g", "--group"},
+      paramLabel = "GROUP",
+      description = "Name of the group. Default: the only one.")
+  @Nullable String name;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Ask nothing.")
+  boolean yes;
+
+  GroupFiles files() throws IOException {
+    Home home = Home.of(System.getenv());
+    if (name != null) {
+      return new GroupFiles(home, name);
+    }
+    List<GroupFiles> all = home.groups();
+    if (all.size() != 1) {
+      throw new WrongInput(
+          all.isEmpty()
+              ? "there is no group yet; create one with `relais manager create`"
+              : "choose a group with --group: "
+                  + all.stream().map(GroupFiles::name).collect(Collectors.joining(", ")));
+    }
+    return all.getFirst();
+  }
+}

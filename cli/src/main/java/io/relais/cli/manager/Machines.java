@@ -1,0 +1,35 @@
+package io.relais.cli.manager;
+
+import io.relais.manager.Group;
+import io.relais.manager.WrongInput;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that name new instances.
+final class Machines {
+  @Option(
+      names = "--instances",
+      paramLabel = "N",
+      description = "Number of processes on this machine (default: 1).")
+  @Nullable Integer instances;
+
+  @Option(
+      names = {"--host", "--hosts"},
+      split = ",",
+      paramLabel = "[USER@]HOST",
+      description = "A machine, as you would give it to ssh. Repeatable.")
+  List<String> hosts = List.of();
+
+  /// The number of local instances.
+  int count() {
+    if (instances != null && (instances < 1 || instances > Group.INSTANCES_MAX)) {
+      throw new WrongInput("--instances must be 1 to " + Group.INSTANCES_MAX);
+    }
+    if (instances != null && !hosts.isEmpty() && instances != hosts.size()) {
+      throw new WrongInput("each host gets one instance, so leave out --instances");
+    }
+    return hosts.isEmpty() ? Objects.requireNonNullElse(instances, 1) : 0;
+  }
+}

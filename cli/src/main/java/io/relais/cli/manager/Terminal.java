@@ -1,0 +1,116 @@
+package io.relais.cli.manager;
+
+import io.relais.manager.Dialog;
+import java.io.Console;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Shows the steps of the manager as lines. A terminal also has a last line with the step that is
+/// running.
+///
+/// Owner: its lock.
+final class Terminal implements Dialog {
+  private static final String CLEAR_LINE = "\r\033[K";
+  private static final int WIDTH = 78;
+
+  /// What it shows of steps.
+  enum Shows {
+    PLAN,
+    PROGRESS,
+    NOTHING
+  }
+
+  private final PrintWriter out;
+  private final Shows shows;
+  private final boolean mayAsk;
+  private final @Nullable Console console = console();
+  private final Set<String> running = new LinkedHashSet<>();
+  private final Map<String, String> answers = new HashMap<>();
+  private int done;
+
+  Terminal(PrintWriter out, Shows shows, boolean mayAsk) {
+    this.out = out;
+    this.shows = shows;
+    this.mayAsk = mayAsk;
+  }
+
+  /// Null if there is no terminal.
+  static @Nullable Console console() {
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal).orElse(null);
+  }
+
+  @Override
+  public synchronized void begins(String step) {
+    if (shows == Shows.PLAN) {
+      tell("%3d. %s".formatted(++done, step));
+    } else if (shows == Shows.PROGRESS) {
+      running.add(step);
+      print("");
+    }
+  }
+
+  @Override
+  public synchronized void ended(String step, boolean succeeded, Duration took) {
+    if (running.remove(step)) {
+      done += succeeded ? 1 : 0;
+      tell(
+          String.format(
+              Locale.ROOT,
+              "%-6s %s (%.1f s)",
+              succeeded ? "done" : "FAILED",
+              step,
+              took.toMillis() / 1e3));
+    }
+  }
+
+  @Override
+  public synchronized void tell(String line) {
+    print(line + "\n");
+  }
+
+  private void print(String lines) {
+    if (console == null || shows != Shows.PROGRESS) {
+      out.print(lines);
+    } else {
+      String now = running.isEmpty() ? "" : "...    " + String.join(", ", running);
+      out.print(CLEAR_LINE + lines + now.substring(0, Math.min(WIDTH, now.length())));
+    }
+    out.flush();
+  }
+
+  /// How many steps have succeeded, or are planned.
+  synchronized int steps() {
+    return done;
+  }
+
+  @Override
+  public @Nullable String sudoPassword() {
+    return secret("RELAIS_SUDO_PASSWORD", "Password for sudo on the hosts: ");
+  }
+
+  @Override
+  public @Nullable String adminPassword() {
+    return secret("RELAIS_PASSWORD", "Password of admin: ");
+  }
+
+  private synchronized @Nullable String secret(String variable, String question) {
+    String known = answers.getOrDefault(variable, System.getenv(variable));
+    if (known != null || console == null || !mayAsk) {
+      return known;
+    }
+    answers.put(
+        variable,
+        new String(
+            Objects.requireNonNullElse(
+                console.readPassword("%s%s", CLEAR_LINE, question), new char[0])));
+    return answers.get(variable);
+  }
+}

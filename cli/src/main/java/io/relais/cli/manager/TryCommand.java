@@ -1,0 +1,203 @@
+package io.relais.cli.manager;
+
+import io.relais.manager.Group;
+import io.relais.manager.GroupFiles;
+import io.relais.manager.Home;
+import io.relais.manager.Instance;
+import io.relais.manager.ManagedGroup;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `relais cluster try`: a local group of the manager that lives as long as the command, and what
+/// to do with it. A node that is killed starts again.
+///
+/// Owner: the main thread. At the end, the JVM's shutdown thread interrupts it and waits for it.
+@Command(
+    name = "try",
+    mixinStandardHelpOptions = true,
+    description =
+        "Starts three nodes on this machine and shows what they can do. Stop them with Ctrl-C.")
+public final class TryCommand implements Callable<Integer> {
+  private static final int NODES = 3;
+  private static final int AWAY_SECONDS = 10;
+
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = {"-p", "--port"},
+      paramLabel = "PORT",
+      description =
+          "MQTT port of the first node (default: ${DEFAULT-VALUE}). The others use the next two."
+              + " For WebSocket, add 6200 to the port. For the dashboard, add 16200.")
+  int port = 1891;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Keep the data in this directory. By default, it is deleted at the end.")
+  @Nullable Path dir;
+
+  private final String version;
+  private final Map<String, Long> processes = new TreeMap<>();
+
+  public TryCommand(String version) {
+    this.version = version;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Group wanted = Group.local(IntStream.range(0, NODES).mapToObj(this::instance).toList());
+    Path folder = dir == null ? Files.createTempDirectory("relais-cluster-") : dir;
+    var files = new GroupFiles(new Home(folder, folder.resolve("cache")), "try");
+    var ended = new Semaphore(0);
+    var ending = new AtomicBoolean();
+    Thread main = Thread.currentThread();
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> {
+                  if (!ending.getAndSet(true)) {
+                    main.interrupt();
+                  }
+                  ended.acquireUninterruptibly();
+                },
+                "relais-end"));
+    try (var group =
+        new ManagedGroup(
+            files,
+            new Terminal(spec.commandLine().getOut(), Terminal.Shows.NOTHING, false),
+            new ManagedGroup.Options(
+                version, Duration.ofSeconds(ChangeOptions.TIMEOUT_SECONDS), false))) {
+      if (!files.exists()) {
+        group.create(wanted, 0, List.of());
+      }
+      try {
+        run(group);
+      } catch (IOException | InterruptedException e) {
+        if (!ending.getAndSet(true)) {
+          throw new IOException(e.getMessage(), e);
+        }
+      } finally {
+        var _ = Thread.interrupted();
+        group.stop(List.of());
+        if (dir == null) {
+          Home.delete(folder);
+        }
+      }
+      return 0;
+    } finally {
+      ended.release();
+    }
+  }
+
+  private Instance instance(int index) {
+    int mqtt = port + index;
+    return new Instance(
+        "n" + (index + 1),
+        null,
+        "127.0.0.1",
+        null,
+        new Instance.Ports(mqtt, mqtt + 6_200, mqtt + 16_200, mqtt + 6_000),
+        null);
+  }
+
+  private void run(ManagedGroup group) throws IOException, InterruptedException {
+    print("Starting three nodes ...");
+    group.upgrade(null); // an earlier run in this folder may have had another build
+    findProcesses(group);
+    explain(group.group().instances(), group.firstPasswordOnce());
+    while (true) {
+      TimeUnit.SECONDS.sleep(1);
+      List<String> gone = findProcesses(group);
+      if (!gone.isEmpty()) {
+        restart(group, gone);
+      }
+    }
+  }
+
+  /// @return the nodes that have none
+  private List<String> findProcesses(ManagedGroup group) throws IOException {
+    List<String> gone = new ArrayList<>();
+    for (Instance one : group.group().instances()) {
+      group
+          .process(one.name())
+          .ifPresentOrElse(
+              process -> processes.put(one.name(), process), () -> gone.add(one.name()));
+    }
+    return gone;
+  }
+
+  private void explain(List<Instance> nodes, @Nullable String password) {
+    String relais = ManagerCommand.program();
+    print("", "They are one broker now:", "");
+    for (Instance node : nodes) {
+      print(
+          "  %s   mqtt://%s   dashboard http://127.0.0.1:%d/   process %s"
+              .formatted(
+                  node.name(), node.mqtt(), node.ports().dashboard(), processes.get(node.name())));
+    }
+    print(
+        "",
+        "Sign in to any dashboard as admin, with "
+            + (password == null ? "the same password as before." : "the password " + password),
+        "For '%s ctl', first run: export RELAIS_URL=http://127.0.0.1:%d"
+            .formatted(relais, nodes.get(0).ports().dashboard()),
+        "",
+        "1. Subscribe on one node and publish on another, each in its own terminal:",
+        "",
+        "     %s sub -p %d -t 'plant/#' -v".formatted(relais, nodes.get(0).ports().mqtt()),
+        "     %s pub -p %d -t plant/lyon -m hello -q 1"
+            .formatted(relais, nodes.get(1).ports().mqtt()),
+        "",
+        "2. Kill a node, then publish again:",
+        "",
+        "     kill -9 " + processes.get(nodes.get(2).name()),
+        "");
+  }
+
+  private void restart(ManagedGroup group, List<String> gone)
+      throws IOException, InterruptedException {
+    gone.forEach(
+        name -> print("%s is gone. It starts again in %d seconds.".formatted(name, AWAY_SECONDS)));
+    print(
+        2 * gone.size() < NODES
+            ? "The others continue, and no acknowledged message is lost."
+            : "Without a majority, the cluster refuses new clients. No acknowledged message is lost.",
+        "");
+    TimeUnit.SECONDS.sleep(AWAY_SECONDS);
+    List<String> all = findProcesses(group); // more may be gone by now
+    group.start(all);
+    findProcesses(group);
+    all.forEach(
+        name ->
+            print(
+                "3. %s is back, with everything that it missed. Its process is now %s."
+                    .formatted(name, processes.get(name))));
+    print("   Press Ctrl-C to stop all nodes, or kill another one.", "");
+  }
+
+  private void print(String... lines) {
+    PrintWriter out = spec.commandLine().getOut();
+    for (String line : lines) {
+      out.println(line);
+    }
+    out.flush();
+  }
+}

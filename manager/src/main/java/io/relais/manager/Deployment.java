@@ -1,0 +1,228 @@
+package io.relais.manager;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/// Brings the hosts from what was seen to what is wanted. Installing, repairing, adding and
+/// upgrading are all this, so the manager need not remember how far it got.
+///
+/// Owner: the thread of the command.
+final class Deployment {
+  private final Group group;
+  private final Fleet fleet;
+  private final Steps steps;
+  private final PackageCache packages;
+  private final boolean clustered;
+  private final Map<Installation, Release> wanted = new HashMap<>();
+
+  /// @param fleet has been surveyed
+  Deployment(Group group, Fleet fleet, Steps steps, PackageCache packages, Secrets secrets)
+      throws IOException {
+    this.group = group;
+    this.fleet = fleet;
+    this.steps = steps;
+    this.packages = packages;
+    // The last node of a cluster stays a cluster, because its data is that of one.
+    clustered = fleet.all.size() > 1 || fleet.all.getFirst().seen().clustered();
+    for (Installation one : fleet.all) {
+      wanted.put(one, Release.of(group, one, clustered, secrets));
+    }
+  }
+
+  private Release release(Installation of) {
+    return requireNonNull(wanted.get(of));
+  }
+
+  /// Changes nothing.
+  void check() throws IOException {
+    for (Map.Entry<String, JsonNode> member : fleet.members().entrySet()) {
+      checkMember(member.getKey(), member.getValue());
+    }
+    steps.each(
+        fleet.all.stream().filter(one -> !one.seen().isRunning()).toList(),
+        one -> steps.step(one, "check the machine", () -> checkMachine(one)));
+  }
+
+  /// A slip in the file must not cost a node.
+  private void checkMember(String name, JsonNode member) throws IOException {
+    Instance listed =
+        group.instances().stream()
+            .filter(one -> one.name().equals(name))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "%s belongs to the cluster, but is not in the group's file. Put it back, or run `relais manager remove %s --force`"
+                            .formatted(name, name)));
+    String address = member.path("address").asString("");
+    if (!member.path("role").asString("").equals("single")
+        && !address.startsWith("[")
+        && !address.equals(listed.peer())) {
+      throw new IOException(
+          "The cluster knows %s at %s, but the group's file says %s. To move an instance, remove it and add a new one"
+              .formatted(name, address, listed.peer()));
+    }
+  }
+
+  private void checkMachine(Installation one) throws IOException {
+    one.ask("require_free");
+    List<String> problems = new ArrayList<>();
+    for (Doctor.Finding finding : Doctor.check(one.host, release(one).ports(), one.data)) {
+      if (finding.isProblem()) {
+        problems.add(finding.sentence());
+      } else if (!finding.fix().isEmpty()) {
+        steps.dialog.tell("warning: " + one.name() + ": " + finding.sentence());
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw new IOException(String.join("\n", problems));
+    }
+  }
+
+  void run(Path backups) throws IOException {
+    steps.each(fleet.all, this::prepare);
+    if (fleet.all.stream().anyMatch(this::needsBackup) && Fleet.firstUp(fleet.all) != null) {
+      fleet.ensureKey();
+      fleet.backUp(backups);
+    }
+    List<Installation> down = new ArrayList<>();
+    Map<Installation, String> outdated = new HashMap<>();
+    for (Installation one : fleet.all) {
+      if (!one.seen().isRunning() || becomesCluster(one) || isStuck(one)) {
+        down.add(one);
+      } else if (!isCurrent(one)) {
+        outdated.put(one, release(one).id());
+      }
+    }
+    bringUp(down, outdated.keySet());
+    fleet.roll(
+        outdated,
+        "restart with Relais "
+            + PackageCache.version(requireNonNull(group.packageId()))
+            + " and the group's settings");
+    steps.each(fleet.all, this::finish);
+  }
+
+  /// Everything that can be done while the old release serves clients.
+  private void prepare(Installation one) throws IOException {
+    Release release = release(one);
+    if (!one.seen().claimed()) {
+      steps.step(one, "create " + one.base, () -> one.call("claim"));
+    }
+    if (!one.seen().packages().contains(release.packageId())) {
+      steps.step(
+          one,
+          "install Relais " + PackageCache.version(release.packageId()),
+          () -> one.callLong(packages.file(release.packageId()), "unpack", release.packageId()));
+    }
+    if (!isConfigured(one)) {
+      steps.step(
+          one,
+          clustered ? "write configuration and certificate" : "write the configuration",
+          () -> one.configure(release));
+    }
+  }
+
+  private boolean isConfigured(Installation one) {
+    return one.seen().stamps().contains(release(one).stamp());
+  }
+
+  private boolean isCurrent(Installation one) {
+    return one.seen().current().equals(release(one).id());
+  }
+
+  private boolean becomesCluster(Installation one) {
+    return clustered && !one.seen().clustered() && !one.seen().current().isEmpty();
+  }
+
+  private boolean needsBackup(Installation one) {
+    boolean isOnDisk =
+        group.settings() == null || !group.settings().path("store").asString("").equals("memory");
+    return isOnDisk
+        && !one.seen().good().isEmpty()
+        && (becomesCluster(one) || !one.seen().packageId().equals(release(one).packageId()));
+  }
+
+  /// It runs with other files and has never become ready, so waiting will not help. One that has
+  /// worked with them may only be slow.
+  private boolean isStuck(Installation one) throws IOException {
+    return !(isCurrent(one) && isConfigured(one))
+        && !one.seen().current().equals(one.seen().good())
+        && one.health().equals(Installation.SILENT);
+  }
+
+  /// Starts nodes together, because none is ready without a majority. Then tests the group, before
+  /// any running node is touched.
+  private void bringUp(List<Installation> down, Set<Installation> outdated) throws IOException {
+    boolean forms = fleet.all.stream().anyMatch(this::becomesCluster);
+    try {
+      steps.each(
+          down,
+          one ->
+              steps.step(
+                  one,
+                  "start",
+                  () -> {
+                    if (becomesCluster(one)) {
+                      one.call("forget_good"); // a single node refuses the data of a cluster
+                    }
+                    one.call("activate", release(one).id());
+                  }));
+      if (down.size() == fleet.all.size() || Fleet.firstUp(fleet.all) == null) {
+        steps.step(clustered ? "wait for the cluster" : "wait for Relais", fleet::awaitAny);
+      }
+      fleet.ensureKey();
+      Set<String> members = fleet.members().keySet();
+      for (Installation one : fleet.all) {
+        if (!forms && !members.isEmpty() && !members.contains(one.name())) {
+          fleet.join(one);
+        }
+      }
+      fleet.undrain();
+      steps.step(
+          fleet.all.size() == 1 ? "send a test message" : "send a test message over every pair",
+          () -> {
+            fleet.awaitReady(fleet.all);
+            Probes.exchangeMessages(fleet.all);
+          });
+    } catch (IOException e) {
+      throw fleet.goBack(
+          fleet.all.stream()
+              .filter(
+                  one ->
+                      !forms
+                          && !outdated.contains(one)
+                          && !one.seen().good().equals(release(one).id()))
+              .toList(),
+          e);
+    }
+  }
+
+  private void finish(Installation one) throws IOException {
+    if (!steps.isDry) {
+      one.call("approve");
+    }
+    if (release(one).hasOwnListeners()) {
+      return;
+    }
+    try {
+      steps.step(
+          one,
+          "connect to " + one.instance.mqtt() + " from here",
+          () -> Probes.connectFromOutside(one.instance));
+    } catch (IOException e) { // behind a jump host, that is as it should be
+      steps.dialog.tell(
+          "warning: "
+              + e.getMessage()
+              + ". Relais is running. If devices on this network should reach it, open the port in the firewall");
+    }
+  }
+}

@@ -1,0 +1,339 @@
+package io.relais.manager;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
+import io.relais.api.Credentials;
+import io.relais.api.NewNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// The running instances of a group, as one broker: waits for them, changes the members, and
+/// restarts one at a time.
+///
+/// Owner: the thread of the command.
+final class Fleet {
+  /// Under load, a node is always a few entries behind.
+  private static final long LAG_MAX = 50;
+
+  private static final long PROCESS_LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int BACKUPS_MAX = 3;
+
+  final List<Installation> all;
+  private final Steps steps;
+  private final Secrets secrets;
+  private final Duration patience;
+
+  /// @param patience how long a node may take to start and catch up
+  Fleet(List<Installation> all, Steps steps, Secrets secrets, Duration patience) {
+    this.all = all;
+    this.steps = steps;
+    this.secrets = secrets;
+    this.patience = patience;
+  }
+
+  /// The first of these nodes that works; null: none does.
+  static @Nullable Installation firstUp(List<Installation> some) throws IOException {
+    for (Installation one : some) {
+      if (one.isUp()) {
+        return one;
+      }
+    }
+    return null;
+  }
+
+  Installation anyUp() throws IOException {
+    Installation up = firstUp(all);
+    if (up == null) {
+      throw new IOException("no instance is ready; start the group first");
+    }
+    return up;
+  }
+
+  void awaitAny() throws IOException {
+    await(all, () -> firstUp(all) == null ? all.getFirst() : null);
+  }
+
+  /// Waits until these nodes work, vote, and have caught up.
+  void awaitReady(List<Installation> some) throws IOException {
+    await(
+        some,
+        () -> {
+          for (Installation one : some) {
+            if (!one.isUp()) {
+              return one;
+            }
+          }
+          Map<String, JsonNode> nodes = some.getFirst().nodes();
+          return some.stream()
+              .filter(one -> !hasCaughtUp(nodes.get(one.name())))
+              .findFirst()
+              .orElse(null);
+        });
+  }
+
+  private static boolean hasCaughtUp(@Nullable JsonNode node) {
+    return node != null
+        && Set.of("ready", "draining").contains(node.path("state").asString(""))
+        && !role(node).equals("learner")
+        && node.path("lag").asLong(0) <= LAG_MAX;
+  }
+
+  private static String role(@Nullable JsonNode node) {
+    return node == null ? "" : node.path("role").asString("");
+  }
+
+  private interface Late {
+    /// A node that is not there yet; null: none.
+    @Nullable Installation find() throws IOException;
+  }
+
+  /// Gives up early if the process of one of these nodes has failed.
+  private void await(List<Installation> watched, Late late) throws IOException {
+    long[] looked = {System.nanoTime()};
+    boolean isThere =
+        Steps.await(
+            patience,
+            () -> {
+              if (System.nanoTime() - looked[0] > PROCESS_LOOK_NANOS) {
+                for (Installation one : watched) {
+                  if (one.ask("process").endsWith("failed")) {
+                    throw one.failure("does not start");
+                  }
+                }
+                looked[0] = System.nanoTime();
+              }
+              return late.find() == null;
+            });
+    Installation still = isThere ? null : late.find();
+    if (still != null) {
+      int port = still.instance.ports().cluster();
+      throw still.failure(
+          "is not ready after %d s (--timeout)%s"
+              .formatted(
+                  patience.toSeconds(),
+                  all.size() == 1
+                      ? ""
+                      : ". Check that the instances reach each other on the ports %d and %d"
+                          .formatted(port, port + Instance.Ports.LOG_OFFSET)));
+    }
+  }
+
+  /// The members by name. Empty if nobody can be asked yet, as in a dry run.
+  Map<String, JsonNode> members() throws IOException {
+    Installation up = firstUp(all);
+    try {
+      return up == null || secrets.apiKey() == null ? Map.of() : up.nodes();
+    } catch (ApiFailure e) {
+      if (isUnauthorized(e)) {
+        return Map.of();
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isUnauthorized(ApiFailure e) {
+    return e.problem() != null && e.problem().status() == 401;
+  }
+
+  /// With a key of its own, the manager does not mind if the user changes the password.
+  void ensureKey() throws IOException {
+    if (steps.isDry ? secrets.apiKey() != null : !members().isEmpty()) {
+      return;
+    }
+    steps.step(
+        "create the manager's API key",
+        () -> {
+          try (var api = new ApiClient(anyUp().dashboard())) {
+            if (!signIn(api, secrets.firstPassword())
+                && !signIn(api, steps.dialog.adminPassword())) {
+              throw new IOException(
+                  "the manager needs the current password of 'admin' for that; set RELAIS_PASSWORD");
+            }
+            secrets.setApiKey(
+                api.call(
+                        "POST",
+                        "/api/v1/keys",
+                        Map.of(
+                            "name",
+                            "manager-" + Instant.now().getEpochSecond(),
+                            "role",
+                            "administrator"),
+                        JsonNode.class)
+                    .path("key")
+                    .asString(""));
+            api.call("DELETE", "/api/v1/session", null);
+          }
+        });
+  }
+
+  private static boolean signIn(ApiClient api, @Nullable String password) throws IOException {
+    if (password == null) {
+      return false;
+    }
+    try {
+      api.withToken(
+          api.call("POST", "/api/v1/session", new Credentials("admin", password), JsonNode.class)
+              .path("token")
+              .asString(""));
+      return true;
+    } catch (ApiFailure e) {
+      if (isUnauthorized(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  void join(Installation one) throws IOException {
+    steps.step(
+        one,
+        "join the cluster",
+        () -> {
+          change("POST", "/api/v1/nodes", new NewNode(one.name(), one.instance.peer()));
+          awaitReady(List.of(one));
+        });
+  }
+
+  void leave(String name) throws IOException {
+    steps.step(
+        name + ": drain, and leave the cluster",
+        () -> change("DELETE", "/api/v1/nodes/" + name, null));
+  }
+
+  /// Lets drained nodes accept clients again. A command that was cut off can leave one.
+  void undrain() throws IOException {
+    for (Installation one : all) {
+      if (one.health().equals("draining")) {
+        steps.step(
+            one,
+            "accept clients again",
+            () -> change("DELETE", "/api/v1/nodes/" + one.name() + "/drain", null));
+      }
+    }
+  }
+
+  /// Tries again for a while, because a cluster refuses changes while it elects a leader.
+  private void change(String method, String path, @Nullable Object body) throws IOException {
+    var refusal = new AtomicReference<>("");
+    boolean isDone =
+        Steps.await(
+            Duration.ofSeconds(15),
+            () -> {
+              awaitAny();
+              try {
+                anyUp().api().call(method, path, body);
+                return true;
+              } catch (ApiFailure e) {
+                refusal.set(String.valueOf(e.getMessage()));
+                return method.equals("DELETE")
+                    && e.problem() != null
+                    && e.problem().status() == 404;
+              }
+            });
+    if (!isDone) {
+      throw new IOException(refusal.get());
+    }
+  }
+
+  /// Every node has all the data, so one backup is enough.
+  void backUp(Path folder) throws IOException {
+    steps.step(
+        "back up the data to " + folder,
+        () -> {
+          anyUp()
+              .api()
+              .download(
+                  "/api/v1/store/backup",
+                  Home.createPrivate(folder)
+                      .resolve(
+                          Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-')
+                              + ".zip"));
+          for (Path old : Home.list(folder).reversed().stream().skip(BACKUPS_MAX).toList()) {
+            Files.delete(old);
+          }
+        });
+  }
+
+  /// Restarts nodes one at a time, followers first. If one fails, it gets its old release back, and
+  /// the others stay as they are.
+  ///
+  /// @param releases the ID of the release that each should run
+  void roll(Map<Installation, String> releases, String title) throws IOException {
+    List<Installation> left = new ArrayList<>(all.stream().filter(releases::containsKey).toList());
+    while (!left.isEmpty()) {
+      Map<String, JsonNode> members = members();
+      left.sort(Comparator.comparing(one -> role(members.get(one.name())).equals("leader")));
+      Installation one = left.removeFirst();
+      String release = requireNonNull(releases.get(one));
+      if (all.size() > 1) {
+        steps.step(
+            one,
+            "send its clients to the others",
+            () -> {
+              awaitReady(all);
+              change("PUT", "/api/v1/nodes/" + one.name() + "/drain", null);
+            });
+      }
+      try {
+        steps.step(one, title, () -> one.call("activate", release));
+        steps.step(one, "wait until it has caught up", () -> awaitReady(List.of(one)));
+        steps.step(
+            one,
+            "send test messages",
+            () -> {
+              Probes.exchangeMessages(all);
+              one.call("point", "good", release);
+            });
+      } catch (IOException e) {
+        throw goBack(release.equals(one.seen().good()) ? List.of() : List.of(one), e);
+      }
+    }
+  }
+
+  /// Gives nodes the last release that worked.
+  ///
+  /// @return the failure, with what has become of these nodes
+  IOException goBack(List<Installation> failed, IOException failure) {
+    List<Installation> some = failed.stream().filter(one -> !one.seen().good().isEmpty()).toList();
+    if (some.isEmpty() || Thread.currentThread().isInterrupted()) {
+      return failure;
+    }
+    String outcome;
+    try {
+      steps.each(
+          some,
+          one ->
+              steps.step(
+                  one,
+                  "go back to what it ran before",
+                  () -> {
+                    one.call("activate", one.seen().good());
+                    await(
+                        List.of(one), () -> one.health().equals(Installation.SILENT) ? one : null);
+                  }));
+      outcome =
+          "The previous package and settings are running again on "
+              + some.stream().map(Installation::name).collect(Collectors.joining(", "))
+              + ".";
+    } catch (IOException e) {
+      outcome = "The way back has failed too. " + e.getMessage();
+    }
+    return new IOException(failure.getMessage() + "\n" + outcome, failure);
+  }
+}

@@ -1,0 +1,182 @@
+package io.relais.manager;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+import tools.jackson.dataformat.yaml.YAMLWriteFeature;
+
+/// The file of a group, `NAME.yaml`, and the folder `NAME.d` with what the manager keeps for it.
+public record GroupFiles(Home home, String name) {
+  static final String NAME = "[A-Za-z0-9][A-Za-z0-9_-]{0,39}";
+  static final YAMLMapper YAML =
+      YAMLMapper.builder()
+          .propertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .disable(YAMLWriteFeature.WRITE_DOC_START_MARKER, YAMLWriteFeature.SPLIT_LINES)
+          .changeDefaultPropertyInclusion(
+              all -> all.withValueInclusion(JsonInclude.Include.NON_EMPTY))
+          .build();
+
+  private static final String HEAD =
+      """
+     # A group of Relais instances. After an edit, run: relais manager apply --group GROUP
+     # To configure Relais, add its keys under `settings:`, here or in an instance.
+     # The manager writes this file again without your comments when it changes the group.
+     """;
+
+  public GroupFiles {
+    Group.require(
+        name.matches(NAME),
+        "'" + name + "' cannot be the name of a group; use up to 40 letters, digits, - and _");
+  }
+
+  public Path file() {
+    return home.state().resolve(name + ".yaml");
+  }
+
+  Path folder() {
+    return home.state().resolve(name + ".d");
+  }
+
+  public Path log() {
+    return folder().resolve("log");
+  }
+
+  private Path copy() {
+    return folder().resolve("last.yaml");
+  }
+
+  public boolean exists() {
+    return Files.exists(file());
+  }
+
+  public Group read() throws IOException {
+    if (!exists()) {
+      List<String> known = home.groups().stream().map(GroupFiles::name).toList();
+      throw new IOException(
+          "There is no group '%s' in %s; %s"
+              .formatted(
+                  name,
+                  home.state(),
+                  known.isEmpty()
+                      ? "create one with `relais manager create`"
+                      : "the groups are " + String.join(", ", known)));
+    }
+    try {
+      return read(file());
+    } catch (IOException e) {
+      throw new IOException(
+          e.getMessage()
+              + "\nCorrect the file"
+              + (Files.exists(copy())
+                  ? ", or replace it by the last one that worked: " + copy()
+                  : "."),
+          e);
+    }
+  }
+
+  public static Group read(Path file) throws IOException {
+    Group group = parse(file);
+    if (group.instances().isEmpty()) {
+      throw new IOException(file + " has no instances");
+    }
+    return group;
+  }
+
+  private static Group parse(Path file) throws IOException {
+    try {
+      Group read = YAML.readValue(Files.readAllBytes(file), Group.class);
+      if (read == null) {
+        throw new IOException(file + " is empty");
+      }
+      return read;
+    } catch (JacksonException e) {
+      // These are found at the end of their section, so the line would mislead.
+      boolean hasLine =
+          e.getLocation() != null
+              && !(e instanceof UnrecognizedPropertyException)
+              && !(e.getCause() instanceof WrongInput);
+      throw new IOException(
+          file
+              + (hasLine ? ", line " + Math.max(1, e.getLocation().getLineNr()) : "")
+              + ": "
+              + mistake(e),
+          e);
+    }
+  }
+
+  private static String mistake(JacksonException e) {
+    String key =
+        e.getPath().stream()
+            .map(step -> Objects.requireNonNullElse(step.getPropertyName(), "" + step.getIndex()))
+            .collect(Collectors.joining("."));
+    if (e.getCause() instanceof WrongInput wrong) {
+      return String.valueOf(wrong.getMessage());
+    }
+    return switch (e) {
+      case UnrecognizedPropertyException unknown ->
+          key + " is not a key; keys here are " + unknown.getKnownPropertyIds();
+      case MismatchedInputException wrong
+          when wrong.getTargetType() != null && wrong.getTargetType().isEnum() ->
+          key
+              + " must be one of "
+              + Arrays.toString(wrong.getTargetType().getEnumConstants()).toLowerCase(Locale.ROOT);
+      case DatabindException _ ->
+          key.isEmpty() ? "this does not describe a group" : key + " has the wrong kind of value";
+      default ->
+          "this is not valid YAML (" + e.getOriginalMessage().lines().findFirst().orElse("") + ")";
+    };
+  }
+
+  void write(Group group) throws IOException {
+    PrivateFile.replace(file(), HEAD.replace("GROUP", name) + YAML.writeValueAsString(group));
+  }
+
+  /// Remembers the file, for the day when somebody damages it.
+  void keepCopy() throws IOException {
+    PrivateFile.replace(copy(), Files.readString(file()));
+  }
+
+  void createFolder() throws IOException {
+    Home.createPrivate(folder());
+    if (Home.list(home.state()).size() == 1) { // the folder is new, and serves nothing else
+      Files.setPosixFilePermissions(home.state(), PosixFilePermissions.fromString("rwx------"));
+    }
+  }
+
+  /// Keeps other managers away until the result is closed, or this process ends.
+  Closeable lock() throws IOException {
+    createFolder();
+    Path file = Home.touch(folder().resolve("lock"));
+    FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
+    if (channel.tryLock() == null) {
+      channel.close();
+      throw new GroupBusy(
+          "Another manager (process %s) is working on the group '%s'; wait until it has finished"
+              .formatted(Files.readString(file), name));
+    }
+    channel.truncate(0).write(StandardCharsets.UTF_8.encode("" + ProcessHandle.current().pid()));
+    return channel;
+  }
+}

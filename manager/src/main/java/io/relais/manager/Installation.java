@@ -1,0 +1,212 @@
+package io.relais.manager;
+
+import io.relais.api.ApiClient;
+import io.relais.api.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/// An instance on its host. It calls the functions of `instance.sh` there, and the API of the node.
+///
+/// Owner: any thread.
+final class Installation implements AutoCloseable {
+  static final Duration SHORT = Duration.ofMinutes(2);
+  static final Duration LONG = Duration.ofMinutes(20);
+
+  /// The results of [#health] that the node itself does not name.
+  static final String READY = "up";
+
+  static final String SILENT = "";
+  private static final int ANSWER_MILLIS = 5_000;
+
+  final Instance instance;
+  final Host host;
+  final String base;
+  final String data;
+  private final String library;
+  private final Secrets secrets;
+  private final Consumer<String> log;
+  private volatile Survey seen = Survey.parse("");
+  private @Nullable ApiClient api;
+  private @Nullable URI apiUrl;
+
+  Installation(
+      GroupFiles files,
+      Group group,
+      Instance instance,
+      Secrets secrets,
+      Supplier<@Nullable String> sudoPassword,
+      Consumer<String> log)
+      throws IOException {
+    this.instance = instance;
+    this.secrets = secrets;
+    this.log = line -> log.accept("  " + instance.name() + "> " + line);
+    String identity = instance.name() + "." + secrets.id();
+    String programs;
+    String runner;
+    if (instance.host() == null) {
+      Path folder = files.folder().resolve("instances").resolve(instance.name());
+      host = new LocalHost(folder);
+      base = folder.toString();
+      data = base + "/data";
+      programs = files.home().cache().resolve("programs").resolve(identity).toString();
+      runner = "local.sh";
+    } else {
+      host =
+          new SshHost(
+              instance.host(),
+              group.sshOptions(),
+              files.folder().resolve("known_hosts"),
+              sudoPassword);
+      base = "/etc/relais";
+      data = "/var/lib/relais";
+      programs = "/opt/relais-manager";
+      runner = group.software() == Group.Software.DOCKER ? "docker.sh" : "systemd.sh";
+    }
+    library =
+        Script.of(
+            Map.of(
+                "instance",
+                identity,
+                "runner",
+                runner,
+                "base",
+                base,
+                "data",
+                data,
+                "programs",
+                programs),
+            "instance.sh",
+            runner);
+  }
+
+  String name() {
+    return instance.name();
+  }
+
+  /// Looks at the host.
+  Survey survey() throws IOException {
+    seen = Survey.parse(ask("survey"));
+    return seen;
+  }
+
+  /// The last result of [#survey].
+  Survey seen() {
+    return seen;
+  }
+
+  /// Calls a function that changes nothing.
+  String ask(String... call) throws IOException {
+    return run(List.of(call), null, SHORT, _ -> {});
+  }
+
+  /// Calls a function, and logs its output.
+  void call(String... call) throws IOException {
+    run(List.of(call), null, SHORT, log);
+  }
+
+  /// The same for one that downloads or copies.
+  String callLong(@Nullable Path input, String... call) throws IOException {
+    return run(List.of(call), input, LONG, log);
+  }
+
+  String run(List<String> call, @Nullable Path input, Duration limit, Consumer<String> lines)
+      throws IOException {
+    return host.run(new Script(library + Programs.quoted(call), input, limit), true, lines)
+        .orFail()
+        .strip();
+  }
+
+  void configure(Release release) throws IOException {
+    List<String> call =
+        new ArrayList<>(List.of("configure", release.id(), release.packageId(), release.stamp()));
+    release.files().forEach((name, text) -> call.addAll(List.of(name, text)));
+    run(call, null, SHORT, log);
+  }
+
+  /// A failure that quotes the end of the node's log.
+  IOException failure(String what) throws IOException {
+    return new IOException(
+        "%s %s. Its log ends with:\n%s"
+            .formatted(name(), what, ask("logs", "8").indent(2).stripTrailing()));
+  }
+
+  URI dashboard() throws IOException {
+    return URI.create("http://127.0.0.1:" + host.reach(instance.ports().dashboard()));
+  }
+
+  /// [#READY], [#SILENT], or a state like `draining`.
+  ///
+  /// @throws IOException if the host cannot be reached
+  String health() throws IOException {
+    var request =
+        (HttpURLConnection)
+            dashboard().resolve("/health/ready").toURL().openConnection(Proxy.NO_PROXY);
+    request.setConnectTimeout(ANSWER_MILLIS);
+    request.setReadTimeout(ANSWER_MILLIS);
+    try (InputStream body =
+        request.getResponseCode() < 400 ? request.getInputStream() : request.getErrorStream()) {
+      JsonNode answer = Json.MAPPER.readTree(body == null ? new byte[0] : body.readNBytes(4_096));
+      String status = answer.path("status").asString("");
+      return answer.path("node").asString("").equals(name()) && status.matches("[a-z-]+")
+          ? status
+          : SILENT;
+    } catch (IOException | JacksonException notThisNode) {
+      return SILENT;
+    }
+  }
+
+  /// Whether the node works with the others, even if it takes no clients.
+  boolean isUp() throws IOException {
+    return Set.of(READY, "draining").contains(health());
+  }
+
+  /// With the manager's key.
+  synchronized ApiClient api() throws IOException {
+    URI url = dashboard();
+    if (api == null || !url.equals(apiUrl)) {
+      closeApi();
+      api = new ApiClient(url);
+      apiUrl = url;
+    }
+    return api.withToken(Objects.requireNonNullElse(secrets.apiKey(), "none"));
+  }
+
+  /// The nodes as this one sees them, by name. As JSON, because a newer version may have more
+  /// fields.
+  Map<String, JsonNode> nodes() throws IOException {
+    Map<String, JsonNode> all = new TreeMap<>();
+    api()
+        .call("GET", "/api/v1/nodes", null, JsonNode.class)
+        .path("items")
+        .forEach(node -> all.put(node.path("id").asString(""), node));
+    return all;
+  }
+
+  private void closeApi() {
+    if (api != null) {
+      api.close();
+    }
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    closeApi();
+    host.close();
+  }
+}

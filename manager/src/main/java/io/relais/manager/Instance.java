@@ -1,0 +1,111 @@
+package io.relais.manager;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/// One node of a group.
+///
+/// @param host the destination for `ssh`; null: this machine
+/// @param address where clients reach it
+/// @param clusterAddress where the other nodes reach it; null: the same
+/// @param settings of Relais, on top of those of the group
+public record Instance(
+    String name,
+    @Nullable String host,
+    String address,
+    @Nullable String clusterAddress,
+    Ports ports,
+    @Nullable ObjectNode settings) {
+  private static final String ADDRESS = "[\\w:][\\w.:-]*";
+
+  /// @param cluster the port 100 above it is used too
+  public record Ports(int mqtt, int websocket, int dashboard, int cluster) {
+    static final Ports USUAL = new Ports(1883, 8083, 18083, 7883);
+    static final int LOG_OFFSET = 100;
+
+    public Ports {
+      Group.require(
+          IntStream.of(mqtt, websocket, dashboard, cluster, cluster + LOG_OFFSET)
+                  .filter(port -> port > 0 && port < 65_536)
+                  .distinct()
+                  .count()
+              == 5,
+          "mqtt, websocket, dashboard and cluster must be different ports from 1 to 65535");
+    }
+
+    List<Integer> all() {
+      return List.of(mqtt, websocket, dashboard, cluster, cluster + LOG_OFFSET);
+    }
+
+    /// The usual ports if they are free on this machine, or else the next free ones.
+    ///
+    /// @param taken gets the chosen ports
+    static Ports free(Set<Integer> taken) {
+      return new Ports(
+          next(USUAL.mqtt, 0, taken),
+          next(USUAL.websocket, 0, taken),
+          next(USUAL.dashboard, 0, taken),
+          next(USUAL.cluster, LOG_OFFSET, taken));
+    }
+
+    private static int next(int from, int partner, Set<Integer> taken) {
+      int port = from;
+      while (!isFree(port, taken) || !isFree(port + partner, taken)) {
+        port++;
+      }
+      taken.addAll(List.of(port, port + partner));
+      return port;
+    }
+
+    private static boolean isFree(int port, Set<Integer> taken) {
+      if (taken.contains(port)) {
+        return false;
+      }
+      try (var _ = new ServerSocket(port)) {
+        return true;
+      } catch (IOException inUse) {
+        return false;
+      }
+    }
+  }
+
+  public Instance {
+    Group.require(
+        name != null && name.matches("[A-Za-z0-9][\\w-]{0,63}"),
+        "an instance needs a name of up to 64 letters, digits, - and _");
+    if (host != null) {
+      requireHost(host);
+    }
+    Group.require(
+        address != null
+            && address.matches(ADDRESS)
+            && (clusterAddress == null || clusterAddress.matches(ADDRESS)),
+        name + " needs an address: a host name or an IP address, without a port");
+    ports = Objects.requireNonNullElse(ports, Ports.USUAL);
+    Group.requireSettings(settings);
+  }
+
+  static void requireHost(String host) {
+    Group.require(
+        host.matches("\\w[\\w.:@/\\[\\]-]*") && !host.matches("[^:]*:\\d+"),
+        "'" + host + "' is not a host; write it like admin@10.0.0.1, or ssh://admin@10.0.0.1:2222");
+  }
+
+  public String mqtt() {
+    return joined(address, ports.mqtt);
+  }
+
+  String peer() {
+    return joined(Objects.requireNonNullElse(clusterAddress, address), ports.cluster);
+  }
+
+  static String joined(String host, int port) {
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+}

@@ -1,0 +1,520 @@
+package io.relais.manager;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.ApiFailure;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// What a user can do with one group. A change edits the group's file, looks at the hosts, and does
+/// what is missing. So running it again continues after a failure.
+///
+/// Owner: the thread of the command. The first change locks the group until the manager is closed.
+public final class ManagedGroup implements AutoCloseable {
+  private static final Duration ENDLESS = Duration.ofDays(365);
+
+  /// @param version of this program
+  /// @param patience how long a node may take to start and catch up
+  /// @param isDry whether steps are only shown
+  public record Options(String version, Duration patience, boolean isDry) {}
+
+  private final GroupFiles files;
+  private final Options options;
+  private final Steps steps;
+  private final Secrets secrets;
+  private final Map<Instance, Installation> installations = new ConcurrentHashMap<>();
+  private @Nullable Group group;
+  private @Nullable Closeable lock;
+  private boolean isDraft; // the group exists only for a dry run
+
+  public ManagedGroup(GroupFiles files, Dialog dialog, Options options) {
+    this.files = files;
+    this.options = options;
+    this.steps = new Steps(dialog, files.log(), options.isDry);
+    this.secrets = new Secrets(files);
+  }
+
+  public Group group() throws IOException {
+    if (group == null) {
+      group = files.read();
+    }
+    return group;
+  }
+
+  private void lock() throws IOException {
+    if (lock == null) {
+      var _ = group(); // fails if there is none
+      lock = files.lock();
+      group = files.read();
+    }
+  }
+
+  private void save(Group changed) throws IOException {
+    if (!options.isDry && !changed.equals(group)) {
+      files.write(changed);
+    }
+    group = changed;
+  }
+
+  // ---- what is wanted
+
+  /// Writes the file of a new group. Installs nothing.
+  ///
+  /// @param count how many instances to add on this machine
+  /// @param hosts on which to add one each
+  public void create(Group first, int count, List<String> hosts) throws IOException {
+    Group made = grown(first, count, hosts);
+    isDraft = options.isDry && !files.exists() && !Files.exists(files.folder());
+    lock = files.lock();
+    if (files.exists()) {
+      throw new IOException(
+          "The group '%s' exists already. Install it, edit %s, or choose another name"
+              .formatted(files.name(), files.file()));
+    }
+    save(made);
+    if (!options.isDry) {
+      files.keepCopy();
+    }
+  }
+
+  /// Adds instances to the file. [#apply] installs them.
+  public void add(int count, List<String> hosts) throws IOException {
+    lock();
+    save(grown(group(), count, hosts));
+  }
+
+  private Group grown(Group from, int count, List<String> hosts) throws IOException {
+    boolean isLocal = from.provider() == Group.Provider.LOCAL;
+    Group.require(
+        isLocal ? hosts.isEmpty() : count == 0,
+        isLocal
+            ? "a local group has no hosts; use --instances"
+            : "name each machine with --host, like --host admin@10.0.0.1");
+    List<Instance> all = new ArrayList<>(from.instances());
+    Set<Integer> taken = count == 0 ? Set.of() : localPorts();
+    String address =
+        from.listen() == null || from.listen().matches("[0.:]+") ? "127.0.0.1" : from.listen();
+    for (int i = 0; i < count; i++) {
+      all.add(new Instance(nextName(all), null, address, null, Instance.Ports.free(taken), null));
+    }
+    for (String host : hosts) {
+      Instance.requireHost(host);
+      if (from.instances().stream().noneMatch(one -> host.equals(one.host()))) {
+        all.add(
+            new Instance(
+                nextName(all),
+                host,
+                SshHost.hostName(host, from.sshOptions()),
+                null,
+                Instance.Ports.USUAL,
+                null));
+      }
+    }
+    return from.withInstances(all);
+  }
+
+  private String nextName(List<Instance> all) {
+    String prefix = files.name() + "-";
+    return prefix
+        + (1
+            + all.stream()
+                .map(Instance::name)
+                .filter(name -> name.matches(prefix + "\\d{1,6}"))
+                .mapToInt(name -> Integer.parseInt(name.substring(prefix.length())))
+                .max()
+                .orElse(0));
+  }
+
+  /// Includes groups that are not running now.
+  private Set<Integer> localPorts() throws IOException {
+    Set<Integer> taken = new HashSet<>();
+    for (GroupFiles other : files.home().groups()) {
+      try {
+        other.read().instances().stream()
+            .filter(one -> one.host() == null)
+            .forEach(one -> taken.addAll(one.ports().all()));
+      } catch (IOException e) {
+        steps.dialog.tell("warning: " + e.getMessage());
+      }
+    }
+    return taken;
+  }
+
+  // ---- changes
+
+  /// Brings the hosts to what the group's file says.
+  public void apply() throws IOException {
+    Fleet fleet = surveyed();
+    if (group().packageId() == null) {
+      save(group().withPackage(packageOf(null)));
+    }
+    deploy(fleet);
+  }
+
+  /// The same with another package. After a failure, the file names the previous one again.
+  ///
+  /// @param file null: the manager's own
+  public void upgrade(@Nullable Path file) throws IOException {
+    Fleet fleet = surveyed();
+    String before = group().packageId();
+    save(group().withPackage(packageOf(file)));
+    try {
+      deploy(fleet);
+    } catch (IOException | ApiFailure e) {
+      if (before != null) {
+        save(group().withPackage(before));
+      }
+      throw e;
+    }
+  }
+
+  private PackageCache packages() throws IOException {
+    return new PackageCache(files.home(), group(), options.version);
+  }
+
+  private String packageOf(@Nullable Path file) throws IOException {
+    if (file != null) {
+      return packages().add(file);
+    }
+    if (group().provider() != Group.Provider.LOCAL) {
+      steps.dialog.tell("Packing this program ...");
+    }
+    return packages().addOwn();
+  }
+
+  private void deploy(Fleet fleet) throws IOException {
+    var deployment = new Deployment(group(), fleet, steps, packages(), secrets);
+    deployment.check();
+    if (group().software() == Group.Software.DOCKER) {
+      steps.each(fleet.all, this::ensureDocker);
+    }
+    deployment.run(files.folder().resolve("backups"));
+    if (!options.isDry) {
+      files.keepCopy();
+    }
+  }
+
+  private void ensureDocker(Installation one) throws IOException {
+    String state = one.ask("docker_state");
+    if (state.endsWith("missing")) {
+      steps.step(
+          one, "install Docker", () -> one.callLong(null, "install_docker", dockerVersion(one)));
+    } else if (state.endsWith("stopped")) {
+      steps.step(one, "start Docker", () -> one.callLong(null, "install_docker"));
+    }
+  }
+
+  /// The first host decides, and the group's file pins that version for all others.
+  private synchronized String dockerVersion(Installation first) throws IOException {
+    if (group().dockerVersion() == null) {
+      save(group().withDocker(first.callLong(null, "docker_candidate").lines().toList().getLast()));
+    }
+    return requireNonNull(group().dockerVersion());
+  }
+
+  /// @param names empty: all instances
+  public void start(List<String> names) throws IOException {
+    Fleet fleet = reachable(names);
+    List<Installation> chosen = installed(names);
+    steps.each(
+        chosen.stream().filter(one -> !one.seen().isRunning()).toList(),
+        one -> steps.step(one, "start", () -> one.call("activate", one.seen().current())));
+    if (2 * fleet.all.stream().filter(one -> one.seen().isRunning() || chosen.contains(one)).count()
+        > group().instances().size()) {
+      steps.step("wait until ready", () -> fleet.awaitReady(chosen));
+    } else {
+      steps.dialog.tell("The cluster serves clients when more than half of its instances run.");
+    }
+  }
+
+  public void stop(List<String> names) throws IOException {
+    lock();
+    steps.each(
+        chosen(names),
+        one -> {
+          if (one.survey().claimed() && !one.seen().process().equals("stopped")) {
+            steps.step(one, "stop", () -> one.call("stop"));
+          }
+        });
+  }
+
+  /// Restarts nodes that do not work at once, and the others one at a time.
+  public void restart(List<String> names) throws IOException {
+    Fleet fleet = surveyed();
+    List<Installation> down = new ArrayList<>();
+    Map<Installation, String> up = new HashMap<>();
+    for (Installation one : installed(names)) {
+      if (one.seen().isRunning() && one.isUp()) {
+        up.put(one, one.seen().current());
+      } else {
+        down.add(one);
+      }
+    }
+    for (Installation one : fleet.all) {
+      if (!up.isEmpty() && !one.seen().isRunning() && !down.contains(one)) {
+        throw new IOException(
+            one.name()
+                + " is not running, so the cluster cannot spare another instance; start it first");
+      }
+    }
+    if (!down.isEmpty()) {
+      steps.each(
+          down,
+          one -> steps.step(one, "restart", () -> one.call("activate", one.seen().current())));
+      steps.step("wait until ready", () -> fleet.awaitReady(down));
+    }
+    fleet.ensureKey();
+    fleet.roll(up, "restart");
+  }
+
+  /// Takes an instance out of the cluster, and deletes it with its copy of the data.
+  ///
+  /// @param force also if its host cannot be reached, or it is not in the file
+  public void remove(String name, boolean force) throws IOException {
+    lock();
+    List<Instance> rest =
+        group().instances().stream().filter(one -> !one.name().equals(name)).toList();
+    Group.require(!rest.isEmpty(), name + " is the last instance; use `relais manager destroy`");
+    List<Installation> leaving =
+        force && rest.equals(group().instances()) ? List.of() : chosen(List.of(name));
+    List<Installation> reached =
+        survey(force ? List.of() : leaving, "; to remove it anyway, add --force");
+    var others =
+        fleet(
+            reached.stream()
+                .filter(one -> !one.name().equals(name) && one.seen().isRunning())
+                .toList());
+    if (secrets.apiKey() != null) { // otherwise, the group has never run
+      var _ = others.anyUp();
+      others.ensureKey();
+      if (others.members().containsKey(name)) {
+        others.leave(name);
+      } else {
+        var _ = chosen(List.of(name));
+      }
+    }
+    steps.each(leaving.stream().filter(reached::contains).toList(), one -> uninstall(one, false));
+    save(group().withInstances(rest));
+    if (!options.isDry) {
+      files.keepCopy();
+    }
+  }
+
+  /// Deletes all instances, and then the group.
+  ///
+  /// @param force also if hosts cannot be reached
+  public void destroy(boolean keepData, boolean force) throws IOException {
+    lock();
+    steps.each(
+        survey(force ? List.of() : chosen(List.of()), "; to forget this host, add --force"),
+        one -> uninstall(one, keepData));
+    if (keepData) {
+      steps.dialog.tell("The data and the group stay. `relais manager install` brings it back.");
+      return;
+    }
+    steps.step(
+        "delete the group's file, keys and backups",
+        () -> {
+          Files.delete(files.file());
+          Home.delete(files.folder());
+        });
+  }
+
+  private void uninstall(Installation one, boolean keepData) throws IOException {
+    if (one.seen().claimed()) {
+      steps.step(
+          one,
+          keepData ? "stop and uninstall" : "stop, uninstall, and delete " + one.data,
+          () -> one.call("uninstall", keepData ? "keep" : "delete"));
+    }
+  }
+
+  // ---- looking
+
+  public GroupStatus status() throws IOException {
+    List<Installation> all = chosen(List.of());
+    Map<Installation, GroupStatus.Entry> found = new ConcurrentHashMap<>();
+    steps.each(all, one -> found.put(one, GroupStatus.Entry.of(one)));
+    return new GroupStatus(
+        files.name(), group().provider(), all.stream().map(found::get).toList(), null);
+  }
+
+  /// The first password of `admin`, unless it was shown before.
+  public @Nullable String firstPasswordOnce() throws IOException {
+    return secrets.showOnce();
+  }
+
+  /// The address of a dashboard that answers. For a remote host, it works until the manager is
+  /// closed.
+  public URI dashboard(List<String> names) throws IOException {
+    List<String> problems = new ArrayList<>();
+    for (Installation one : chosen(names)) {
+      try {
+        if (!one.health().equals(Installation.SILENT)) {
+          return one.dashboard().resolve("/");
+        }
+        problems.add(one.name() + ": Relais does not answer; see `relais manager status`");
+      } catch (IOException e) {
+        problems.add(one.name() + ": " + e.getMessage());
+      }
+    }
+    throw new IOException(String.join("\n", problems));
+  }
+
+  /// The process ID of a local instance; empty if it has none.
+  public Optional<Long> process(String name) throws IOException {
+    return chosen(List.of(name))
+        .getFirst()
+        .ask("process_id")
+        .lines()
+        .map(Long::valueOf)
+        .findFirst();
+  }
+
+  /// @return the exit code of the shell
+  public int shell(List<String> names) throws IOException {
+    return Programs.interact(chosen(names).getFirst().host.shell());
+  }
+
+  public void logs(List<String> names, int lines, boolean follow) throws IOException {
+    List<Installation> some = chosen(names);
+    steps.each(
+        some,
+        one -> {
+          requireInstalled(one.name(), one.survey());
+          UnaryOperator<String> named = line -> some.size() == 1 ? line : one.name() + " | " + line;
+          if (follow) {
+            one.run(
+                List.of("logs", "" + lines, "-f"),
+                null,
+                ENDLESS,
+                line -> steps.dialog.tell(named.apply(line)));
+          } else {
+            steps.dialog.tell(
+                one.ask("logs", "" + lines).lines().map(named).collect(Collectors.joining("\n")));
+          }
+        });
+  }
+
+  /// Runs a command on hosts, on all at once.
+  ///
+  /// @param words one word is a line for the shell; several are a program and its arguments
+  public void run(List<String> names, List<String> words, boolean asRoot) throws IOException {
+    var script =
+        new Script(words.size() == 1 ? words.getFirst() : Programs.quoted(words), null, ENDLESS);
+    steps.each(
+        chosen(names),
+        one -> {
+          int code =
+              one.host
+                  .run(script, asRoot, line -> steps.dialog.tell(one.name() + " | " + line))
+                  .code();
+          if (code != 0) {
+            throw new IOException("the command ended with exit code " + code);
+          }
+        });
+  }
+
+  // ---- instances
+
+  /// @param names empty: all
+  private List<Installation> chosen(List<String> names) throws IOException {
+    List<String> known = group().instances().stream().map(Instance::name).toList();
+    names.forEach(
+        name ->
+            Group.require(
+                known.contains(name),
+                "the group has no instance '%s'; it has %s"
+                    .formatted(name, String.join(", ", known))));
+    files.createFolder();
+    List<Installation> found = new ArrayList<>();
+    for (Instance one : group().instances()) {
+      if (!installations.containsKey(one)) {
+        installations.put(
+            one,
+            new Installation(files, group(), one, secrets, steps.dialog::sudoPassword, steps::log));
+      }
+      if (names.isEmpty() || names.contains(one.name())) {
+        found.add(installations.get(one));
+      }
+    }
+    return found;
+  }
+
+  private List<Installation> installed(List<String> names) throws IOException {
+    List<Installation> some = chosen(names);
+    for (Installation one : some) {
+      requireInstalled(one.name(), one.seen());
+    }
+    return some;
+  }
+
+  private static void requireInstalled(String name, Survey seen) throws IOException {
+    if (seen.current().isEmpty()) {
+      throw new IOException(name + " is not installed; run `relais manager install` first");
+    }
+  }
+
+  private Fleet surveyed() throws IOException {
+    return reachable(List.of());
+  }
+
+  /// The instances whose hosts answer. Those with these names must.
+  private Fleet reachable(List<String> names) throws IOException {
+    lock();
+    return fleet(survey(chosen(names), ""));
+  }
+
+  /// Looks at all hosts.
+  ///
+  /// @return those that have answered
+  private List<Installation> survey(List<Installation> needed, String advice) throws IOException {
+    List<Installation> reached = new CopyOnWriteArrayList<>(chosen(List.of()));
+    steps.each(
+        List.copyOf(reached),
+        one -> {
+          try {
+            one.survey();
+          } catch (IOException e) {
+            if (needed.contains(one)) {
+              throw new IOException(e.getMessage() + advice, e);
+            }
+            reached.remove(one);
+            steps.dialog.tell("warning: " + one.name() + " stays as it is: " + e.getMessage());
+          }
+        });
+    return reached;
+  }
+
+  private Fleet fleet(List<Installation> some) {
+    return new Fleet(some, steps, secrets, options.patience);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (var _ = lock) {
+      for (Installation one : installations.values()) {
+        one.close();
+      }
+      if (lock != null && isDraft) {
+        Home.delete(files.folder());
+      }
+    }
+  }
+}

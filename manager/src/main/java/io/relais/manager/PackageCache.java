@@ -1,0 +1,196 @@
+package io.relais.manager;
+
+import java.io.ByteArrayInputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a copy of each package that was installed, so that hosts can be repaired and added later.
+/// The ID of a package is its version and a hash of its contents.
+///
+/// Owner: any thread, and any process: a file appears only when it is whole.
+final class PackageCache {
+  private static final Duration PATIENCE = Duration.ofMinutes(20);
+
+  private final Path folder;
+  private final Group group;
+  private final String ownVersion;
+
+  PackageCache(Home home, Group group, String ownVersion) {
+    this.folder =
+        home.cache().resolve(group.software() == Group.Software.DOCKER ? "images" : "packages");
+    this.group = group;
+    this.ownVersion = ownVersion;
+  }
+
+  static String version(String id) {
+    return id.replaceFirst("-\\p{XDigit}+$", "");
+  }
+
+  Path file(String id) throws IOException {
+    Path file = folder.resolve(id);
+    if (!Files.exists(file) && !(group.provider() == Group.Provider.LOCAL && addOwn().equals(id))) {
+      throw new IOException(
+          "the package %s is no longer in %s; give it again with `relais manager upgrade --package FILE`"
+              .formatted(id, folder));
+    }
+    return file;
+  }
+
+  /// @return its ID
+  String add(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      throw new IOException(file + " is not a file");
+    }
+    String hash;
+    try (InputStream in = Files.newInputStream(file)) {
+      hash = hash(in);
+    }
+    for (Path known : Home.list(folder)) {
+      if (known.toString().endsWith("-" + hash)) {
+        return known.getFileName().toString();
+      }
+    }
+    return keep(file, versionIn(file.toAbsolutePath()), hash);
+  }
+
+  private String versionIn(Path file) throws IOException {
+    boolean isImage = group.software() == Group.Software.DOCKER;
+    Programs.Result listed =
+        Programs.run(PATIENCE, "tar", isImage ? "-tf" : "-tzf", file.toString());
+    Optional<String> member =
+        listed
+            .out()
+            .lines()
+            .filter(name -> name.matches(isImage ? "(\\./)?manifest\\.json" : "\\w[^/]*/VERSION"))
+            .findFirst();
+    if (listed.code() != 0 || member.isEmpty()) {
+      throw new IOException(
+          "%s is damaged, or is not what this group needs: the file that `relais package %s` makes"
+              .formatted(file, isImage ? "--image" : "--archive"));
+    }
+    String text =
+        Programs.run(PATIENCE, "tar", "-xOf", file.toString(), member.get()).orFail().strip();
+    return isImage
+        ? text.replaceFirst("(?s).*\"RepoTags\"\\s*:\\s*\\[\\s*\"[^\"]*:([^\"]*)\".*", "$1")
+        : text;
+  }
+
+  private String keep(Path file, String version, String hash) throws IOException {
+    if (!version.matches("\\w[\\w.+~-]{0,63}")) {
+      throw new IOException(file + " does not say which version it is");
+    }
+    String id = version.replaceAll("[+~]", "_") + "-" + hash;
+    Path part = Files.createTempFile(Home.createPrivate(folder), ".", ".part");
+    try {
+      Files.copy(file, part, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(part, folder.resolve(id), StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(part);
+    }
+    return id;
+  }
+
+  /// Adds the program that the manager itself runs from.
+  String addOwn() throws IOException {
+    String source = System.getProperty("relais.source");
+    String installed = System.getProperty("relais.home");
+    boolean isImage = group.software() == Group.Software.DOCKER;
+    Path work = Files.createTempDirectory(Home.createPrivate(folder), ".work");
+    try {
+      if (group.provider() == Group.Provider.LOCAL) {
+        return addLauncher(work, installed);
+      }
+      if (source != null) {
+        return add(
+            Path.of(
+                Programs.run(
+                        PATIENCE, source + "/relais", "package", isImage ? "--image" : "--archive")
+                    .orFail()
+                    .strip()));
+      }
+      if (installed == null || isImage) {
+        throw new IOException(
+            "this program cannot make the "
+                + (isImage ? "image" : "package")
+                + " by itself; give one with --package FILE");
+      }
+      return add(packed(Path.of(installed), work));
+    } finally {
+      Home.delete(work);
+    }
+  }
+
+  /// On this machine, a script that starts this program is package enough.
+  private String addLauncher(Path work, @Nullable String installed) throws IOException {
+    List<Path> classes =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .map(entry -> Path.of(entry).toAbsolutePath())
+            .toList();
+    String command =
+        installed != null
+            ? Programs.quoted(installed + "/bin/relais")
+            : "%s %s ${RELAIS_JVM_OPTIONS-} -cp %s io.relais.cli.Main"
+                .formatted(
+                    Programs.quoted(System.getProperty("java.home") + "/bin/java"),
+                    Programs.quoted(ManagementFactory.getRuntimeMXBean().getInputArguments()),
+                    Programs.quoted(
+                        classes.stream()
+                            .map(Path::toString)
+                            .collect(Collectors.joining(File.pathSeparator))));
+    String script = "#!/bin/sh\nset -f\nexec " + command + " \"$@\"\n";
+    Path launcher =
+        Files.writeString(
+            Files.createDirectories(work.resolve("relais/bin")).resolve("relais"), script);
+    Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+    return keep(
+        packed(work.resolve("relais"), work),
+        ownVersion,
+        hash(script + classes.stream().map(entry -> entry.toFile().lastModified()).toList()));
+  }
+
+  private static Path packed(Path program, Path work) throws IOException {
+    Path archive = work.resolve("archive");
+    Programs.run(
+            PATIENCE,
+            "tar",
+            "-czf",
+            archive.toString(),
+            "-C",
+            String.valueOf(program.getParent()),
+            program.getFileName().toString())
+        .orFail();
+    return archive;
+  }
+
+  static String hash(String text) throws IOException {
+    return hash(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static String hash(InputStream in) throws IOException {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+      return HexFormat.of().formatHex(digest.digest(), 0, 8);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every JDK has SHA-256", e);
+    }
+  }
+}

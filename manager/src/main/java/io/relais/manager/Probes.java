@@ -1,0 +1,102 @@
+package io.relais.manager;
+
+import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
+import io.relais.api.Json;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/// Tests that a group does its job.
+final class Probes {
+  /// Filters like `#` do not match it.
+  private static final String TOPIC = "$manager/test";
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final int ANSWER_MILLIS = 10_000;
+  private static final int CONNACK = 0x20;
+
+  /// MQTT 3.1.1, with a clean session and no client ID.
+  private static final String CONNECT = "100c00044d5154540402003c0000";
+
+  private Probes() {}
+
+  /// Sends a QoS 1 message from each node to each node.
+  static void exchangeMessages(List<Installation> all) throws IOException {
+    String run = "/" + UUID.randomUUID();
+    Set<String> missing = new ConcurrentSkipListSet<>();
+    all.forEach(from -> all.forEach(to -> missing.add(from.name() + " to " + to.name())));
+    var problem = new AtomicReference<>("");
+    List<Thread> listeners = new ArrayList<>();
+    for (Installation to : all) {
+      listeners.add(
+          Thread.ofVirtual()
+              .start(
+                  () ->
+                      listen(
+                          to,
+                          payload -> missing.remove(payload.replace(run, " to " + to.name())),
+                          problem)));
+    }
+    try {
+      // Again and again, because nothing tells when the listeners are there.
+      boolean arrived =
+          Steps.await(
+              PATIENCE,
+              () -> {
+                for (Installation from : all) {
+                  try {
+                    from.api()
+                        .call(
+                            "POST",
+                            "/api/v1/publish",
+                            Map.of("topic", TOPIC, "payload", from.name() + run, "qos", 1));
+                  } catch (ApiFailure e) {
+                    problem.set("; " + e.getMessage());
+                  }
+                }
+                return missing.isEmpty();
+              });
+      if (!arrived) {
+        throw new IOException("no message came from " + String.join(", ", missing) + problem.get());
+      }
+    } finally {
+      listeners.forEach(Thread::interrupt);
+    }
+  }
+
+  private static void listen(
+      Installation on, Consumer<String> payloads, AtomicReference<String> problem) {
+    try {
+      on.api()
+          .listen(
+              ApiClient.path("/api/v1/subscribe", Map.of("filter", TOPIC)),
+              (_, event) ->
+                  payloads.accept(Json.MAPPER.readTree(event).path("payload").asString("")));
+    } catch (IOException | ApiFailure e) {
+      problem.set("; " + on.name() + ": " + e.getMessage());
+    }
+  }
+
+  /// Connects from this machine as a device would. A refusal is an answer too.
+  static void connectFromOutside(Instance to) throws IOException {
+    try (var socket = new Socket()) {
+      socket.connect(new InetSocketAddress(to.address(), to.ports().mqtt()), ANSWER_MILLIS);
+      socket.setSoTimeout(ANSWER_MILLIS);
+      socket.getOutputStream().write(HexFormat.of().parseHex(CONNECT));
+      if (socket.getInputStream().read() != CONNACK) {
+        throw new IOException("the answer is not MQTT");
+      }
+    }
+  }
+}

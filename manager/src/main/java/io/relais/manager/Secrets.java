@@ -1,0 +1,106 @@
+package io.relais.manager;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/// The identity, passwords and certificates of a group, each in a file. They are made when they are
+/// first needed.
+///
+/// Owner: its lock. Only the manager that holds the group's lock may make one.
+final class Secrets {
+  /// A cluster stops when its certificates end, so they must outlast its machines.
+  private static final Duration LIFETIME = Duration.ofDays(30 * 365);
+
+  private final GroupFiles files;
+
+  Secrets(GroupFiles files) {
+    this.files = files;
+  }
+
+  /// Tells this group from others with the same name.
+  String id() throws IOException {
+    return random("id", 4);
+  }
+
+  String firstPassword() throws IOException {
+    return random("first-password", 10);
+  }
+
+  /// The first password, if nobody has been shown it yet.
+  synchronized @Nullable String showOnce() throws IOException {
+    if (read("password-shown") != null) {
+      return null;
+    }
+    write("password-shown", Instant.now().toString());
+    return firstPassword();
+  }
+
+  @Nullable String apiKey() throws IOException {
+    return read("api-key");
+  }
+
+  void setApiKey(String key) throws IOException {
+    write("api-key", key);
+  }
+
+  synchronized Authority.Issued authority() throws IOException {
+    Authority.Issued kept = issued("authority");
+    return kept == null
+        ? keep("authority", Authority.create("Relais group " + files.name(), LIFETIME).kept())
+        : kept;
+  }
+
+  synchronized Authority.Issued certificate(String node) throws IOException {
+    Authority.Issued kept = issued("node-" + node);
+    try {
+      return kept == null ? keep("node-" + node, Authority.of(authority()).issueNode(node)) : kept;
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      throw new IOException(
+          "The files of the authority in "
+              + files.folder()
+              + " are damaged; restore them from a backup",
+          e);
+    }
+  }
+
+  private Authority.@Nullable Issued issued(String name) throws IOException {
+    String certificate = read(name + ".crt");
+    return certificate == null
+        ? null
+        : new Authority.Issued(
+            certificate + "\n", Files.readString(files.folder().resolve(name + ".key")));
+  }
+
+  private Authority.Issued keep(String name, Authority.Issued issued) throws IOException {
+    write(name + ".key", issued.keyPem());
+    write(name + ".crt", issued.certificatePem());
+    return issued;
+  }
+
+  private synchronized String random(String name, int bytes) throws IOException {
+    String value = read(name);
+    if (value == null) {
+      byte[] bits = new byte[bytes];
+      new SecureRandom().nextBytes(bits);
+      value = HexFormat.of().formatHex(bits);
+      write(name, value);
+    }
+    return value;
+  }
+
+  private @Nullable String read(String name) throws IOException {
+    Path file = files.folder().resolve(name);
+    return Files.exists(file) ? Files.readString(file).strip() : null;
+  }
+
+  private void write(String name, String text) throws IOException {
+    PrivateFile.replace(files.folder().resolve(name), text.strip() + "\n");
+  }
+}

@@ -1,0 +1,146 @@
+package io.relais.manager;
+
+import io.relais.api.ApiFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/// Runs steps, shows them, and logs them. In a dry run it only shows them, so the plan and the work
+/// are the same code.
+///
+/// Owner: any thread.
+final class Steps {
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+  private static final long LOG_BYTES_MAX = 4 << 20;
+
+  interface Action {
+    void run() throws IOException;
+  }
+
+  interface Work {
+    void on(Installation one) throws IOException;
+  }
+
+  interface Condition {
+    boolean holds() throws IOException;
+  }
+
+  final boolean isDry;
+  final Dialog dialog;
+  private final Path log;
+  private boolean canLog = true;
+
+  Steps(Dialog dialog, Path log, boolean isDry) {
+    this.dialog = dialog;
+    this.log = log;
+    this.isDry = isDry;
+  }
+
+  /// Every action has a time limit: that of its script, its API call, or [#await].
+  void step(String title, Action action) throws IOException {
+    dialog.begins(title);
+    if (isDry) {
+      return;
+    }
+    log(title);
+    long begun = System.nanoTime();
+    boolean succeeded = false;
+    try {
+      action.run();
+      succeeded = true;
+    } catch (IOException | ApiFailure e) {
+      log("failed: " + title + ": " + e.getMessage());
+      throw new IOException(title + ": " + e.getMessage(), e);
+    } finally {
+      dialog.ended(title, succeeded, Duration.ofNanos(System.nanoTime() - begun));
+    }
+  }
+
+  void step(Installation on, String title, Action action) throws IOException {
+    step(on.name() + ": " + title, action);
+  }
+
+  /// Works on all instances at once, and reports all failures together.
+  void each(List<Installation> all, Work work) throws IOException {
+    List<String> failures = new ArrayList<>();
+    try (ExecutorService threads = Executors.newFixedThreadPool(isDry ? 1 : Group.INSTANCES_MAX)) {
+      List<Future<Boolean>> running =
+          all.stream()
+              .map(
+                  one ->
+                      threads.submit(
+                          () -> {
+                            work.on(one);
+                            return true;
+                          }))
+              .toList();
+      for (int i = 0; i < all.size(); i++) {
+        try {
+          running.get(i).get();
+        } catch (ExecutionException e) {
+          failures.add(message(all.get(i).name(), e));
+        } catch (InterruptedException _) {
+          throw Programs.interrupted();
+        }
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw new IOException(String.join("\n", failures));
+    }
+  }
+
+  private static String message(String name, ExecutionException failure) {
+    Throwable cause = failure.getCause();
+    if (!(cause instanceof IOException || cause instanceof ApiFailure)) {
+      throw new IllegalStateException("The work on " + name + " failed", cause);
+    }
+    String message = String.valueOf(cause.getMessage());
+    return message.startsWith(name) ? message : name + ": " + message;
+  }
+
+  /// @return false if the time is up
+  static boolean await(Duration limit, Condition condition) throws IOException {
+    long end = System.nanoTime() + limit.toNanos();
+    while (!condition.holds()) {
+      if (System.nanoTime() - end > 0) {
+        return false;
+      }
+      try {
+        TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN.toMillis());
+      } catch (InterruptedException _) {
+        throw Programs.interrupted();
+      }
+    }
+    return true;
+  }
+
+  synchronized void log(String line) {
+    if (isDry || !canLog) {
+      return;
+    }
+    try {
+      if (Files.size(Home.touch(log)) > LOG_BYTES_MAX) {
+        Files.move(log, log.resolveSibling("log.1"), StandardCopyOption.REPLACE_EXISTING);
+      }
+      Files.writeString(
+          Home.touch(log),
+          Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line + "\n",
+          StandardOpenOption.APPEND);
+    } catch (IOException e) { // no reason to leave an upgrade half done
+      canLog = false;
+      dialog.tell("warning: cannot write the log: " + e);
+    }
+  }
+}

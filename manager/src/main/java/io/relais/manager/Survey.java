@@ -1,0 +1,47 @@
+package io.relais.manager;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/// What the manager has seen on a host. Texts are empty if there is no such thing.
+///
+/// @param claimed whether the host belongs to this instance
+/// @param process `running`, `stopped` or `failed`
+/// @param current the ID of the release that runs, or ran last
+/// @param good the last one that has passed the tests
+/// @param packageId of the current release
+/// @param stamps of the releases whose files are whole
+record Survey(
+    boolean claimed,
+    String process,
+    String current,
+    String good,
+    String packageId,
+    boolean clustered,
+    List<String> packages,
+    List<String> stamps) {
+  static Survey parse(String output) {
+    Map<String, String> all = new HashMap<>();
+    output
+        .lines()
+        .map(line -> line.split("=", 2))
+        .filter(pair -> pair.length == 2)
+        .forEach(pair -> all.put(pair[0], pair[1]));
+    UnaryOperator<String> text = name -> all.getOrDefault(name, "");
+    return new Survey(
+        all.containsKey("claimed"),
+        text.apply("process"),
+        text.apply("current"),
+        text.apply("good"),
+        text.apply("package"),
+        all.containsKey("clustered"),
+        List.of(text.apply("packages").split(" ")),
+        List.of(text.apply("stamps").split(" ")));
+  }
+
+  boolean isRunning() {
+    return process.equals("running");
+  }
+}

@@ -1,0 +1,83 @@
+# Relais in a container, on the network of the host. A package is an image.
+
+images=relais-manager
+user=10001
+confined="--read-only --cap-drop all --security-opt no-new-privileges --volume $base:$base:ro"
+
+has_docker() { command -v docker >/dev/null && docker version >/dev/null 2>&1; }
+
+has_container() { has_docker && docker container inspect relais >/dev/null 2>&1; }
+
+require_fit() {
+  ! has_container || fail "this host already has a container 'relais'; remove it first"
+  command -v docker >/dev/null || command -v apt-get >/dev/null || fail "the manager installs Docker only with apt; install it yourself"
+}
+
+docker_state() { if has_docker; then echo running; elif command -v docker >/dev/null; then echo stopped; else echo missing; fi; }
+
+docker_candidate() {
+  apt-get update -qq >&2
+  apt-cache policy docker.io | sed -n 's/^ *Candidate: \([0-9]\)/\1/p' | grep . || fail "apt has no package docker.io; install Docker yourself"
+}
+
+# install_docker [VERSION]. A Docker that is already there keeps its version.
+install_docker() {
+  umask 022
+  export DEBIAN_FRONTEND=noninteractive
+  ! command -v dpkg >/dev/null || [ -z "$(dpkg --audit)" ] || dpkg --configure -a
+  if ! command -v docker >/dev/null; then
+    apt-get update -qq
+    # From Debian 13 on, the command is a package of its own.
+    client=$(apt-cache depends docker.io | sed -n "s/.*Recommends: docker-cli\$/docker-cli=$1/p")
+    apt-get install -y -qq --no-install-recommends -o DPkg::Lock::Timeout=120 "docker.io=$1" $client ||
+      fail "cannot install Docker $1; docker-version in the group's file can be: $(apt-cache madison docker.io | cut -d'|' -f2 | xargs)"
+    apt-mark hold docker.io
+  fi
+  systemctl enable --quiet --now docker
+  docker version
+}
+
+prepare() {
+  (umask 022 && mkdir -p "$base")
+  install -d -m 700 -o "$user" -g "$user" "$data"
+}
+
+share() { chgrp "$user" "$@" && chmod g+rX "$@"; }
+
+unregister() { ! has_container || docker rm relais; }
+
+packages() { ! has_docker || docker images "$images" --format '{{.Tag}}'; }
+
+unpack() {
+  loaded=$(docker load --quiet)
+  loaded=${loaded##*: }
+  docker run --rm --network none $confined "$loaded" --version ||
+    fail "the image does not run on this host ($(uname -sm)); give one that does with --package"
+  docker tag "$loaded" "$images:$1"
+  docker rmi "$loaded"
+}
+
+delete_package() { docker rmi "$images:$1"; }
+
+check_configuration() {
+  docker run --rm --network none $confined "$images:$(cat "$1/package")" config check -c "$1/relais.yaml" 2>&1
+}
+
+process() {
+  case $(! has_container || docker container inspect --format '{{.State.Status}}:{{.RestartCount}}' relais) in
+    running:* | restarting:[01]) echo running ;;
+    restarting:*) echo failed ;;
+    *) echo stopped ;;
+  esac
+}
+
+start() {
+  unregister
+  docker run --detach --name relais --restart always --network host $confined --volume "$data:$data" \
+    --log-driver local --stop-timeout 60 --env-file "$base/current/environment" \
+    "$images:$(cat "$base/current/package")" start -c "$base/current/relais.yaml"
+}
+
+stop() { ! has_container || docker stop relais; }
+
+logs() { docker logs --tail "$@" relais 2>&1; }

@@ -1,0 +1,141 @@
+# What the manager does on a host, however Relais runs there. local.sh, systemd.sh and docker.sh add the rest.
+#
+# A release is a package with a configuration. In $base:
+#   instance       says which instance of which group owns this place
+#   releases/ID/   the files of a release
+#   current        a link to the release that runs. It changes only while Relais is stopped
+#   good           a link to the last release that has passed the tests
+# The manager sets $instance, $runner, $base, $data and $programs. Every function can be cut off and run again.
+set -eu
+umask 077
+export LC_ALL=C.UTF-8 PATH="$PATH:/usr/sbin:/sbin"
+
+fail() {
+  echo "$*" >&2
+  exit 1
+}
+
+contents() { [ ! -f "$1" ] || cat "$1"; }
+
+target() { [ ! -L "$base/$1" ] || basename "$(readlink "$base/$1")"; }
+
+point() { ln -sfn "releases/$2" "$base/$1"; }
+
+is_ours() { [ "$(contents "$base/instance")" = "$instance" ]; }
+
+# A power cut must not leave a package with empty files.
+flush() { find "$1" -type f -exec sync {} +; }
+
+# Prints what is there. Changes nothing.
+survey() {
+  is_ours || return 0
+  [ ! -s "$base/runner" ] || [ "$(cat "$base/runner")" = "$runner" ] ||
+    fail "it was installed with other software than the group's file names; put the old value back"
+  echo "claimed=true"
+  echo "process=$(process)"
+  echo "current=$(target current)"
+  echo "good=$(target good)"
+  echo "package=$(contents "$base/current/package")"
+  echo "packages=$(packages | tr '\n' ' ')"
+  echo "stamps=$(for release in "$base"/releases/*; do
+    [ ! -d "$release" ] || [ "$(contents "$release/sum")" != "$(checksum "$release")" ] || contents "$release/stamp"
+  done | tr '\n' ' ')"
+  ! grep -qs '^cluster:' "$base/current/relais.yaml" && [ ! -d "$data/log" ] || echo "clustered=true"
+}
+
+# Notices files that somebody has changed or deleted.
+checksum() { for file in "$1"/*.* "$1/environment"; do contents "$file"; done | cksum; }
+
+require_free() {
+  ! is_ours || return 0
+  [ ! -s "$base/instance" ] || fail "this host already belongs to the instance $(cat "$base/instance"); remove it from that group first"
+  [ ! -d "$data" ] || [ -z "$(ls -A "$data")" ] || fail "$data has the data of another Relais; move it away first"
+  require_fit
+}
+
+claim() {
+  require_free
+  prepare
+  echo "$instance" >"$base/instance"
+}
+
+packages() {
+  for program in "$programs"/*; do
+    [ ! -x "$program/bin/relais" ] || basename "$program"
+  done
+}
+
+# unpack PACKAGE, with the archive as input
+unpack() {
+  rm -rf "${programs:?}"/.new.*
+  new=$programs/.new.$$
+  trap 'rm -rf "$new"' EXIT
+  (umask 022 && mkdir -p "$new" && tar -xzf - -C "$new" --strip-components 1 --no-same-owner && chmod -R a+rX,go-w "$new")
+  "$new/bin/relais" --version || fail "the package does not run on this host ($(uname -sm)); give one that does with --package"
+  flush "$new"
+  rm -rf "${programs:?}/$1"
+  mv "$new" "$programs/$1"
+}
+
+delete_package() { rm -rf "${programs:?}/$1"; }
+
+check_configuration() {
+  "$1/program/bin/relais" config check -c "$1/relais.yaml" 2>&1
+}
+
+# configure RELEASE PACKAGE STAMP [FILE TEXT]...
+configure() {
+  release=$base/releases/$1 package=$2 stamp=$3
+  shift 3
+  prepare
+  mkdir -p "$release"
+  echo "$runner" >"$base/runner"
+  rm -f "$release/stamp"
+  while [ $# -gt 0 ]; do
+    printf %s "$2" >"$release/.new"
+    share "$release/.new"
+    mv "$release/.new" "$release/$1"
+    shift 2
+  done
+  echo "$package" >"$release/package"
+  ln -sfn "$programs/$package" "$release/program"
+  share "$base/releases" "$release"
+  said=$(check_configuration "$release") || fail "$said
+Correct the settings in the group's file."
+  checksum "$release" >"$release/sum"
+  echo "$stamp" >"$release/stamp"
+}
+
+# activate RELEASE
+activate() {
+  stop
+  point current "$1"
+  start
+}
+
+# Marks the current release as good, and deletes the others.
+approve() {
+  point good "$(target current)"
+  for release in "$base"/releases/*; do
+    [ "$release" = "$base/releases/$(target current)" ] || rm -rf "$release"
+  done
+  for package in $(packages); do
+    [ "$package" = "$(cat "$base/current/package")" ] || delete_package "$package"
+  done
+}
+
+forget_good() { rm -f "$base/good"; }
+
+# uninstall keep|delete
+uninstall() {
+  is_ours || return 0
+  stop
+  unregister
+  for package in $(packages); do delete_package "$package"; done
+  rm -rf "${programs:?}"/.new.* "$base/releases" "$base/current" "$base/good" "$base/runner"
+  [ "$1" = delete ] || return 0
+  [ ! -d "$data" ] || find "$data/" -mindepth 1 -delete
+  rm "$base/instance"
+  # Folders stay if they have other files, or are mount points.
+  rmdir "$data" "$programs" "$base" 2>/dev/null || true
+}
