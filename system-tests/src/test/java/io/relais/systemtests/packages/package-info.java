@@ -1,0 +1,5 @@
+/// The packages on booted Debian machines and in containers.
+@NullMarked
+package io.relais.systemtests.packages;
+
+import org.jspecify.annotations.NullMarked;
