@@ -72,6 +72,7 @@ final class StartCommand implements Callable<Integer> {
       out.println(node.firstSignIn());
     }
     out.flush();
+    Systemd.notifyReady();
     broken.await();
     return Failures.FAILED;
   }

@@ -4,14 +4,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import picocli.CommandLine.IVersionProvider;
 
 /// What `--version` prints.
 final class Version implements IVersionProvider {
 
-  /// The version of this build, which Maven writes into a resource.
+  /// The version of the installed package. In the source tree, Maven writes it into a resource.
   static String ofRelais() {
-    try (InputStream resource = Version.class.getResourceAsStream("version.txt")) {
+    String home = System.getProperty("relais.home");
+    try (InputStream resource =
+        home != null
+            ? Files.newInputStream(Path.of(home, "VERSION"))
+            : Version.class.getResourceAsStream("version.txt")) {
       if (resource == null) {
         throw new IllegalStateException("version.txt is missing from the build");
       }

@@ -65,7 +65,10 @@ class LauncherTest {
   @BeforeEach
   void copyTheLauncher() throws IOException {
     repository = Files.createDirectories(folder.toRealPath().resolve("a repository"));
-    Files.copy(Path.of("../relais"), repository.resolve("relais"));
+    Files.createDirectories(repository.resolve("packaging"));
+    for (String file : List.of("relais", "packaging/train", "packaging/jvm.options")) {
+      Files.copy(Path.of("..", file), repository.resolve(file));
+    }
     script(repository.resolve("mvnw"), MVNW);
     Files.writeString(repository.resolve("result"), "0");
     Files.createDirectories(repository.resolve(".mvn"));

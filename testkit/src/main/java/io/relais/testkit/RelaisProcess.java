@@ -137,7 +137,7 @@ public final class RelaisProcess implements BrokerUnderTest {
   }
 
   /// The class path of this JVM; Surefire hides it behind a manifest, but tells it.
-  private static String classPath() {
+  static String classPath() {
     String told = System.getProperty("surefire.test.class.path");
     String path = told != null ? told : System.getProperty("java.class.path");
     // Test classes and their resources are no part of the program.

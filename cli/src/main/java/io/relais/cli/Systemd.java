@@ -1,0 +1,44 @@
+package io.relais.cli;
+
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.unix.Socket;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.slf4j.LoggerFactory;
+
+/// Talks to the systemd that started this process as a service of `Type=notify`. It uses Netty,
+/// because the JDK has no unix sockets for datagrams.
+final class Systemd {
+  private Systemd() {}
+
+  /// Does nothing if systemd did not start this process.
+  static void notifyReady() {
+    String address = System.getenv("NOTIFY_SOCKET");
+    if (address == null || address.isEmpty()) {
+      return;
+    }
+    try {
+      send(address, "READY=1".getBytes(StandardCharsets.US_ASCII));
+    } catch (IOException | UnsatisfiedLinkError e) {
+      LoggerFactory.getLogger(Systemd.class)
+          .warn("cannot tell systemd at {} that the node is ready: {}", address, e.toString());
+    }
+  }
+
+  private static void send(String address, byte[] message) throws IOException {
+    Epoll.ensureAvailability();
+    Socket socket = Socket.newSocketDomainDgram();
+    try {
+      // An address with @ is in the abstract namespace.
+      socket.connect(new DomainSocketAddress(address.replaceFirst("^@", "\0")));
+      ByteBuffer buffer = ByteBuffer.allocateDirect(message.length).put(message);
+      if (socket.write(buffer, 0, message.length) == 0) {
+        throw new IOException("its queue is full");
+      }
+    } finally {
+      socket.close();
+    }
+  }
+}
