@@ -70,7 +70,10 @@ final class ClusterSearch {
           return new Membership(
               Phase.CREATING, UUID.randomUUID(), settings.node(), settings.configured());
         }
-        waitsFor = "A new cluster starts when all nodes are running. Waiting for " + silent;
+        waitsFor =
+            silent.isEmpty()
+                ? "All nodes are running. Waiting for the first one to create the cluster"
+                : "A new cluster starts when all nodes are running. Waiting for " + silent;
       } else if (member.roster().has(settings.node())) {
         var found =
             new Membership(

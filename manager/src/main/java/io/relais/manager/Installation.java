@@ -143,7 +143,7 @@ final class Installation implements AutoCloseable {
   IOException failure(String what) throws IOException {
     return new IOException(
         "%s %s. Its log ends with:\n%s"
-            .formatted(name(), what, ask("logs", "8").indent(2).stripTrailing()));
+            .formatted(name(), what, ask("last_words").indent(2).stripTrailing()));
   }
 
   URI dashboard() throws IOException {

@@ -124,6 +124,9 @@ approve() {
   done
 }
 
+# The end of the log since the last start.
+last_words() { logs 8; }
+
 forget_good() { rm -f "$base/good"; }
 
 # uninstall keep|delete

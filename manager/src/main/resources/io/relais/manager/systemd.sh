@@ -46,3 +46,5 @@ stop() {
 }
 
 logs() { journalctl --no-pager --output cat _SYSTEMD_UNIT=relais.service -n "$@"; }
+
+last_words() { logs 8 --since "@$(stat -c %Y "$unit")"; }

@@ -1,0 +1,196 @@
+package io.relais.systemtests.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.api.ApiClient;
+import io.relais.testkit.Commands;
+import io.relais.testkit.Hosts;
+import io.relais.testkit.Packages;
+import io.relais.testkit.ServerProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The manager with booted Debian hosts. Each test is one story, because hosts and packages take
+/// long to prepare.
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class SshGroupTest {
+  /// Three nodes share the processors of one machine.
+  private static final String QUICK = "jvm-options: -XX:TieredStopAtLevel=1\n";
+
+  private Shell shell;
+
+  @BeforeEach
+  void open(@TempDir Path home) {
+    shell = new Shell(home);
+  }
+
+  @Test
+  void three_bare_hosts_become_a_cluster_that_is_upgraded_and_repaired() throws IOException {
+    try (Hosts hosts = Hosts.start(3)) {
+      Hosts.Host a = hosts.host(0);
+      Hosts.Host b = hosts.host(1);
+      Hosts.Host c = hosts.host(2);
+      shell.works(
+          "create", "-i", hosts.key(), "--hosts", "root@%s,ann@%s,ann@%s".formatted(a, b, c));
+      shell.edit(text -> text + QUICK);
+      mendAccess(a, b, c);
+      mendMachines(a, b);
+      addDevice(Shell.find("password: (\\S+)", shell.works("install")));
+      assertThat(shell.works("run", "--sudo", "--", "id", "-un")).contains("lyon-3 | root");
+      assertThat(shell.works("logs", "lyon-2", "-n", 200)).contains("Relais is ready");
+
+      upgradeUnderLoad();
+      repair(a, b);
+
+      shell.works("destroy", "--yes");
+      for (Hosts.Host host : List.of(a, b, c)) {
+        assertThat(
+                host.run(
+                    "pgrep -l java || true; find /etc /opt /usr/local /var/lib -name '*relais*'"))
+            .isEmpty();
+      }
+    }
+  }
+
+  private String installFails() {
+    return shell.fails("install", "--package", Packages.archive());
+  }
+
+  private void mendAccess(Hosts.Host a, Hosts.Host b, Hosts.Host c) {
+    String addKey = "cp -r /root/.ssh /home/ann; chown -R ann /home/ann/.ssh";
+    Stream.of(b, c).forEach(host -> host.run("useradd -m ann; echo 'ann:her password' | chpasswd"));
+    a.run("systemctl stop ssh");
+    c.run(addKey);
+    assertThat(installFails())
+        .contains(
+            "lyon-1: cannot reach root@" + a,
+            "ann@" + b + " does not accept your SSH key",
+            "lyon-3: sudo on ann@" + c + " needs a password",
+            "To continue, run: relais manager install");
+
+    a.run("systemctl start ssh");
+    b.run(
+        addKey
+            + "; echo 'ann ALL=NOPASSWD: ALL' >/etc/sudoers.d/ann; rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh");
+    shell.environment.put("RELAIS_SUDO_PASSWORD", "her password");
+    String said = installFails();
+    assertThat(said)
+        .contains(
+            "lyon-2: the host key of ann@" + b + " has changed",
+            "lyon-3: ann@" + c + " cannot use sudo")
+        .doesNotContain("lyon-1");
+
+    Commands.run("sh", "-c", Shell.find("(ssh-keygen .*)", said));
+    c.run("usermod -aG sudo ann");
+  }
+
+  private void mendMachines(Hosts.Host a, Hosts.Host b) {
+    a.run("systemd-run --unit squatter --socket-property ListenStream=1883 /bin/true");
+    b.run("mkdir /var/lib/relais; mount -t tmpfs -o size=20m none /var/lib/relais");
+    assertThat(installFails())
+        .contains("port 1883 is taken by systemd", "20 MiB are free on the disk of /var/lib/relais")
+        .doesNotContain("install Relais");
+
+    a.run("systemctl stop squatter.socket");
+    b.run("umount /var/lib/relais; mount -t tmpfs -o size=20m none /opt");
+    assertThat(installFails()).containsPattern("lyon-2: install Relais .*: the disk is full");
+
+    b.run("umount /opt");
+    try (ServerProcess cutOff = shell.begin("install")) {
+      await()
+          .atMost(Shell.PATIENCE)
+          .until(() -> !b.run("find /opt -mindepth 3 -print -quit").isEmpty());
+      cutOff.kill();
+      cutOff.awaitEnd(Shell.PATIENCE);
+    }
+  }
+
+  private void addDevice(String password) throws IOException {
+    try (ServerProcess tunnel = shell.begin("open", "lyon-3")) {
+      Shell.awaitOutput(tunnel, "Ctrl-C");
+      try (var api = new ApiClient(URI.create(Shell.find("Dashboard: (\\S+)", tunnel.output())))) {
+        api.signIn("admin", password);
+        api.call(
+            "POST",
+            "/api/v1/users",
+            Map.of("username", Traffic.USER, "password", Traffic.PASSWORD));
+      }
+    }
+  }
+
+  private void upgradeUnderLoad() {
+    Path next = Packages.archiveWithVersion("9.0.0");
+    Path broken = Packages.brokenArchive();
+
+    assertThat(shell.fails("upgrade", "--package", broken))
+        .contains("this version is broken", "are running again")
+        .containsOnlyOnce("restart with Relais");
+    assertThat(shell.column("version")).containsOnly(Packages.version());
+
+    try (var traffic = new Traffic(shell.column("mqtt"))) {
+
+      assertThat(shell.works("upgrade", "--package", next))
+          .contains("back up the data")
+          .doesNotContain("warning", "FAILED");
+
+      traffic.hasLostNothing();
+    }
+    assertThat(shell.column("version")).containsExactly("9.0.0", "9.0.0", "9.0.0");
+    assertThat(shell.state.resolve("lyon.d/backups")).isDirectoryContaining("glob:**.zip");
+  }
+
+  private void repair(Hosts.Host rebooted, Hosts.Host wiped) {
+    rebooted.kill();
+    rebooted.boot();
+    wiped.run(
+        "systemctl stop relais; rm -r /etc/relais /var/lib/relais /opt/* /etc/systemd/system/relais.service; systemctl daemon-reload");
+
+    assertThat(shell.works("apply"))
+        .contains("lyon-2: install Relais 9.0.0")
+        .doesNotContain("lyon-1: start", "lyon-3: start");
+  }
+
+  @Test
+  void a_host_gets_docker_at_a_pinned_version_and_the_image() throws IOException {
+    try (Hosts hosts = Hosts.start(1)) {
+      Hosts.Host host = hosts.host(0);
+      shell.works(
+          "create",
+          "-i",
+          hosts.key(),
+          "--host",
+          "root@" + host,
+          "--software",
+          "docker",
+          "--docker-version",
+          "1.2.3");
+      assertThat(shell.fails("install", "--package", Packages.image()))
+          .contains("cannot install Docker 1.2.3");
+      shell.edit(text -> text.replaceFirst("docker-version.*\n", ""));
+
+      assertThat(shell.works("install"))
+          .containsPattern("lyon-1 +running")
+          .doesNotContain("FAILED");
+
+      assertThat(shell.state.resolve("lyon.yaml"))
+          .content()
+          .contains(host.run("dpkg-query -W -f '${Version}' docker.io"));
+      assertThat(host.run("apt-mark showhold")).isEqualTo("docker.io");
+      shell.edit(text -> text + "jvm-options: -XX:+NoSuchOption\n");
+      assertThat(shell.fails("apply"))
+          .contains("Unrecognized VM option", "running again on lyon-1");
+      shell.works("destroy", "--yes");
+      assertThat(host.run("docker ps -aq; docker images -q")).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.relais.systemtests.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.protocol.Packet;
+import io.relais.testkit.MqttSocket;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// A publisher with up to 2,000 QoS 1 messages a second, and a persistent subscriber. Each moves to
+/// the next node when it loses its connection.
+///
+/// Owner: its two threads.
+final class Traffic implements AutoCloseable {
+  static final String USER = "device";
+  static final String PASSWORD = "a password of devices";
+  private static final int WINDOW = 200;
+  private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final List<String> addresses;
+  private final BitSet received = new BitSet(); // under its own lock
+  private final AtomicInteger acknowledged = new AtomicInteger();
+  private final AtomicLong longestGapNanos = new AtomicLong();
+  private final long begun;
+  private volatile boolean closed;
+
+  Traffic(List<String> addresses) {
+    this.addresses = addresses;
+    try (MqttSocket first = connect(0, "subscriber")) {
+      first.subscribe("load", 1).disconnect();
+    }
+    begun = System.nanoTime();
+    Thread.ofPlatform().daemon().start(() -> keep("subscriber", 0, this::receive));
+    Thread.ofPlatform().daemon().start(() -> keep("publisher", 1, this::publish));
+  }
+
+  private MqttSocket connect(int node, String id) {
+    MqttSocket client = Shell.open(addresses.get(node % addresses.size()));
+    try {
+      client.connect(id, how -> how.persistent().username(USER).password(PASSWORD));
+    } catch (AssertionError refused) {
+      client.close();
+      throw refused;
+    }
+    return client;
+  }
+
+  private void keep(String id, int first, Consumer<MqttSocket> work) {
+    long served = System.nanoTime();
+    for (int node = first; !closed; node++) {
+      try (MqttSocket client = connect(node, id)) {
+        while (!closed) {
+          work.accept(client);
+          longestGapNanos.accumulateAndGet(System.nanoTime() - served, Math::max);
+          served = System.nanoTime();
+        }
+      } catch (AssertionError | UncheckedIOException lostConnection) {
+        LockSupport.parkNanos(WINDOW_NANOS);
+      }
+    }
+  }
+
+  private void publish(MqttSocket client) {
+    int from = acknowledged.get();
+    LockSupport.parkNanos(begun + from / WINDOW * WINDOW_NANOS - System.nanoTime());
+    client.sendTogether(
+        IntStream.range(0, WINDOW)
+            .mapToObj(i -> MqttSocket.publishing("load", "" + (from + i), 1, i + 1))
+            .toArray(Packet[]::new));
+    for (int i = 0; i < WINDOW; i++) {
+      assertThat(client.expect(Packet.Puback.class).reason().isError()).isFalse();
+    }
+    acknowledged.addAndGet(WINDOW);
+  }
+
+  private void receive(MqttSocket client) {
+    Packet.Publish message = client.expectPublish();
+    synchronized (received) {
+      received.set(Integer.parseInt(MqttSocket.text(message)));
+    }
+    client.sendPuback(message.packetId());
+  }
+
+  /// Waits for all messages that were acknowledged so far, and one more.
+  void hasLostNothing() {
+    int all = acknowledged.get();
+    System.out.printf(
+        "%d messages, %d a second; the longest gap in service was %d ms%n",
+        all,
+        all * 1_000_000_000L / (System.nanoTime() - begun),
+        TimeUnit.NANOSECONDS.toMillis(longestGapNanos.get()));
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(
+            () -> {
+              synchronized (received) {
+                assertThat(received.nextClearBit(0))
+                    .as("the first missing message")
+                    .isGreaterThan(all);
+              }
+            });
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}
