@@ -19,7 +19,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ObjectReader;
 
 /// The nodes of the cluster, for operators. Each node answers questions about itself. How far it is
@@ -46,8 +45,7 @@ final class Members implements Pulse.Watcher {
   }
 
   /// A newer node may send more fields.
-  private static final ObjectReader READER =
-      Json.MAPPER.readerFor(Told.class).without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+  private static final ObjectReader READER = Questions.READER.forType(Told.class);
 
   private final Administration broker;
   private final String version;

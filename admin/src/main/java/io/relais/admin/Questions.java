@@ -36,9 +36,13 @@ final class Questions {
   /// The same if they have work to do.
   static final Duration PATIENTLY = Duration.ofSeconds(3);
 
-  /// A newer node may send more fields.
+  /// A newer node may send more fields, and an older one fewer.
   static final ObjectReader READER =
-      Json.MAPPER.reader().without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+      Json.MAPPER
+          .reader()
+          .without(
+              DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+              DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
 
   /// Replaces [#BRIEFLY] for a node that was too late last time and has not answered since.
   /// Otherwise a node that hangs would slow down every call.

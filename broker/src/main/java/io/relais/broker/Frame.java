@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
+import org.jspecify.annotations.Nullable;
 
 /// The kinds of frames that nodes send each other on their direct links. The first byte of a frame
 /// is the position of its kind in this list, so add new ones at the end.
@@ -41,12 +42,9 @@ enum Frame {
     return reused.clear().u1(ordinal());
   }
 
-  static Frame read(ByteReader frame) {
+  /// @return null for a kind that a later version has added
+  static @Nullable Frame read(ByteReader frame) {
     int kind = frame.u1();
-    if (kind >= ALL.length) {
-      throw new IllegalArgumentException(
-          "Another node sent a frame of kind %d, which this version does not know".formatted(kind));
-    }
-    return ALL[kind];
+    return kind < ALL.length ? ALL[kind] : null;
   }
 }

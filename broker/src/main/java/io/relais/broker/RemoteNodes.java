@@ -232,6 +232,7 @@ final class RemoteNodes implements Bus.Receiver {
       case REACHED -> node(node).entrusted.onReached(reader.u8());
       case AFTER -> awaitLog(node(node), reader.u8());
       case MESSAGES -> deliver(frame);
+      case null -> {} // within a format, a later version adds only frames that are safe to ignore
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.cluster.peer.Bus;
 import io.relais.storage.table.ByteReader;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -47,7 +48,7 @@ class LeaseTest {
     void carryTo(Node other) {
       while (!sent.isEmpty()) {
         var frame = new ByteReader(sent.remove());
-        other.barrier.received("other", Frame.read(frame), frame);
+        other.barrier.received("other", Objects.requireNonNull(Frame.read(frame)), frame);
       }
     }
   }

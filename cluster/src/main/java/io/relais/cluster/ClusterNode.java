@@ -212,7 +212,13 @@ public final class ClusterNode {
 
   /// Waits until a majority has about the same time as this node. A clock that is far ahead would
   /// make sessions and messages expire on all nodes. While a node runs, its clock does not matter.
+  ///
+  /// Only compatible nodes count. So a node of the wrong version never opens its log, and cannot be
+  /// elected and write entries that would stop the others.
   private void awaitSameTime() throws InterruptedException {
+    if (members.roster().names().size() == 2) {
+      peers.presentNow(); // this node may go on alone, but not before it has asked the other
+    }
     while (!hasSameTime()) {
       TimeUnit.MILLISECONDS.sleep(LOOKS_EACH_MILLIS);
     }
@@ -227,7 +233,8 @@ public final class ClusterNode {
     boolean counts =
         last.getValue().since() == 0
             || last.getKey().equals(settings.node())
-            || present.containsKey(last.getKey());
+            || present.containsKey(last.getKey())
+            || peers.incompatible().containsKey(last.getKey());
     long same = 1 + present.values().stream().filter(Presence::hasSameTime).count();
     return 2 * same > seats.size() - (counts ? 0 : 1);
   }
@@ -341,7 +348,12 @@ public final class ClusterNode {
 
   private StartWatch.Situation situation() {
     return new StartWatch.Situation(
-        members.membership(), search.waitsFor(), hasLeader(), peers.present());
+        members.membership(),
+        search.waitsFor(),
+        hasLeader(),
+        peers.present(),
+        peers.incompatible(),
+        members.roster().names().size());
   }
 
   /// Answers requests of other nodes.

@@ -1,5 +1,6 @@
 package io.relais.cluster;
 
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.CommandCodec;
 import io.relais.storage.table.ByteReader;
@@ -15,8 +16,6 @@ import java.util.List;
 /// @param wallMillis the system time of that node
 record LogEntry(
     Command.BeginBatch begin, long logTimeMillis, long wallMillis, List<Command> commands) {
-  /// The first byte of an entry.
-  private static final int FORMAT = 1;
 
   /// The log takes a little more.
   static final int BYTES_MAX = 31 << 20;
@@ -24,19 +23,19 @@ record LogEntry(
   /// Begins to write one. Its commands follow.
   static ByteWriter begin(Command.BeginBatch begin, long logTimeMillis, long wallMillis) {
     var to = new ByteWriter(1024);
-    to.u1(FORMAT).u8(logTimeMillis).u8(wallMillis);
+    to.u1(ClusterFormats.OWN.written()).u8(logTimeMillis).u8(wallMillis);
     CommandCodec.write(to, begin);
     return to;
   }
 
-  /// @throws StoreFailure if the entry is damaged, or from a newer version of Relais
+  /// @throws StoreFailure if the entry is damaged, or has a format that this build cannot read
   static LogEntry read(byte[] bytes) {
     var from = new ByteReader(bytes);
     int format = from.u1();
-    if (format != FORMAT) {
+    if (!ClusterFormats.OWN.reads(format)) {
       throw new StoreFailure(
-          "An entry for the cluster's log has the format %d, and this version knows %d: update this node"
-              .formatted(format, FORMAT));
+          "An entry for the cluster's log has the format %d, but this node %s. Run the same version of Relais as on the other nodes"
+              .formatted(format, ClusterFormats.OWN));
     }
     long logTimeMillis = from.u8();
     long wallMillis = from.u8();

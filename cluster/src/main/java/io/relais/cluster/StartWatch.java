@@ -34,8 +34,15 @@ final class StartWatch {
   /// @param search why it has not found one
   /// @param hasLeader whether the cluster has a leader
   /// @param others the nodes that answer
+  /// @param incompatible the members whose version does not fit, each with a message
+  /// @param members the number of members
   record Situation(
-      @Nullable Membership own, String search, boolean hasLeader, Map<String, Presence> others) {}
+      @Nullable Membership own,
+      String search,
+      boolean hasLeader,
+      Map<String, Presence> others,
+      Map<String, String> incompatible,
+      int members) {}
 
   private final ClusterSettings settings;
   private final Supplier<Situation> now;
@@ -70,7 +77,9 @@ final class StartWatch {
     }
     Situation situation = now.get();
     Membership own = situation.own;
-    if (own != null) {
+    if (2 * situation.incompatible.size() > situation.members) {
+      refusal = new IOException(situation.incompatible.values().iterator().next());
+    } else if (own != null) {
       refusal = refusal(own, situation.others);
     }
     if (refusal != null) {
@@ -102,6 +111,11 @@ final class StartWatch {
   }
 
   private void log(Situation situation) {
+    if (!situation.hasLeader && !situation.incompatible.isEmpty()) {
+      LOG.warn(
+          "These nodes count as not running, because their version is incompatible: {}",
+          situation.incompatible.keySet());
+    }
     Membership own = situation.own;
     if (own == null) {
       LOG.info(situation.search);

@@ -8,7 +8,11 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.StoreFailure;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,10 +32,11 @@ class CommandCodecTest {
         new Command.NodeUp("n1", 3),
         new Command.NodeGone("n1"),
         new Command.Disown("n1", Long.MAX_VALUE, List.of("a", "b")),
-        new Command.SetLimits(StoreLimits.defaults()),
+        new Command.SetLimits(new StoreLimits(1, 2, true, 3, 4, 5, 6, 7)),
         new Command.Claim("c", "n1", 3, true, false, Command.NEVER, 65_535, null),
         new Command.Claim("c", "n1", 3, false, true, 0, 1, new Command.StoredWill(MESSAGE, 5, -1)),
         new Command.LeaveSession("c", 9, Command.Parting.BY_SERVER, -1, 12),
+        new Command.LeaveSession("c", 9, Command.Parting.LOST, 5, 12),
         new Command.EndSession("c"),
         new Command.Subscribe("c", 9, List.of(subscription)),
         new Command.Unsubscribe("c", 9, List.of(filter)),
@@ -123,5 +128,41 @@ class CommandCodecTest {
     assertThatThrownBy(() -> CommandCodec.read(new ByteReader(bytes.copy())))
         .isInstanceOf(StoreFailure.class)
         .hasMessageContaining(why);
+  }
+
+  @Test
+  void the_bytes_of_a_format_never_change() throws Exception {
+    List<String> lines =
+        new ArrayList<>(List.of("# checkpoints have the store format " + DataDirectory.FORMAT));
+    for (Command command : examples()) {
+      var bytes = new ByteWriter(64);
+      CommandCodec.write(bytes, command);
+      lines.add(HexFormat.of().formatHex(bytes.copy()));
+    }
+    Path actual = Files.write(Path.of("target/commands.txt"), lines);
+
+    assertThat(actual)
+        .as("Other bytes need a new format: see 'Rolling upgrades' in CONTRIBUTING.md")
+        .hasSameTextualContentAs(recorded(ClusterFormats.OWN.written()));
+  }
+
+  @Test
+  void the_commands_of_all_announced_formats_can_be_read() throws Exception {
+    for (int format = ClusterFormats.OWN.oldest();
+        format <= ClusterFormats.OWN.newest();
+        format++) {
+      List<String> lines = Files.readAllLines(recorded(format));
+      for (String line : lines.subList(1, lines.size())) {
+        var from = new ByteReader(HexFormat.of().parseHex(line));
+
+        Command command = CommandCodec.read(from);
+
+        assertThat(from.isAtEnd()).as("format %d: %s", format, command).isTrue();
+      }
+    }
+  }
+
+  private static Path recorded(int format) {
+    return Path.of("src/test/resources/commands-" + format + ".txt");
   }
 }

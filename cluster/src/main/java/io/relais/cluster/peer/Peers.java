@@ -1,5 +1,6 @@
 package io.relais.cluster.peer;
 
+import io.relais.storage.ClusterFormats;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// after [#STUCK_NANOS].
 public final class Peers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
-  private static final int MAGIC = 0x52_4C_43_32; // RLC2
+  private static final int MAGIC = 0x52_4C_43_33; // RLC3. It stays the same in all formats
   private static final int STRANGERS_MAX = 64;
   private static final int BACKLOG = 1_000; // so that a flood does not keep nodes out
   private static final int NAME_BYTES_MAX = 1_000;
@@ -98,7 +99,8 @@ public final class Peers implements AutoCloseable {
     void releaseCheckpoint(Path held) throws IOException;
   }
 
-  private enum Request {
+  /// Sent as its position in this list, so add new ones at the end.
+  enum Request {
     PRESENCE(STRANGERS_MAX),
     ENTRY(1),
     CHANGE(8),
@@ -169,6 +171,7 @@ public final class Peers implements AutoCloseable {
   private final Guests guests = new Guests();
   private volatile Supplier<String> about = () -> "";
   private final Map<String, Presence> present = new ConcurrentHashMap<>();
+  private final Map<String, String> incompatible = new ConcurrentHashMap<>();
   private volatile boolean closed;
   private volatile long warnedNanos = System.nanoTime() - WARNS_EACH_NANOS;
 
@@ -245,6 +248,14 @@ public final class Peers implements AutoCloseable {
     return Map.copyOf(present);
   }
 
+  /// The members that answered last time with a format that does not fit, each with a message. They
+  /// are not [#present].
+  public Map<String, String> incompatible() {
+    Map<String, String> members = new TreeMap<>(incompatible);
+    members.keySet().retainAll(addresses.keySet());
+    return members;
+  }
+
   /// Like [#present], but asks all nodes now. This takes a second or two if one is silent.
   public Map<String, Presence> presentNow() {
     Map<String, Presence> now = new ConcurrentHashMap<>(); // older answers cannot overwrite these
@@ -294,6 +305,7 @@ public final class Peers implements AutoCloseable {
   private Optional<Presence> check(String other) {
     try {
       Presence presence = presenceAt(address(other));
+      incompatible.remove(other);
       if (!presence.node().equals(other)) {
         warn("The node at the address of '{}' is named '{}' (node.id)", other, presence.node());
         present.remove(other);
@@ -308,6 +320,7 @@ public final class Peers implements AutoCloseable {
       return Optional.of(presence);
     } catch (IOException e) {
       LOG.trace("{} does not answer: {}", other, e.toString());
+      incompatible.compute(other, (_, _) -> e instanceof IncompatibleNode ? e.getMessage() : null);
       present.remove(other);
       return Optional.empty();
     }
@@ -337,7 +350,11 @@ public final class Peers implements AutoCloseable {
     try (link.socket) {
       link.socket.setSoTimeout(CHECK_MILLIS);
       link.out.flush();
+      IncompatibleNode.check(Roster.written(address), ClusterFormats.read(link.in));
       return Presence.read(link.in);
+    } catch (IncompatibleNode e) {
+      warn("{}", e.getMessage());
+      throw e;
     }
   }
 
@@ -474,6 +491,7 @@ public final class Peers implements AutoCloseable {
       socket.connect(resolve(address), CONNECT_MILLIS);
       var link = new Link(socket, tls, true);
       link.out.writeInt(MAGIC);
+      ClusterFormats.OWN.write(link.out);
       link.out.writeUTF(node);
       link.out.writeUTF(duties.presence().cluster());
       link.out.writeByte(request.ordinal());
@@ -512,13 +530,21 @@ public final class Peers implements AutoCloseable {
         warn("{} is no node of this version of Relais", socket.getRemoteSocketAddress());
         return;
       }
+      ClusterFormats formats = ClusterFormats.read(link.in);
       String other = link.readName();
       String cluster = link.readName();
       int kind = link.in.readUnsignedByte();
       if (kind == Request.PRESENCE.ordinal()) { // also for nodes that are configured wrongly
+        ClusterFormats.OWN.write(link.out);
         duties.presence().write(link.out);
         link.out.flush();
-      } else if (kind >= Request.values().length || !link.readName().equals(node)) {
+        IncompatibleNode.check(other, formats);
+        return;
+      }
+      IncompatibleNode.check(other, formats);
+      if (kind >= Request.values().length) {
+        LOG.debug("The node '{}' sent a request of a later version: {}", other, kind);
+      } else if (!link.readName().equals(node)) {
         warn("A request of the node '{}' is not meant for this node", other);
       } else if (!cluster.equals(duties.presence().cluster())) {
         if (!duties.presence().cluster().isEmpty()) { // else this node is about to join
@@ -533,6 +559,8 @@ public final class Peers implements AutoCloseable {
         guests.enter(socket, kind(other, request), request.connectionsMax);
         answer(other, request, link);
       }
+    } catch (IncompatibleNode e) {
+      warn("{}", e.getMessage());
     } catch (SSLException e) {
       warn(
           "A node at {} cannot talk to this one. Unless it has just stopped, their certificates (cluster.tls) are of different authorities, or one of them does not use TLS: {}",

@@ -4,7 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/// What a node tells about itself to any node that asks.
+/// What a node tells about itself to any node that asks. A later version may add fields at the end.
 ///
 /// @param cluster the id of its cluster. Empty: it has none yet
 /// @param hasLeader whether it knows a leader of that cluster

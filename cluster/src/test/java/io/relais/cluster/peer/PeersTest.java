@@ -1,10 +1,16 @@
 package io.relais.cluster.peer;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.relais.cluster.peer.Peers.Link;
+import io.relais.storage.ClusterFormats;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,6 +22,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -26,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /// What strangers can do at the port of a node.
 class PeersTest {
-  private static final int MAGIC = 0x52_4C_43_32;
+  private static final int MAGIC = 0x52_4C_43_33;
   private static final int ENTRY = 1;
 
   private final BlockingQueue<byte[]> entries = new LinkedBlockingQueue<>();
@@ -81,10 +88,15 @@ class PeersTest {
   }
 
   private DataOutputStream connect() throws IOException {
+    return connect(ClusterFormats.OWN);
+  }
+
+  private DataOutputStream connect(ClusterFormats formats) throws IOException {
     var socket = new Socket(own.getAddress(), own.getPort());
     strangers.add(socket);
     var out = new DataOutputStream(socket.getOutputStream());
     out.writeInt(MAGIC);
+    formats.write(out);
     return out;
   }
 
@@ -159,5 +171,69 @@ class PeersTest {
       assertThat(thread.getCurrentThreadAllocatedBytes() - before).isLessThan(10 << 20);
       link.socket.close();
     }
+  }
+
+  /// If this fails, read "Rolling upgrades" in CONTRIBUTING.md before you change it.
+  @Test
+  void the_greeting_of_format_1_never_changes() throws IOException {
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      server.setSoTimeout(60_000);
+      node.setMembers(Map.of("n3", (InetSocketAddress) server.getLocalSocketAddress()));
+
+      try (Socket asking = server.accept()) {
+        assertThat(HexFormat.of().formatHex(asking.getInputStream().readAllBytes()))
+            .isEqualTo("524c4333" + "010101" + "00026e31" + "0000" + "00");
+      }
+    }
+    assertThat(Peers.Request.values())
+        .extracting(Enum::name)
+        .startsWith(
+            "PRESENCE", "ENTRY", "CHANGE", "CHECKPOINT", "ABOUT", "BUS", "QUESTION", "ROSTER");
+    assertThat(Peers.Change.values())
+        .extracting(Enum::name)
+        .contains("RESIGN", "JOIN", "REMOVE", "TRANSFER", "DRAIN", "RESUME");
+  }
+
+  /// If this fails, read "Rolling upgrades" in CONTRIBUTING.md before you change it.
+  @Test
+  void the_presence_of_format_1_never_changes_but_may_grow() throws IOException {
+    Roster roster = new Roster(6, Map.of()).with("n1", InetSocketAddress.createUnresolved("h", 9));
+    var presence =
+        new Presence("n1", Presence.Standing.MEMBER, "c", true, false, roster, true, "h:1", 0);
+    String recorded = "\0\2n1\0\6MEMBER\0\1c\1\0\0\n7\nn1 h 9 7\1\0\3h:1";
+    var bytes = new ByteArrayOutputStream();
+
+    presence.write(new DataOutputStream(bytes));
+    Presence read =
+        Presence.read(
+            new DataInputStream(
+                new ByteArrayInputStream(
+                    (recorded + "\0".repeat(Long.BYTES) + "a later field").getBytes(ISO_8859_1))));
+
+    assertThat(bytes.toString(ISO_8859_1)).startsWith(recorded);
+    assertThat(read)
+        .usingRecursiveComparison()
+        .ignoringFields("clockAheadMillis")
+        .isEqualTo(presence);
+  }
+
+  @Test
+  void only_a_node_whose_format_fits_can_send_entries() throws Exception {
+    sendEntry(new ClusterFormats(99, 1, 99), 1);
+    assertThat(isClosed(strangers.getFirst(), 60_000)).isTrue();
+    sendEntry(new ClusterFormats(ClusterFormats.OWN.written(), 1, 99), 2);
+
+    assertThat(entries.poll(60, TimeUnit.SECONDS)).containsExactly(2);
+  }
+
+  private void sendEntry(ClusterFormats formats, int content) throws IOException {
+    var out = new DataOutputStream(new BufferedOutputStream(connect(formats)));
+    out.writeUTF("n2");
+    out.writeUTF("");
+    out.writeByte(ENTRY);
+    out.writeUTF("n1");
+    out.writeInt(1);
+    out.writeByte(content);
+    out.flush();
   }
 }

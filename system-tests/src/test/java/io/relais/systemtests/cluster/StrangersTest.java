@@ -3,6 +3,7 @@ package io.relais.systemtests.cluster;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.storage.ClusterFormats;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.ServerProcess;
 import java.io.DataInputStream;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Without TLS, anybody on the same machine can claim to be a node.
 class StrangersTest {
-  private static final int MAGIC = 0x52_4C_43_32;
+  private static final int MAGIC = 0x52_4C_43_33;
   private static final int PRESENCE = 0;
   private static final int ENTRY = 1;
 
@@ -27,6 +28,7 @@ class StrangersTest {
     socket.setSoTimeout(10_000);
     var out = new DataOutputStream(socket.getOutputStream());
     out.writeInt(MAGIC);
+    ClusterFormats.OWN.write(out);
     out.writeUTF("n1");
     out.writeUTF(cluster);
     out.writeByte(request);
@@ -36,6 +38,7 @@ class StrangersTest {
   private String cluster() throws IOException {
     try (Socket socket = open("", PRESENCE)) {
       var in = new DataInputStream(socket.getInputStream());
+      ClusterFormats.read(in);
       in.readUTF(); // its name
       in.readUTF(); // its standing
       return in.readUTF();

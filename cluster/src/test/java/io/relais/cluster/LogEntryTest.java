@@ -1,0 +1,26 @@
+package io.relais.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.storage.Command;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+class LogEntryTest {
+  private final byte[] entry = LogEntry.begin(new Command.BeginBatch("n1", 3, 12), 4, 5).copy();
+
+  /// If this fails, read "Rolling upgrades" in CONTRIBUTING.md before you change it.
+  @Test
+  void the_head_of_format_1_never_changes() {
+    assertThat(HexFormat.of().formatHex(entry))
+        .isEqualTo("01" + "0000000000000004" + "0000000000000005" + "1d026e31030c");
+  }
+
+  @Test
+  void an_unknown_format_is_refused() {
+    entry[0] = 99;
+
+    assertThatThrownBy(() -> LogEntry.read(entry)).hasMessageContaining("has the format 99");
+  }
+}

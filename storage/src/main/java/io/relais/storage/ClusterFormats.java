@@ -1,0 +1,42 @@
+package io.relais.storage;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+
+/// The formats that a build of Relais knows. One number covers everything that nodes exchange: log
+/// entries with their commands, checkpoints, requests, frames and questions. CONTRIBUTING.md says
+/// when it must change.
+///
+/// @param written the format that the node sends
+/// @param oldest the first format that it can read
+/// @param newest the last format that it can read
+public record ClusterFormats(int written, int oldest, int newest) {
+  public static final ClusterFormats OWN = new ClusterFormats(1, 1, 1);
+
+  /// Two nodes work together if each can read what the other writes.
+  public boolean worksWith(ClusterFormats other) {
+    return reads(other.written) && other.reads(written);
+  }
+
+  public boolean reads(int format) {
+    return oldest <= format && format <= newest;
+  }
+
+  /// These bytes are the same in all formats.
+  public void write(DataOutput out) throws IOException {
+    out.writeByte(written);
+    out.writeByte(oldest);
+    out.writeByte(newest);
+  }
+
+  public static ClusterFormats read(DataInput in) throws IOException {
+    return new ClusterFormats(in.readUnsignedByte(), in.readUnsignedByte(), in.readUnsignedByte());
+  }
+
+  @Override
+  public String toString() {
+    return "writes cluster format %d and reads %s"
+        .formatted(written, oldest == newest ? "only " + oldest : oldest + " to " + newest);
+  }
+}
