@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the caller that started it, who must close it. Limits: those of [WebServer] and [Front].
 public final class AdminServer implements AutoCloseable {
   private static final int PASSWORD_BYTES = 18;
-  private static final String PASSWORD_FILE = "admin-password";
+  public static final String PASSWORD_FILE = "admin-password";
 
   private final WebServer server;
   private final @Nullable ServerTls tls;

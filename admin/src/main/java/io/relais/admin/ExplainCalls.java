@@ -12,6 +12,7 @@ import io.relais.broker.Administration;
 import io.relais.broker.access.Ban;
 import io.relais.broker.access.BuiltInUsers;
 import io.relais.broker.access.Client;
+import io.relais.broker.access.Loopback;
 import io.relais.broker.access.Rule;
 import io.relais.broker.access.Rules;
 import io.relais.broker.rewrite.Rewrites;
@@ -156,7 +157,7 @@ final class ExplainCalls {
     if (text == null) {
       return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     }
-    InetAddress literal = io.relais.broker.access.Loopback.literal(text);
+    InetAddress literal = Loopback.literal(text);
     if (literal == null) {
       throw Failure.invalid("address", "is '" + text + "', but must be an IPv4 or IPv6 address");
     }
@@ -444,7 +445,8 @@ final class ExplainCalls {
       return new Explanation("denied", steps);
     }
     String username = users.isConfigured() ? asked.username() : null;
-    if (!isLetIn(listener, username, steps)) {
+    boolean isLocal = asked.address() != null && Loopback.isAddress(address(asked.address()));
+    if (!isLetIn(listener, username, isLocal, steps)) {
       return new Explanation("denied", steps);
     }
     String given = asked.clientId();
@@ -461,9 +463,10 @@ final class ExplainCalls {
   }
 
   /// @param username null: it does not count
-  private boolean isLetIn(Listener listener, @Nullable String username, List<Step> steps) {
+  private boolean isLetIn(
+      Listener listener, @Nullable String username, boolean isLocal, List<Step> steps) {
     if (username == null) {
-      return isLetInWithoutName(listener, steps);
+      return isLetInWithoutName(listener, isLocal, steps);
     }
     boolean known =
         users.namesInFile().contains(username)
@@ -478,12 +481,12 @@ final class ExplainCalls {
     return known;
   }
 
-  private boolean isLetInWithoutName(Listener listener, List<Step> steps) {
+  private boolean isLetInWithoutName(Listener listener, boolean isLocal, List<Step> steps) {
     String why =
         users.isConfigured()
             ? "the client gives no user name"
             : "there are no users, so Relais ignores user names and passwords";
-    boolean allowed = listener.allowAnonymous();
+    boolean allowed = isLocal ? listener.allowLocalAnonymous() : listener.allowAnonymous();
     steps.add(
         new Step(
             "authentication",
@@ -491,6 +494,7 @@ final class ExplainCalls {
             why
                 + (allowed
                     ? ", and the listener accepts anonymous clients"
+                        + (listener.allowAnonymous() ? "" : " from loopback")
                     : ", and the listener refuses anonymous clients (allow-anonymous: false)")));
     return allowed;
   }

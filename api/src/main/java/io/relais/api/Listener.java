@@ -5,6 +5,7 @@ package io.relais.api;
 /// @param transport `tcp`, `tls`, `websocket`, `secure-websocket` or `unix`
 /// @param bind as configured
 /// @param address with the port that it has
+/// @param allowLocalAnonymous whether clients on loopback need no user name
 /// @param connections that came by it and are open, also those whose client is not known yet
 public record Listener(
     String name,
@@ -12,5 +13,6 @@ public record Listener(
     String bind,
     String address,
     boolean allowAnonymous,
+    boolean allowLocalAnonymous,
     int connections,
     String node) {}

@@ -94,7 +94,7 @@ final class Admission {
     LOG.debug("{} is refused: {}", connection, why);
     trace().note("refused: " + why);
     loop.counters().increment(Counter.ofRefusedLogin(reason));
-    life().refuse(reason, reason == ReasonCode.SERVER_BUSY ? why : "the log-in was refused");
+    life().refuseLogin(reason, why);
   }
 
   /// @return whether the client was refused

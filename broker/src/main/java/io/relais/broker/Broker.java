@@ -14,6 +14,7 @@ import io.relais.broker.count.Drops;
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ListenerCounters;
 import io.relais.broker.listener.ListenerSettings;
+import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.listener.Sockets;
 import io.relais.broker.rate.Flapping;
 import io.relais.broker.rate.Rates;
@@ -112,6 +113,7 @@ public final class Broker implements AutoCloseable {
             rates,
             events,
             drops,
+            new RefusalLog(settings.logsRefusals()),
             new LiveRewrites(),
             system,
             new Watches(),
@@ -140,7 +142,8 @@ public final class Broker implements AutoCloseable {
             group,
             channel -> new Connection(services, loopOf(channel.eventLoop()), listener, channel),
             eventLoop -> loopOf(eventLoop).strangers(),
-            listenerCounters));
+            listenerCounters,
+            services.refusals()));
     listeners.add(listener);
     return listener;
   }
@@ -176,6 +179,7 @@ public final class Broker implements AutoCloseable {
     services = before.with(settings);
     before.flapping().change(settings.flapping());
     before.events().turn(settings.events());
+    before.refusals().turn(settings.logsRefusals());
     system.each(settings.sysIntervalSeconds());
   }
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param redirectTo the server that all clients are sent to; null: none
 /// @param redirectForGood whether clients should not come back
 /// @param events whether to publish `$events/...`
+/// @param logsRefusals whether to log why clients cannot connect
 /// @param flapping how often a client may connect
 public record BrokerSettings(
     int receiveMaximum,
@@ -44,6 +45,7 @@ public record BrokerSettings(
     @Nullable String redirectTo,
     boolean redirectForGood,
     boolean events,
+    boolean logsRefusals,
     FlappingLimits flapping) {
 
   /// The largest possible packet, including its fixed header.

@@ -298,7 +298,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         // Answer only if the client can read the answer, and never with success.
         int level = PacketDecoder.connectLevel(array, at, end);
         if (level < 0) {
-          life.closeNow(); // [MQTT-3.1.2-1]
+          life.closeStranger(); // [MQTT-3.1.2-1]
         } else {
           replies.onMalformedConnect(level);
           // Without an explanation, because the client may not accept such a large packet.

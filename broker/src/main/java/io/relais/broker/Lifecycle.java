@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.netty.channel.Channel;
+import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
 import io.relais.cluster.ClusterControl;
 import io.relais.protocol.Packet;
@@ -101,6 +102,33 @@ final class Lifecycle {
   /// Sends a negative CONNACK, if this MQTT version has one for the reason, and closes the
   /// connection. [MQTT-3.2.2-7]
   void refuse(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
+    logRefusal(reason, why);
+    sendRefusal(reason, why, properties);
+  }
+
+  /// @param why for the log. The client only learns that its login was refused
+  void refuseLogin(ReasonCode reason, String why) {
+    logRefusal(reason, why);
+    sendRefusal(
+        reason,
+        reason == ReasonCode.SERVER_BUSY ? why : "the log-in was refused",
+        Properties.builder());
+  }
+
+  /// The first bytes are not a CONNECT, so the client could not read an answer.
+  void closeStranger() {
+    logRefusal(ReasonCode.MALFORMED_PACKET, "it did not send an MQTT CONNECT");
+    closeNow();
+  }
+
+  private void logRefusal(ReasonCode reason, @Nullable String why) {
+    Client client = connection.admission().client();
+    services
+        .refusals()
+        .onConnect(connection.peer(), client == null ? null : client.clientId(), reason, why);
+  }
+
+  private void sendRefusal(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
     loop.counters().increment(Counter.REFUSED_CONNECTS);
     LOG.debug("{} is refused: {} ({})", connection, why, reason);
     // Without the will, because the client was never connected.

@@ -62,7 +62,7 @@ final class Opening {
         peer.address(),
         peer.certificate(),
         peer.listener().name(),
-        peer.listener().allowAnonymous());
+        peer.mayBeAnonymous());
   }
 
   // ---- limits

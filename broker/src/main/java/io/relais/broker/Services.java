@@ -4,6 +4,7 @@ import io.relais.broker.access.Authentication;
 import io.relais.broker.access.LiveBans;
 import io.relais.broker.access.LivePolicy;
 import io.relais.broker.count.Drops;
+import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.rate.Flapping;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.rewrite.LiveRewrites;
@@ -31,6 +32,7 @@ record Services(
     Rates rates,
     ClientEvents events,
     Drops drops,
+    RefusalLog refusals,
     LiveRewrites rewrites,
     SystemTopics system,
     Watches watches,
@@ -55,6 +57,7 @@ record Services(
         rates,
         events,
         drops,
+        refusals,
         rewrites,
         system,
         watches,

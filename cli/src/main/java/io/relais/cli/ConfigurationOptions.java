@@ -28,12 +28,18 @@ final class ConfigurationOptions {
       description = "Listen on this address, instead of the configured listeners. Repeatable.")
   List<String> listen = List.of();
 
+  @Option(
+      names = "--lan",
+      description =
+          "Serve MQTT, WebSocket and the dashboard on the local network. Other machines need a password. A file and other options override this.")
+  boolean lan;
+
   /// Whether none is given.
   boolean isEmpty() {
-    return file == null && set.isEmpty() && listen.isEmpty();
+    return file == null && set.isEmpty() && listen.isEmpty() && !lan;
   }
 
   Loaded load() {
-    return ConfigurationLoader.load(new Sources(file, System.getenv(), listen, set));
+    return ConfigurationLoader.load(new Sources(file, System.getenv(), listen, set, lan));
   }
 }

@@ -8,7 +8,6 @@ import io.relais.server.config.Transport;
 import io.relais.server.log.StderrLog;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.Security;
 import java.util.ArrayList;
@@ -67,9 +66,13 @@ final class StartCommand implements Callable<Integer> {
 
     PrintWriter out = spec.commandLine().getOut();
     out.println(readyMessage(node.serving(), node.api(), node.isApiSecure()));
-    out.println("Dashboard (open it on this machine): " + dashboard(node));
-    if (node.firstSignIn() != null) {
-      out.println(node.firstSignIn());
+    if (options.lan) {
+      LanGuide.print(node, out);
+    } else {
+      out.println("Dashboard (open it on this machine): " + dashboard(node));
+      if (node.firstSignIn() != null) {
+        out.println(node.firstSignIn());
+      }
     }
     out.flush();
     Systemd.notifyReady();
@@ -109,12 +112,11 @@ final class StartCommand implements Callable<Integer> {
   }
 
   private static String dashboard(Relais node) {
-    InetAddress at = node.api().getAddress();
-    String host = at.isAnyLocalAddress() ? "127.0.0.1" : at.getHostAddress();
-    return scheme(node.isApiSecure()) + new HostPort(host, node.api().getPort()) + "/";
+
+    return scheme(node.isApiSecure()) + LanGuide.local(node.api()) + "/";
   }
 
-  private static String scheme(boolean secure) {
+  static String scheme(boolean secure) {
     return secure ? "https://" : "http://";
   }
 

@@ -32,9 +32,12 @@ import io.relais.telemetry.Telemetry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -235,7 +238,8 @@ public final class Relais implements AutoCloseable {
   /// Warns that nobody can connect to a listener until there are users.
   private static void warnIfClosed(ListenerConfiguration listener) {
     TlsConfiguration tls = listener.tls();
-    if (!listener.allowAnonymous() && (tls == null || tls.usernameFrom() == UsernameFrom.NONE)) {
+    if (!listener.acceptsLocalAnonymous()
+        && (tls == null || tls.usernameFrom() == UsernameFrom.NONE)) {
       LOG.warn(
           "Nobody can connect to {} yet, because there are no users and anonymous clients are"
               + " refused. Add a user with `relais ctl users add`.",
@@ -301,6 +305,7 @@ public final class Relais implements AutoCloseable {
             ? new HostPort(internet.getAddress().getHostAddress(), internet.getPort()).toString()
             : listener.bind(),
         listener.allowAnonymous(),
+        listener.acceptsLocalAnonymous(),
         serving.connections(),
         node);
   }
@@ -317,6 +322,17 @@ public final class Relais implements AutoCloseable {
   /// contain a password. Null if somebody has signed in before.
   public @Nullable String firstSignIn() {
     return admin == null ? null : admin.firstSignIn();
+  }
+
+  /// The configuration, including what the API has changed.
+  public Configuration configuration() {
+    return Objects.requireNonNull(configuration).configuration();
+  }
+
+  /// The file with the generated first password of `admin`; null: there is none.
+  public @Nullable Path firstPasswordFile() {
+    Path file = configuration().data().resolve(AdminServer.PASSWORD_FILE).toAbsolutePath();
+    return configuration().store() == StoreKind.DISK && Files.exists(file) ? file : null;
   }
 
   /// Whether the API uses HTTPS.

@@ -74,6 +74,7 @@ final class Settings {
         redirect == null ? null : redirect.to().toString(),
         redirect != null && redirect.permanent(),
         mqtt.events(),
+        configuration.log().refusals(),
         new FlappingLimits(flapping.attempts(), flapping.window(), flapping.ban()));
   }
 
@@ -133,6 +134,7 @@ final class Settings {
         transport(listener.transport()),
         listener.bind(),
         listener.allowAnonymous(),
+        listener.acceptsLocalAnonymous(),
         listener.path(),
         listener.maxConnections(),
         listener.connectionRate(),

@@ -24,6 +24,11 @@ public final class Authentication {
   private static final Answer.Refuse BUSY =
       new Answer.Refuse(ReasonCode.SERVER_BUSY, "too many logins are waiting");
 
+  private static final Answer.Refuse NO_USERS =
+      new Answer.Refuse(
+          ReasonCode.NOT_AUTHORIZED,
+          "there are no users yet, and anonymous clients are not allowed (allow-anonymous: false)");
+
   /// A source with its counters.
   private record Link(AuthenticationSource source, LongAdder accepted, LongAdder refused) {
     Link(AuthenticationSource source) {
@@ -81,7 +86,8 @@ public final class Authentication {
     List<Link> asked = sources;
     if (asked.stream().noneMatch(one -> one.source.isConfigured())) {
       // Without any source, credentials are ignored, and all clients are anonymous.
-      reply.accept(client.anonymousAllowed() ? new Answer.Accept(null) : anonymousRefused());
+      Answer refusal = username == null ? anonymousRefused() : NO_USERS;
+      reply.accept(client.anonymousAllowed() ? new Answer.Accept(null) : refusal);
       return;
     }
     String address = client.network();

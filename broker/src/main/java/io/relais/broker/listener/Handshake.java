@@ -193,6 +193,7 @@ final class Handshake implements HeldMemory.Holder {
     }
     end();
     listener.counters().count(refusal);
+    listener.refusals().onHandshake(address, settings(), refusal);
     LOG.debug("listener {}: {} refused: {}", settings().name(), address, why);
     return true;
   }

@@ -47,6 +47,7 @@ public final class Listener implements AutoCloseable {
 
   private volatile ListenerSettings settings; // read once for each connection
   private final ListenerCounters counters;
+  private final RefusalLog refusals;
   private final Function<Channel, ChannelHandler> connectionHandler;
   private final Function<EventLoop, HeldMemory> strangers;
   private final AddressRanges trustedProxies;
@@ -66,9 +67,11 @@ public final class Listener implements AutoCloseable {
       EventLoopGroup loops,
       Function<Channel, ChannelHandler> connectionHandler,
       Function<EventLoop, HeldMemory> strangers,
-      ListenerCounters counters)
+      ListenerCounters counters,
+      RefusalLog refusals)
       throws IOException {
-    return new Listener(settings, acceptor, loops, connectionHandler, strangers, counters);
+    return new Listener(
+        settings, acceptor, loops, connectionHandler, strangers, counters, refusals);
   }
 
   /// Checks the files of a listener without opening it.
@@ -92,10 +95,12 @@ public final class Listener implements AutoCloseable {
       EventLoopGroup loops,
       Function<Channel, ChannelHandler> connectionHandler,
       Function<EventLoop, HeldMemory> strangers,
-      ListenerCounters counters)
+      ListenerCounters counters,
+      RefusalLog refusals)
       throws IOException {
     this.settings = settings;
     this.counters = counters;
+    this.refusals = refusals;
     this.connectionHandler = connectionHandler;
     this.strangers = strangers;
     this.trustedProxies = AddressRanges.parse(settings.trustedProxies());
@@ -229,6 +234,10 @@ public final class Listener implements AutoCloseable {
 
   ListenerCounters counters() {
     return counters;
+  }
+
+  RefusalLog refusals() {
+    return refusals;
   }
 
   HeldMemory strangers(EventLoop loop) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param transport how clients connect
 /// @param bind `host:port`, see [BindAddress], or the path of a Unix domain socket
 /// @param allowAnonymous whether clients need no user name
+/// @param allowLocalAnonymous the same for clients on loopback
 /// @param path the path for WebSocket. Ignored for other transports
 /// @param maximumConnections the number of open connections, at least 1
 /// @param connectionsPerSecond the number of new connections a second, which may all come at once;
@@ -30,6 +31,7 @@ public record ListenerSettings(
     Transport transport,
     String bind,
     boolean allowAnonymous,
+    boolean allowLocalAnonymous,
     String path,
     int maximumConnections,
     int connectionsPerSecond,
@@ -106,6 +108,7 @@ public record ListenerSettings(
             before.transport,
             before.bind,
             before.allowAnonymous,
+            before.allowLocalAnonymous,
             before.path,
             maximumConnections,
             connectionsPerSecond,

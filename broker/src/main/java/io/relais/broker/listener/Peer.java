@@ -2,6 +2,7 @@ package io.relais.broker.listener;
 
 import io.netty.util.AttributeKey;
 import io.relais.broker.access.CertificateName;
+import io.relais.broker.access.Loopback;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
@@ -31,5 +32,13 @@ public record Peer(
   /// The common name of the certificate; null if there is none.
   public @Nullable String commonName() {
     return CertificateName.COMMON_NAME.of(certificate);
+  }
+
+  /// Whether this client needs no user name.
+  public boolean mayBeAnonymous() {
+    return listener.allowAnonymous()
+        || (listener.allowLocalAnonymous()
+            && Loopback.isAddress(address)
+            && Loopback.isAddress(socketAddress));
   }
 }

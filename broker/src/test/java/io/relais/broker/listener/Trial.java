@@ -122,6 +122,7 @@ final class Trial implements AutoCloseable {
           transport,
           bind,
           true,
+          true,
           "/mqtt",
           maximumConnections,
           connectionsPerSecond,
@@ -152,7 +153,13 @@ final class Trial implements AutoCloseable {
     try {
       listener =
           Listener.bind(
-              options.settings(), loops, loops, _ -> new Echo(), _ -> strangers, counters);
+              options.settings(),
+              loops,
+              loops,
+              _ -> new Echo(),
+              _ -> strangers,
+              counters,
+              new RefusalLog(false));
     } catch (IOException e) {
       end(loops);
       throw e;

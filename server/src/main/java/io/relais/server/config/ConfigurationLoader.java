@@ -18,15 +18,39 @@ import tools.jackson.databind.JsonNode;
 public final class ConfigurationLoader {
   private static final long FILE_BYTES_MAX = 1 << 20;
 
+  /// The defaults of `--lan`. All other sources override them, also the API.
+  private static final Map<String, String> LAN =
+      Map.of(
+          "listeners.0.bind", "0.0.0.0:1883",
+          "listeners.0.allow-local-anonymous", "true",
+          "listeners.1.bind", "0.0.0.0:8083",
+          "listeners.1.allow-local-anonymous", "true",
+          "admin.bind", "0.0.0.0:18083",
+          "log.refusals", "true");
+
   private ConfigurationLoader() {}
 
   /// What to read. `listen` and `set` are as the options of `relais start` give them.
+  ///
+  /// @param lan whether to use the defaults for a home network
   public record Sources(
-      @Nullable Path file, Map<String, String> environment, List<String> listen, List<String> set) {
+      @Nullable Path file,
+      Map<String, String> environment,
+      List<String> listen,
+      List<String> set,
+      boolean lan) {
     public Sources {
       environment = Map.copyOf(environment);
       listen = List.copyOf(listen);
       set = List.copyOf(set);
+    }
+
+    public Sources(
+        @Nullable Path file,
+        Map<String, String> environment,
+        List<String> listen,
+        List<String> set) {
+      this(file, environment, listen, set, false);
     }
 
     public static Sources none() {
@@ -50,6 +74,9 @@ public final class ConfigurationLoader {
     List<String> warnings = new ArrayList<>();
     Value.Table table = defaultListeners();
     Overlay overlay = new Overlay(schema, table, problems);
+    if (sources.lan()) {
+      LAN.forEach(overlay::setDefault);
+    }
     overlay.stored(stored, warnings);
     if (sources.file() != null) {
       overlay.merge(read(sources.file(), problems));

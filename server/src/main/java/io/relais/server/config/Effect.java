@@ -52,7 +52,8 @@ public enum Effect {
           Map.entry("telemetry", NOW),
           Map.entry("telemetry.history.memory-bytes", RESTART),
           Map.entry("metrics.slow-subscribers", NOW),
-          Map.entry("log.level", NOW));
+          Map.entry("log.level", NOW),
+          Map.entry("log.refusals", NOW));
 
   /// @param key without the indexes of lists
   static Effect of(String key) {

@@ -17,6 +17,11 @@ public record ListenerConfiguration(
                 "true on loopback addresses and unix sockets without the PROXY protocol, else"
                     + " false")
         boolean allowAnonymous,
+    @Key(
+            value =
+                "Accepts clients without a user name from loopback, even if `allow-anonymous` is false. Has no effect with `proxy-protocol`. `--lan` turns this on.",
+            standard = "false")
+        boolean allowLocalAnonymous,
     @Key(value = "URL path, for WebSocket transports.", derived = "/mqtt for WebSocket transports")
         String path,
     @Key(
@@ -140,6 +145,11 @@ public record ListenerConfiguration(
   /// The address of any transport but `unix`.
   public HostPort hostPort() {
     return HostPort.parse(bind);
+  }
+
+  /// Whether clients that connect over loopback need no user name.
+  public boolean acceptsLocalAnonymous() {
+    return allowAnonymous || (allowLocalAnonymous && !proxyProtocol);
   }
 
   /// Whether only this machine can reach it.

@@ -176,6 +176,10 @@ final class Overlay {
     }
   }
 
+  void setDefault(String key, String value) {
+    put(List.of(key.split("\\.")), value, new Origin.Standard());
+  }
+
   /// One `KEY=VALUE` of `--set`.
   void set(String assignment) {
     int equals = assignment.indexOf('=');

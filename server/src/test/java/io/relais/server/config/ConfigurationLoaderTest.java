@@ -36,6 +36,7 @@ class ConfigurationLoaderTest {
                 "127.0.0.1:1883",
                 Transport.TCP,
                 true,
+                false,
                 "",
                 1_000_000,
                 0,
@@ -87,7 +88,7 @@ class ConfigurationLoaderTest {
                 List.of()));
     assertThat(c.threads().loops())
         .isEqualTo(Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
-    assertThat(c.log()).isEqualTo(new LogConfiguration(LogLevel.INFO));
+    assertThat(c.log()).isEqualTo(new LogConfiguration(LogLevel.INFO, false));
     assertThat(loaded.warnings()).isEmpty();
     assertThat(loaded.settings()).allMatch(setting -> setting.origin() instanceof Origin.Standard);
   }
@@ -260,6 +261,7 @@ class ConfigurationLoaderTest {
                 "[::]:8884",
                 Transport.SECURE_WEBSOCKET,
                 true,
+                false,
                 "/ws",
                 10,
                 20,
@@ -281,6 +283,7 @@ class ConfigurationLoaderTest {
                 "/run/relais.sock",
                 Transport.UNIX,
                 true,
+                false,
                 "",
                 1_000_000,
                 0,
@@ -955,5 +958,43 @@ class ConfigurationLoaderTest {
                 .getFirst()
                 .headers())
         .containsExactly(new WebhookHeaderConfiguration("X-Key", "another", null));
+  }
+
+  @Test
+  void lan_opens_all_ports_but_not_for_anonymous_devices() {
+    Configuration c =
+        ConfigurationLoader.load(new Sources(null, Map.of(), List.of(), List.of(), true))
+            .configuration();
+
+    assertThat(c.listeners())
+        .noneMatch(ListenerConfiguration::allowAnonymous)
+        .allMatch(ListenerConfiguration::acceptsLocalAnonymous)
+        .extracting(ListenerConfiguration::name)
+        .containsExactly("tcp://0.0.0.0:1883", "websocket://0.0.0.0:8083/mqtt");
+    assertThat(c.admin().bind()).hasToString("0.0.0.0:18083");
+    assertThat(c.log().refusals()).isTrue();
+  }
+
+  @Test
+  void a_file_and_options_override_lan(@TempDir Path home) throws IOException {
+    Path file = Files.writeString(home.resolve("lan.yaml"), "admin: {bind: '127.0.0.1:9'}");
+    var sources =
+        new Sources(file, Map.of(), List.of("0.0.0.0:7"), List.of("log.refusals=false"), true);
+
+    Configuration c = ConfigurationLoader.load(sources).configuration();
+
+    assertThat(c.listeners()).hasSize(1).noneMatch(ListenerConfiguration::acceptsLocalAnonymous);
+    assertThat(c.admin().bind()).hasToString("127.0.0.1:9");
+    assertThat(c.log().refusals()).isFalse();
+  }
+
+  @Test
+  void clients_of_a_proxy_are_never_local() {
+    var set = List.of("listeners.0.proxy-protocol=true", "listeners.0.trusted-proxies=127.0.0.1");
+
+    Configuration c =
+        ConfigurationLoader.load(new Sources(null, Map.of(), List.of(), set, true)).configuration();
+
+    assertThat(c.listeners().getFirst().acceptsLocalAnonymous()).isFalse();
   }
 }

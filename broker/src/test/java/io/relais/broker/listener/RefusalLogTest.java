@@ -1,0 +1,69 @@
+package io.relais.broker.listener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetSocketAddress;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RefusalLogTest {
+  private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+  private long nowNanos;
+  private RefusalLog log = new RefusalLog(true, () -> nowNanos, lines::add);
+
+  private void refuse(int host, String clientId) {
+    log.log(new InetSocketAddress("10.0.0." + host, 1), "lan", clientId, "why", "Advice.");
+  }
+
+  @Test
+  void a_device_that_keeps_trying_does_not_hide_others() throws InterruptedException {
+    for (int i = 0; i < 100; i++) {
+      refuse(1, "lamp-" + i);
+    }
+    refuse(2, "plug");
+
+    assertThat(lines.take()).isEqualTo("Refused 'lamp-0' from 10.0.0.1 on lan: why. Advice.");
+    assertThat(lines.take()).contains("'plug'");
+  }
+
+  @Test
+  void a_flood_is_cut_off_until_the_next_minute() throws InterruptedException {
+    for (int i = 0; i < 100; i++) {
+      refuse(i, "flood");
+    }
+    nowNanos += TimeUnit.MINUTES.toNanos(1);
+    refuse(1, "later");
+
+    for (int i = 0; i < RefusalLog.LINES_MAX; i++) {
+      assertThat(lines.take()).contains("'flood'");
+    }
+    assertThat(lines.take()).startsWith("More clients were refused");
+    assertThat(lines.take()).contains("'later'");
+  }
+
+  @Test
+  void a_client_id_cannot_control_the_terminal() throws InterruptedException {
+    refuse(1, "é\033[2J\n" + Character.toString(0x202E) + "x".repeat(1_000));
+
+    assertThat(lines.take()).startsWith("Refused 'é?[2J??x").hasSizeLessThan(150);
+  }
+
+  @Test
+  void a_stuck_terminal_does_not_hold_up_the_caller() throws InterruptedException {
+    var unstuck = new CompletableFuture<String>();
+    log = new RefusalLog(true, () -> nowNanos, line -> lines.add(unstuck.join() + line));
+
+    for (int i = 0; i < 100; i++) {
+      nowNanos += TimeUnit.MINUTES.toNanos(1);
+      refuse(1, "lamp");
+    }
+    unstuck.complete("");
+
+    assertThat(lines.take()).contains("'lamp'");
+  }
+}
