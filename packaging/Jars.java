@@ -120,6 +120,9 @@ final class Jars {
     files.put(JarFile.MANIFEST_NAME, text.toByteArray());
     write(home, "relais.jar", zip(files));
     write(home, "VERSION", files.get("io/relais/cli/version.txt"));
+    // A build may leave the dashboard out.
+    byte[] licenses = files.getOrDefault("io/relais/dashboard/web/licences.txt", new byte[0]);
+    write(home, "licenses/dashboard.txt", licenses);
   }
 
   private SortedMap<String, byte[]> read(Path jarOrFolder, Predicate<String> isWanted)

@@ -40,6 +40,7 @@ class LauncherTest {
       echo "[INFO] Building relais-protocol 0.1.0-SNAPSHOT             [2/10]"
       mkdir -p cli/target/lib
       touch cli/target/relais-cli-1.jar cli/target/lib/other.jar
+      echo other.jar > cli/target/dependencies
       exit "$(cat result)"
       """;
 
@@ -231,6 +232,18 @@ class LauncherTest {
     Files.writeString(repository.resolve("target/build.lock/pid"), Long.toString(gone.pid()));
 
     assertThat(launch(repository, "./relais", "x").code()).isEqualTo(7);
+  }
+
+  @Test
+  void relais_package_builds_and_passes_on_the_class_path_and_its_options()
+      throws IOException, InterruptedException {
+    jdk("new", "25.0.1");
+    script(repository.resolve("packaging/package"), "#!/bin/sh\necho \"$2 $4\"\n");
+
+    Ran ran = launch(repository, "./relais", "package", "--deb");
+
+    assertThat(ran.out())
+        .isEqualTo(repository + "/cli/target/lib/relais-cli-1.jar:other.jar --deb\n");
   }
 
   @Test

@@ -116,24 +116,25 @@ public final class RelaisProcess implements BrokerUnderTest {
         new ArrayList<>(
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                // As the launcher has them.
-                "-XX:+UseCompactObjectHeaders",
-                "-Xms32m",
-                "-Xmx1g",
-                "-XX:MinHeapFreeRatio=10",
-                "-XX:MaxHeapFreeRatio=30",
-                "-XX:-ShrinkHeapInSteps",
-                "-XX:MaxDirectMemorySize=512m",
-                "-ea",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow"));
+                "-ea"));
+    command.addAll(launcherOptions());
     command.addAll(NativeLibrary.options());
     command.addAll(jvmOptions);
     command.addAll(List.of("-cp", classPath(), "io.relais.cli.Main"));
     command.addAll(Arrays.asList(arguments));
     return command;
+  }
+
+  /// Without the system properties, which would turn off the checks of Netty.
+  private static List<String> launcherOptions() {
+    try {
+      return Files.readAllLines(Commands.inRepository("packaging/jvm.options")).stream()
+          .filter(line -> line.startsWith("-") && !line.startsWith("-D"))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// The class path of this JVM; Surefire hides it behind a manifest, but tells it.
