@@ -89,10 +89,7 @@ final class Deployment {
 
   void run(Path backups) throws IOException {
     steps.each(fleet.all, this::prepare);
-    if (fleet.all.stream().anyMatch(this::needsBackup) && Fleet.firstUp(fleet.all) != null) {
-      fleet.ensureKey();
-      fleet.backUp(backups);
-    }
+    backUp(backups);
     List<Installation> down = new ArrayList<>();
     Map<Installation, String> outdated = new HashMap<>();
     for (Installation one : fleet.all) {
@@ -109,6 +106,25 @@ final class Deployment {
             + PackageCache.version(requireNonNull(group.packageId()))
             + " and the group's settings");
     steps.each(fleet.all, this::finish);
+  }
+
+  /// Only before the first node changes, so that further attempts do not push this backup out.
+  private void backUp(Path folder) throws IOException {
+    List<Installation> old =
+        fleet.all.stream().filter(one -> !one.seen().good().isEmpty()).toList();
+    if (old.isEmpty() || !old.stream().allMatch(this::needsBackup)) {
+      return;
+    }
+    if (Fleet.firstUp(old) != null) {
+      fleet.ensureKey();
+      fleet.backUp(folder);
+    } else if (group.provider() != Group.Provider.LOCAL
+        && old.stream().allMatch(one -> one.seen().process().equals("stopped"))) {
+      throw new IOException(
+          "The group is stopped, so no backup can be made; run `relais manager start` first");
+    } else {
+      steps.dialog.tell("warning: no instance is running, so there is no backup");
+    }
   }
 
   /// Everything that can be done while the old release serves clients.
@@ -144,11 +160,7 @@ final class Deployment {
   }
 
   private boolean needsBackup(Installation one) {
-    boolean isOnDisk =
-        group.settings() == null || !group.settings().path("store").asString("").equals("memory");
-    return isOnDisk
-        && !one.seen().good().isEmpty()
-        && (becomesCluster(one) || !one.seen().packageId().equals(release(one).packageId()));
+    return becomesCluster(one) || !one.seen().packageId().equals(release(one).packageId());
   }
 
   /// It runs with other files and has never become ready, so waiting will not help. One that has
@@ -162,21 +174,14 @@ final class Deployment {
   /// Starts nodes together, because none is ready without a majority. Then tests the group, before
   /// any running node is touched.
   private void bringUp(List<Installation> down, Set<Installation> outdated) throws IOException {
-    boolean forms = fleet.all.stream().anyMatch(this::becomesCluster);
+    Installation single = fleet.all.stream().filter(this::becomesCluster).findFirst().orElse(null);
+    boolean forms = single != null;
+    if (single != null) {
+      startNewcomers(single, down);
+    }
     try {
-      steps.each(
-          down,
-          one ->
-              steps.step(
-                  one,
-                  "start",
-                  () -> {
-                    if (becomesCluster(one)) {
-                      one.call("forget_good"); // a single node refuses the data of a cluster
-                    }
-                    one.call("activate", release(one).id());
-                  }));
-      if (down.size() == fleet.all.size() || Fleet.firstUp(fleet.all) == null) {
+      steps.each(single == null ? down : List.of(single), this::start);
+      if (forms || down.size() == fleet.all.size() || Fleet.firstUp(fleet.all) == null) {
         steps.step(clustered ? "wait for the cluster" : "wait for Relais", fleet::awaitAny);
       }
       fleet.ensureKey();
@@ -194,16 +199,33 @@ final class Deployment {
             Probes.exchangeMessages(fleet.all);
           });
     } catch (IOException e) {
+      if (single != null) {
+        single.call("forget_good_if_joined");
+        single.survey();
+      }
       throw fleet.goBack(
           fleet.all.stream()
               .filter(
-                  one ->
-                      !forms
-                          && !outdated.contains(one)
-                          && !one.seen().good().equals(release(one).id()))
+                  one -> !outdated.contains(one) && !one.seen().good().equals(release(one).id()))
               .toList(),
           e);
     }
+  }
+
+  private void start(Installation one) throws IOException {
+    steps.step(one, "start", () -> one.call("activate", release(one).id()));
+  }
+
+  /// A single node keeps serving until it can reach the nodes that will form a cluster with it.
+  private void startNewcomers(Installation single, List<Installation> down) throws IOException {
+    steps.each(
+        fleet.all.stream().filter(one -> one != single).toList(),
+        one -> {
+          if (down.contains(one)) {
+            start(one);
+          }
+          steps.step(single, "connect to " + one.name(), () -> fleet.awaitReachable(single, one));
+        });
   }
 
   private void finish(Installation one) throws IOException {

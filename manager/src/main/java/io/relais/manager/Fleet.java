@@ -60,13 +60,24 @@ final class Fleet {
   Installation anyUp() throws IOException {
     Installation up = firstUp(all);
     if (up == null) {
-      throw new IOException("no instance is ready; start the group first");
+      throw new IOException(
+          "no instance is ready. More than half of them must run; see `relais manager status`");
     }
     return up;
   }
 
   void awaitAny() throws IOException {
     await(all, () -> firstUp(all) == null ? all.getFirst() : null);
+  }
+
+  void awaitReachable(Installation from, Installation to) throws IOException {
+    await(
+        List.of(to),
+        () ->
+            from.ask("reaches", to.instance.peerHost(), "" + to.instance.ports().cluster())
+                    .endsWith("no")
+                ? to
+                : null);
   }
 
   /// Waits until these nodes work, vote, and have caught up.
@@ -264,7 +275,11 @@ final class Fleet {
                       .resolve(
                           Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-')
                               + ".zip"));
-          for (Path old : Home.list(folder).reversed().stream().skip(BACKUPS_MAX).toList()) {
+          for (Path old :
+              Home.list(folder).reversed().stream()
+                  .filter(file -> file.getFileName().toString().matches("[\\dT-]+Z\\.zip"))
+                  .skip(BACKUPS_MAX)
+                  .toList()) {
             Files.delete(old);
           }
         });

@@ -28,7 +28,8 @@ public record Group(
     @Nullable ObjectNode settings,
     List<Instance> instances) {
   public static final int INSTANCES_MAX = 15;
-  private static final List<String> OF_THE_MANAGER = List.of("node", "cluster", "data", "admin");
+  private static final List<String> OF_THE_MANAGER =
+      List.of("node", "cluster", "data", "store", "admin");
 
   /// Where the machines come from.
   public enum Provider {

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
@@ -22,6 +23,7 @@ import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.dataformat.yaml.YAMLMapper;
+import tools.jackson.dataformat.yaml.YAMLParser;
 import tools.jackson.dataformat.yaml.YAMLWriteFeature;
 
 /// The file of a group, `NAME.yaml`, and the folder `NAME.d` with what the manager keeps for it.
@@ -106,6 +108,7 @@ public record GroupFiles(Home home, String name) {
 
   private static Group parse(Path file) throws IOException {
     try {
+      requirePlainValues(file);
       Group read = YAML.readValue(Files.readAllBytes(file), Group.class);
       if (read == null) {
         throw new IOException(file + " is empty");
@@ -123,6 +126,22 @@ public record GroupFiles(Home home, String name) {
               + ": "
               + mistake(e),
           e);
+    }
+  }
+
+  /// Refuses what would change its meaning when the manager writes it again.
+  private static void requirePlainValues(Path file) throws IOException {
+    try (var parser = (YAMLParser) YAML.createParser(Files.readAllBytes(file))) {
+      while (parser.nextToken() != null) {
+        if (parser.isCurrentAlias()
+            || parser.currentToken().isNumeric()
+                && !parser.getString().matches("0|-?[1-9]\\d*")
+                && !parser.getString().equals("" + parser.getDoubleValue())) {
+          throw new IOException(
+              "%s, line %d: write this value out, in quotes"
+                  .formatted(file, parser.currentTokenLocation().getLineNr()));
+        }
+      }
     }
   }
 
@@ -153,9 +172,16 @@ public record GroupFiles(Home home, String name) {
     PrivateFile.replace(file(), HEAD.replace("GROUP", name) + YAML.writeValueAsString(group));
   }
 
-  /// Remembers the file, for the day when somebody damages it.
-  void keepCopy() throws IOException {
-    PrivateFile.replace(copy(), Files.readString(file()));
+  /// Remembers what the hosts have, for the day when somebody damages the file.
+  void keepCopy(Group group) throws IOException {
+    PrivateFile.replace(copy(), HEAD.replace("GROUP", name) + YAML.writeValueAsString(group));
+  }
+
+  /// The group as it was last installed; empty: it never was.
+  Optional<Group> installed() throws IOException {
+    return Files.exists(copy())
+        ? Optional.of(read(copy())).filter(group -> group.packageId() != null)
+        : Optional.empty();
   }
 
   void createFolder() throws IOException {

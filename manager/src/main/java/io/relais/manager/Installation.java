@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ final class Installation implements AutoCloseable {
   private volatile Survey seen = Survey.parse("");
   private @Nullable ApiClient api;
   private @Nullable URI apiUrl;
+  private long trustedUntilNanos = System.nanoTime();
 
   Installation(
       GroupFiles files,
@@ -163,12 +165,25 @@ final class Installation implements AutoCloseable {
         request.getResponseCode() < 400 ? request.getInputStream() : request.getErrorStream()) {
       JsonNode answer = Json.MAPPER.readTree(body == null ? new byte[0] : body.readNBytes(4_096));
       String status = answer.path("status").asString("");
-      return answer.path("node").asString("").equals(name()) && status.matches("[a-z-]+")
+      return answer.path("node").asString("").equals(name())
+              && status.matches("[a-z-]+")
+              && ownsPort()
           ? status
           : SILENT;
     } catch (IOException | JacksonException notThisNode) {
       return SILENT;
     }
+  }
+
+  /// Secrets must go only to Relais. The answer counts for a moment, because asking takes a command
+  /// on the host.
+  private synchronized boolean ownsPort() throws IOException {
+    if (System.nanoTime() - trustedUntilNanos < 0) {
+      return true;
+    }
+    boolean owns = ask("owns_port", "" + instance.ports().dashboard()).endsWith("yes");
+    trustedUntilNanos = System.nanoTime() + (owns ? TimeUnit.SECONDS.toNanos(1) : 0);
+    return owns;
   }
 
   /// Whether the node works with the others, even if it takes no clients.
@@ -178,6 +193,9 @@ final class Installation implements AutoCloseable {
 
   /// With the manager's key.
   synchronized ApiClient api() throws IOException {
+    if (!ownsPort()) {
+      throw failure("has stopped answering");
+    }
     URI url = dashboard();
     if (api == null || !url.equals(apiUrl)) {
       closeApi();

@@ -102,7 +102,11 @@ public record Instance(
   }
 
   String peer() {
-    return joined(Objects.requireNonNullElse(clusterAddress, address), ports.cluster);
+    return joined(peerHost(), ports.cluster);
+  }
+
+  String peerHost() {
+    return Objects.requireNonNullElse(clusterAddress, address);
   }
 
   static String joined(String host, int port) {

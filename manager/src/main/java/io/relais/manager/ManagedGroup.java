@@ -89,7 +89,7 @@ public final class ManagedGroup implements AutoCloseable {
     }
     save(made);
     if (!options.isDry) {
-      files.keepCopy();
+      files.keepCopy(made.withPackage(null));
     }
   }
 
@@ -172,7 +172,7 @@ public final class ManagedGroup implements AutoCloseable {
   /// @param file null: the manager's own
   public void upgrade(@Nullable Path file) throws IOException {
     Fleet fleet = surveyed();
-    String before = group().packageId();
+    String before = files.installed().orElse(group()).packageId();
     save(group().withPackage(packageOf(file)));
     try {
       deploy(fleet);
@@ -206,7 +206,7 @@ public final class ManagedGroup implements AutoCloseable {
     }
     deployment.run(files.folder().resolve("backups"));
     if (!options.isDry) {
-      files.keepCopy();
+      files.keepCopy(group());
     }
   }
 
@@ -300,20 +300,31 @@ public final class ManagedGroup implements AutoCloseable {
             reached.stream()
                 .filter(one -> !one.name().equals(name) && one.seen().isRunning())
                 .toList());
-    if (secrets.apiKey() != null) { // otherwise, the group has never run
+    if (reached.stream().anyMatch(one -> one.seen().joined())
+        || reached.size() < group().instances().size() - leaving.size()) {
       var _ = others.anyUp();
       others.ensureKey();
       if (others.members().containsKey(name)) {
         others.leave(name);
-      } else {
-        var _ = chosen(List.of(name));
       }
+    } else if (leaving.stream().anyMatch(one -> !one.seen().good().isEmpty())) {
+      throw new IOException(
+          "Only "
+              + name
+              + " has the data, because the others have not joined it yet; run `relais manager apply` first");
+    }
+    if (leaving.isEmpty()) {
+      steps.dialog.tell(
+          "warning: "
+              + name
+              + " is not in the group's file, so its files and data stay on its host");
     }
     steps.each(leaving.stream().filter(reached::contains).toList(), one -> uninstall(one, false));
-    save(group().withInstances(rest));
     if (!options.isDry) {
-      files.keepCopy();
+      secrets.forget(name);
+      files.keepCopy(group().withInstances(rest));
     }
+    save(group().withInstances(rest));
   }
 
   /// Deletes all instances, and then the group.
@@ -321,6 +332,9 @@ public final class ManagedGroup implements AutoCloseable {
   /// @param force also if hosts cannot be reached
   public void destroy(boolean keepData, boolean force) throws IOException {
     lock();
+    if (!force) {
+      requireKnownNames();
+    }
     steps.each(
         survey(force ? List.of() : chosen(List.of()), "; to forget this host, add --force"),
         one -> uninstall(one, keepData));
@@ -472,7 +486,31 @@ public final class ManagedGroup implements AutoCloseable {
   }
 
   private Fleet surveyed() throws IOException {
-    return reachable(List.of());
+    lock();
+    requireKnownNames();
+    Fleet fleet = reachable(List.of());
+    for (Installation one : fleet.all) {
+      String port = one.seen().dashboardPort();
+      if (one.seen().isRunning()
+          && !port.isEmpty()
+          && !port.equals("" + one.instance.ports().dashboard())) {
+        throw new IOException(
+            "%s runs with the dashboard port %s; to change that, stop this instance first"
+                .formatted(one.name(), port));
+      }
+    }
+    return fleet;
+  }
+
+  /// Under another name, the manager would not recognize an instance, and would leave it running.
+  private void requireKnownNames() throws IOException {
+    for (Instance known : files.installed().orElse(group()).instances()) {
+      if (group().instances().stream().noneMatch(one -> one.name().equals(known.name()))) {
+        throw new IOException(
+            "%s is installed, but is not in %s. Put it back; `relais manager remove` deletes an instance"
+                .formatted(known.name(), files.file()));
+      }
+    }
   }
 
   /// The instances whose hosts answer. Those with these names must.

@@ -8,6 +8,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The identity, passwords and certificates of a group, each in a file. They are made when they are
@@ -67,6 +68,13 @@ final class Secrets {
               + files.folder()
               + " are damaged; restore them from a backup",
           e);
+    }
+  }
+
+  /// A later node with this name gets a new key.
+  void forget(String node) throws IOException {
+    for (String ending : List.of(".crt", ".key")) {
+      Files.deleteIfExists(files.folder().resolve("node-" + node + ending));
     }
   }
 

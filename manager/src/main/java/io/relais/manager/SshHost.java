@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ final class SshHost implements Host {
   private @Nullable Path folder; // in /tmp, because the path of a socket must be short
   private @Nullable Process master;
   private @Nullable Root root;
+  private List<String> hostKeyOptions = List.of();
 
   SshHost(
       String destination,
@@ -58,6 +60,11 @@ final class SshHost implements Host {
 
   /// The name or address that a destination has in the user's configuration.
   static String hostName(String destination, List<String> options) throws IOException {
+    return configuration(destination, options).getOrDefault("hostname", destination);
+  }
+
+  private static Map<String, String> configuration(String destination, List<String> options)
+      throws IOException {
     String[] command =
         Stream.of(List.of("ssh", "-G"), options, List.of("--", destination))
             .flatMap(List::stream)
@@ -65,10 +72,27 @@ final class SshHost implements Host {
     return Programs.run(PATIENCE, command)
         .orFail()
         .lines()
-        .filter(line -> line.startsWith("hostname "))
-        .map(line -> line.substring("hostname ".length()))
-        .findFirst()
-        .orElse(destination);
+        .map(line -> line.split(" ", 2))
+        .filter(pair -> pair.length == 2)
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
+  }
+
+  /// Adds the group's pinned keys to those that the user knows. It is never less strict than the
+  /// user's configuration.
+  private synchronized List<String> hostKeyOptions() throws IOException {
+    if (hostKeyOptions.isEmpty()) {
+      Map<String, String> own = configuration(destination, options);
+      String files = own.getOrDefault("userknownhostsfile", "none").replaceFirst("^none$", "");
+      hostKeyOptions =
+          List.of(
+              "-o",
+              "StrictHostKeyChecking="
+                  + ("true".equals(own.get("stricthostkeychecking")) ? "yes" : "accept-new"),
+              "-o",
+              ("UserKnownHostsFile=\"" + Home.touch(knownHosts) + "\" " + files)
+                  .replace("%", "%%"));
+    }
+    return hostKeyOptions;
   }
 
   /// Of two values for an option, ssh takes the first. So the user's options come first.
@@ -76,6 +100,7 @@ final class SshHost implements Host {
     List<String> all = new ArrayList<>(List.of("ssh"));
     all.addAll(options);
     all.addAll(more);
+    all.addAll(hostKeyOptions());
     for (String option :
         List.of(
             "BatchMode=yes",
@@ -87,11 +112,7 @@ final class SshHost implements Host {
             "ClearAllForwardings=yes",
             "ForwardAgent=no",
             "RemoteCommand=none",
-            "LogLevel=INFO",
-            "StrictHostKeyChecking=accept-new",
-            "UserKnownHostsFile=\""
-                + Home.touch(knownHosts).toString().replace("%", "%%")
-                + "\" ~/.ssh/known_hosts")) {
+            "LogLevel=INFO")) {
       all.addAll(List.of("-o", option));
     }
     all.addAll(List.of("--", destination));

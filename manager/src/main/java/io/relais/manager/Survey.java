@@ -12,6 +12,8 @@ import java.util.function.UnaryOperator;
 /// @param current the ID of the release that runs, or ran last
 /// @param good the last one that has passed the tests
 /// @param packageId of the current release
+/// @param clustered whether its configuration or its data is that of a cluster
+/// @param joined whether its data is
 /// @param stamps of the releases whose files are whole
 record Survey(
     boolean claimed,
@@ -20,6 +22,8 @@ record Survey(
     String good,
     String packageId,
     boolean clustered,
+    boolean joined,
+    String dashboardPort,
     List<String> packages,
     List<String> stamps) {
   static Survey parse(String output) {
@@ -37,6 +41,8 @@ record Survey(
         text.apply("good"),
         text.apply("package"),
         all.containsKey("clustered"),
+        all.containsKey("joined"),
+        text.apply("dashboard"),
         List.of(text.apply("packages").split(" ")),
         List.of(text.apply("stamps").split(" ")));
   }

@@ -9,6 +9,7 @@ has_docker() { command -v docker >/dev/null && docker version >/dev/null 2>&1; }
 has_container() { has_docker && docker container inspect relais >/dev/null 2>&1; }
 
 require_fit() {
+  ! getent passwd "$user" && ! getent group "$user" || fail "a user or group of this host has the ID $user, and could read the data of the container"
   ! has_container || fail "this host already has a container 'relais'; remove it first"
   command -v docker >/dev/null || command -v apt-get >/dev/null || fail "the manager installs Docker only with apt; install it yourself"
 }
@@ -44,17 +45,21 @@ prepare() {
 
 share() { chgrp "$user" "$@" && chmod g+rX "$@"; }
 
-unregister() { ! has_container || docker rm relais; }
+unregister() {
+  [ "$(docker_state)" != stopped ] || fail "Docker is not running, so the container cannot be removed; start Docker first"
+  ! has_container || docker rm relais
+}
 
 packages() { ! has_docker || docker images "$images" --format '{{.Tag}}'; }
 
 unpack() {
+  before=$(docker images --format '{{.Repository}}:{{.Tag}}')
   loaded=$(docker load --quiet)
   loaded=${loaded##*: }
   docker run --rm --network none $confined "$loaded" --version ||
     fail "the image does not run on this host ($(uname -sm)); give one that does with --package"
   docker tag "$loaded" "$images:$1"
-  docker rmi "$loaded"
+  echo "$before" | grep -qxF "$loaded" || docker rmi "$loaded"
 }
 
 delete_package() { docker rmi "$images:$1"; }

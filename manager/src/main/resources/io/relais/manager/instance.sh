@@ -40,7 +40,28 @@ survey() {
   echo "stamps=$(for release in "$base"/releases/*; do
     [ ! -d "$release" ] || [ "$(contents "$release/sum")" != "$(checksum "$release")" ] || contents "$release/stamp"
   done | tr '\n' ' ')"
-  ! grep -qs '^cluster:' "$base/current/relais.yaml" && [ ! -d "$data/log" ] || echo "clustered=true"
+  echo "dashboard=$(contents "$base/current/relais.yaml" | sed -n '/^admin:/{n;s/.*:\([0-9]*\).*/\1/p;}')"
+  ! has_joined || echo "joined=true"
+  ! has_joined && ! grep -qs '^cluster:' "$base/current/relais.yaml" || echo "clustered=true"
+}
+
+# Whether the data is that of a cluster. A single node refuses such data.
+has_joined() { [ -f "$data/log/cluster" ]; }
+
+# Prints yes if only Relais listens on a port. While Relais is down, any user of the host could.
+owns_port() {
+  if [ -r /proc/net/tcp ]; then
+    users=$({ cat /proc/net/tcp && contents /proc/net/tcp6; } | awk -v port=":$(printf %04X "$1")" '$4 == "0A" && index($2, port) { print $8 }' | sort -u)
+    [ ! -d "$data" ] || [ "$users" != "$(stat -L -c %u "$data")" ] || echo yes
+  else
+    [ "$(process)" != running ] || echo yes
+  fi
+}
+
+# reaches HOST PORT. Prints no if this host cannot connect there.
+reaches() {
+  command -v bash >/dev/null && command -v timeout >/dev/null || return 0
+  timeout 3 bash -c ': </dev/tcp/$0/$1' "$1" "$2" || echo no
 }
 
 # Notices files that somebody has changed or deleted.
@@ -49,7 +70,7 @@ checksum() { for file in "$1"/*.* "$1/environment"; do contents "$file"; done | 
 require_free() {
   ! is_ours || return 0
   [ ! -s "$base/instance" ] || fail "this host already belongs to the instance $(cat "$base/instance"); remove it from that group first"
-  [ ! -d "$data" ] || [ -z "$(ls -A "$data")" ] || fail "$data has the data of another Relais; move it away first"
+  [ ! -d "$data" ] || [ -z "$(ls -A "$data" | grep -vx lost+found)" ] || fail "$data has the data of another Relais; move it away first"
   require_fit
 }
 
@@ -80,7 +101,7 @@ unpack() {
 delete_package() { rm -rf "${programs:?}/$1"; }
 
 check_configuration() {
-  "$1/program/bin/relais" config check -c "$1/relais.yaml" 2>&1
+  cd / && ${as_service-} "$1/program/bin/relais" config check -c "$1/relais.yaml" 2>&1
 }
 
 # configure RELEASE PACKAGE STAMP [FILE TEXT]...
@@ -127,7 +148,7 @@ approve() {
 # The end of the log since the last start.
 last_words() { logs 8; }
 
-forget_good() { rm -f "$base/good"; }
+forget_good_if_joined() { ! has_joined || rm -f "$base/good"; }
 
 # uninstall keep|delete
 uninstall() {
@@ -137,7 +158,7 @@ uninstall() {
   for package in $(packages); do delete_package "$package"; done
   rm -rf "${programs:?}"/.new.* "$base/releases" "$base/current" "$base/good" "$base/runner"
   [ "$1" = delete ] || return 0
-  [ ! -d "$data" ] || find "$data/" -mindepth 1 -delete
+  [ ! -d "$data" ] || find "$data/" -mindepth 1 ! -path "$data/lost+found*" -delete
   rm "$base/instance"
   # Folders stay if they have other files, or are mount points.
   rmdir "$data" "$programs" "$base" 2>/dev/null || true

@@ -1,6 +1,7 @@
 # Relais as a service of systemd, with the unit from its package.
 
 unit=/etc/systemd/system/relais.service
+as_service="runuser -u relais --"
 
 require_fit() {
   [ -d /run/systemd/system ] || fail "this host does not run systemd; create the group with --software docker"

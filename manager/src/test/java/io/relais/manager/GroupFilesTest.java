@@ -23,7 +23,9 @@ class GroupFilesTest {
      ""                                                            | does not describe a group
      provider: [                                                   | line 1
      provider: cloud                                               | provider must be one of [local, ssh]
-     {provider: ssh}                                               | has no instances
+     {settings: {a: &x b, c: *x}}                                  | in quotes
+          {settings: {a: 1.10}}                                         | in quotes
+          {provider: ssh}                                               | has no instances
      {provider: ssh, instance: []}                                 | instance is not a key
      {provider: ssh, package: ../../etc}                           | package must be
      {provider: ssh, settings: {data: /}}                          | the manager sets 'data'

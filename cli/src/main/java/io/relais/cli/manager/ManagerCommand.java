@@ -1,5 +1,7 @@
 package io.relais.cli.manager;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.api.ApiFailure;
 import io.relais.api.Json;
 import io.relais.cli.ctl.Table;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -177,7 +180,11 @@ public final class ManagerCommand implements Callable<Integer> {
     change(
         options,
         group -> {
+          if (instance == null) { // next time, another one may be the last
+            resume = Stream.concat(requireNonNull(resume).stream(), Stream.of(name)).toList();
+          }
           group.remove(name, force);
+          resume = null;
           show(group, options);
         });
   }

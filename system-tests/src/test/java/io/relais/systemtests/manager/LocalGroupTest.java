@@ -60,6 +60,7 @@ class LocalGroupTest {
     }
     assertThat(shell.works("install")).doesNotContain(password, "start", "write");
     wrongSettingsLeaveItRunning();
+    aFailedAdditionLeavesItRunning();
 
     shell.works("add", "--instances", 2);
     assertThat(shell.works("add")).contains("lyon-4: join the cluster").doesNotContain("restart");
@@ -86,6 +87,21 @@ class LocalGroupTest {
         .content()
         .contains("lyon-4")
         .doesNotContain(password, "PRIVATE KEY");
+  }
+
+  private void aFailedAdditionLeavesItRunning() throws IOException {
+    shell.edit(text -> text.replace("lyon-1", "other"));
+    assertThat(shell.fails("destroy", "--yes")).contains("lyon-1 is installed");
+    String astray =
+        "- {name: astray, address: 127.0.0.1, cluster-address: nowhere.invalid, ports: {mqtt: %d, websocket: %d, dashboard: %d, cluster: %d}}"
+            .formatted(Stream.generate(ServerProcess::freePort).limit(4).toArray());
+    shell.edit(
+        text -> text.replace("other", "lyon-1").replace("instances:", "instances:\n" + astray));
+    assertThat(shell.fails("apply"))
+        .contains("astray does not start")
+        .doesNotContain("lyon-1: start");
+    assertThat(shell.fails("remove", "lyon-1")).contains("Only lyon-1 has the data");
+    assertThat(shell.works("remove", "astray")).containsPattern("lyon-1 +running");
   }
 
   private void wrongSettingsLeaveItRunning() throws IOException {
