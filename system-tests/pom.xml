@@ -9,7 +9,7 @@
   <artifactId>relais-system-tests</artifactId>
   <description>Real clients and servers against the real program</description>
   <properties>
-    <test.budget.seconds>2000</test.budget.seconds>
+    <test.budget.seconds>2700</test.budget.seconds>
   </properties>
   <dependencies>
     <dependency>

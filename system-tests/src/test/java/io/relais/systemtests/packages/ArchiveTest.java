@@ -67,6 +67,11 @@ class ArchiveTest {
   @Test
   void the_commands_that_need_no_node_work() {
     assertThat(sh("./full help cluster")).contains("try");
+    assertThat(sh("./full doctor -p " + ServerProcess.freePort())).contains("is free");
+    assertThat(
+            sh(
+                "RELAIS_MANAGER_HOME=groups XDG_CACHE_HOME=cache ./full manager create -g a --instances 3 --install --dry-run"))
+        .contains("a-3: start");
     assertThat(sh("./full completion")).contains("complete -F");
     assertThat(sh("./full config check -c full*/relais/share/relais.yaml")).contains("OK");
     assertThat(sh("./full passwd -c -b users alice secret-of-alice; cat users"))
