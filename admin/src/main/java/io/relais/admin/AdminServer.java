@@ -210,8 +210,9 @@ public final class AdminServer implements AutoCloseable {
       return new WebServer(new InetSocketAddress(address, settings.port()), tls, refusals);
     } catch (IOException e) {
       throw new IOException(
-          "The API cannot listen on %s: %s; choose another address, for example --set admin.bind=127.0.0.1:18084"
-              .formatted(where, e.getMessage()),
+          "The API cannot listen on %s: %s. Is Relais running already, perhaps as a service? If not, choose another address, for example --set admin.bind=%s:18084"
+              .formatted(
+                  where, e.getMessage(), address.isAnyLocalAddress() ? "0.0.0.0" : "127.0.0.1"),
           e);
     }
   }
@@ -249,7 +250,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private static Path write(Path data, String password) throws IOException {
-    Path file = data.resolve(PASSWORD_FILE).toAbsolutePath();
+    Path file = data.resolve(PASSWORD_FILE).toAbsolutePath().normalize();
     Files.deleteIfExists(file);
     try (FileChannel out =
         PrivateFiles.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

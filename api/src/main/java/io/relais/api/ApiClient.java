@@ -171,7 +171,7 @@ public final class ApiClient implements AutoCloseable {
           e);
     } catch (IOException e) {
       throw new IOException(
-          "%s did not answer like a web server (%s); is this the port of the API, which is 18083 by default?"
+          "%s did not answer like a web server (%s); is this the port of the API, which is 18083 by default? If the API has TLS, use a URL with https"
               .formatted(base, e.getMessage()),
           e);
     } catch (InterruptedException e) {

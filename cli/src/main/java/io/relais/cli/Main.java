@@ -91,9 +91,7 @@ public final class Main implements Callable<Integer> {
       case "bench" -> new BenchCommand();
       case "cluster" ->
           new CommandLine(new ClusterCommand()).addSubcommand(new TryCommand(Version.ofRelais()));
-      case "manager" ->
-          new CommandLine(new ManagerCommand(Version.ofRelais()))
-              .setCaseInsensitiveEnumValuesAllowed(true);
+      case "manager" -> ManagerCommand.of(Version.ofRelais());
       case "doctor" -> new DoctorCommand();
       case "completion" -> new CompletionCommand();
       case "help" -> new HelpCommand();

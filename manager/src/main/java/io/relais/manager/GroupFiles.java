@@ -61,6 +61,10 @@ public record GroupFiles(Home home, String name) {
     return home.state().resolve(name + ".d");
   }
 
+  public Path firstPassword() {
+    return folder().resolve(Secrets.FIRST_PASSWORD);
+  }
+
   public Path log() {
     return folder().resolve("log");
   }

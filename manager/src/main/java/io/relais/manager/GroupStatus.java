@@ -18,7 +18,7 @@ public record GroupStatus(
     List<Entry> instances,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String problem) {
   /// @param state `running`, `starting`, `no-quorum`, `draining`, `stopped`, `failed`,
-  ///   `not-installed` or `unreachable`
+  ///   `not-installed`, `unreachable`, or `unknown` without sudo
   /// @param dashboard null if only `open` reaches it
   /// @param problem why something is not known
   public record Entry(
@@ -36,11 +36,15 @@ public record GroupStatus(
       String problem = null;
       JsonNode node = MissingNode.getInstance();
       try {
-        Survey seen = one.survey();
-        String health = seen.isRunning() ? one.health() : Installation.SILENT;
-        state = state(seen, health);
-        version = seen.packageId().isEmpty() ? null : PackageCache.version(seen.packageId());
-        if (!health.equals(Installation.SILENT)) {
+        // The API comes first, because it needs no sudo.
+        String health = one.health();
+        if (health.equals(Installation.SILENT)) {
+          state = "unknown";
+          Survey seen = one.survey();
+          state = state(seen);
+          version = seen.packageId().isEmpty() ? null : PackageCache.version(seen.packageId());
+        } else {
+          state = health.equals(Installation.READY) ? "running" : health;
           node = one.nodes().getOrDefault(one.name(), node);
         }
       } catch (IOException e) {
@@ -60,15 +64,11 @@ public record GroupStatus(
           problem);
     }
 
-    private static String state(Survey seen, String health) {
+    private static String state(Survey seen) {
       if (!seen.isRunning()) {
         return seen.current().isEmpty() ? "not-installed" : seen.process();
       }
-      return switch (health) {
-        case Installation.READY -> "running";
-        case Installation.SILENT -> "starting";
-        default -> health;
-      };
+      return "starting";
     }
   }
 }

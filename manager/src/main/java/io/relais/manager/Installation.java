@@ -181,7 +181,14 @@ final class Installation implements AutoCloseable {
     if (System.nanoTime() - trustedUntilNanos < 0) {
       return true;
     }
-    boolean owns = ask("owns_port", "" + instance.ports().dashboard()).endsWith("yes");
+    boolean owns =
+        host.run(
+                new Script(library + "owns_port " + instance.ports().dashboard(), null, SHORT),
+                false,
+                _ -> {})
+            .orFail()
+            .strip()
+            .endsWith("yes");
     trustedUntilNanos = System.nanoTime() + (owns ? TimeUnit.SECONDS.toNanos(1) : 0);
     return owns;
   }

@@ -84,7 +84,7 @@ public final class ManagedGroup implements AutoCloseable {
     lock = files.lock();
     if (files.exists()) {
       throw new IOException(
-          "The group '%s' exists already. Install it, edit %s, or choose another name"
+          "The group '%s' exists already. Install it, edit %s, or destroy it first"
               .formatted(files.name(), files.file()));
     }
     save(made);
@@ -294,7 +294,7 @@ public final class ManagedGroup implements AutoCloseable {
     List<Installation> leaving =
         force && rest.equals(group().instances()) ? List.of() : chosen(List.of(name));
     List<Installation> reached =
-        survey(force ? List.of() : leaving, "; to remove it anyway, add --force");
+        survey(force ? List.of() : leaving, "\nIf this host is gone for good, add --force");
     var others =
         fleet(
             reached.stream()
@@ -335,9 +335,13 @@ public final class ManagedGroup implements AutoCloseable {
     if (!force) {
       requireKnownNames();
     }
-    steps.each(
-        survey(force ? List.of() : chosen(List.of()), "; to forget this host, add --force"),
-        one -> uninstall(one, keepData));
+    if (group().packageId() != null || files.installed().isPresent()) { // else no host was touched
+      steps.each(
+          survey(
+              force ? List.of() : chosen(List.of()),
+              "\nIf this host is gone for good, add --force"),
+          one -> uninstall(one, keepData));
+    }
     if (keepData) {
       steps.dialog.tell("The data and the group stay. `relais manager install` brings it back.");
       return;

@@ -19,6 +19,8 @@ final class Secrets {
   /// A cluster stops when its certificates end, so they must outlast its machines.
   private static final Duration LIFETIME = Duration.ofDays(30 * 365);
 
+  static final String FIRST_PASSWORD = "first-password";
+
   private final GroupFiles files;
 
   Secrets(GroupFiles files) {
@@ -31,7 +33,7 @@ final class Secrets {
   }
 
   String firstPassword() throws IOException {
-    return random("first-password", 10);
+    return random(FIRST_PASSWORD, 10);
   }
 
   /// The first password, if nobody has been shown it yet.

@@ -162,7 +162,7 @@ final class SshHost implements Host {
     }
     if (errors.contains("Permission denied")
         || errors.contains("Too many authentication failures")) {
-      return "%s does not accept your SSH key. Check the user name, load the key with ssh-add, or install it with: ssh-copy-id %s"
+      return "%s does not accept your SSH key. Check the user name, and load the key with ssh-add.\nOr name it in the group's file: ssh-options: [-i, /path/to/key]\nIf the host lacks the key, run: ssh-copy-id %s"
           .formatted(destination, destination);
     }
     return "cannot reach %s (%s). Check that the machine is running, and that `ssh %s` works"
@@ -221,7 +221,7 @@ final class SshHost implements Host {
         throw new IOException(
             "sudo on "
                 + destination
-                + " needs a password. Set RELAIS_SUDO_PASSWORD, or run this in a terminal without --yes");
+                + " needs a password. Set RELAIS_SUDO_PASSWORD, or let the manager ask for it in a terminal");
       }
       var way = new Root("env LC_ALL=C sudo -k -S -p '' ", password + "\n");
       // With no more input, so that a wrong password counts as one attempt.

@@ -9,13 +9,16 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /// Runs steps, shows them, and logs them. In a dry run it only shows them, so the plan and the work
 /// are the same code.
@@ -74,7 +77,8 @@ final class Steps {
 
   /// Works on all instances at once, and reports all failures together.
   void each(List<Installation> all, Work work) throws IOException {
-    List<String> failures = new ArrayList<>();
+    Map<String, StringJoiner> failures = new LinkedHashMap<>(); // names by message
+
     try (ExecutorService threads = Executors.newFixedThreadPool(isDry ? 1 : Group.INSTANCES_MAX)) {
       List<Future<Boolean>> running =
           all.stream()
@@ -90,14 +94,18 @@ final class Steps {
         try {
           running.get(i).get();
         } catch (ExecutionException e) {
-          failures.add(message(all.get(i).name(), e));
+          String name = all.get(i).name();
+          failures.computeIfAbsent(message(name, e), _ -> new StringJoiner(", ")).add(name);
         } catch (InterruptedException _) {
           throw Programs.interrupted();
         }
       }
     }
     if (!failures.isEmpty()) {
-      throw new IOException(String.join("\n", failures));
+      throw new IOException(
+          failures.entrySet().stream()
+              .map(one -> one.getValue() + ": " + one.getKey())
+              .collect(Collectors.joining("\n")));
     }
   }
 
@@ -106,8 +114,7 @@ final class Steps {
     if (!(cause instanceof IOException || cause instanceof ApiFailure)) {
       throw new IllegalStateException("The work on " + name + " failed", cause);
     }
-    String message = String.valueOf(cause.getMessage());
-    return message.startsWith(name) ? message : name + ": " + message;
+    return String.valueOf(cause.getMessage()).replaceFirst("^" + name + ":? ", "");
   }
 
   /// @return false if the time is up

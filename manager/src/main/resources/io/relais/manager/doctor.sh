@@ -22,6 +22,8 @@ is_taken() {
 for port in $ports; do
   if is_taken "$port"; then
     program=$(ss -Hltnp "sport = :$port" 2>/dev/null | sed -n '1s/.*(("\([^"]*\)",pid=\([0-9]*\).*/\1 (process \2)/p')
+    pid=${program##*process }
+    ! grep -qsa io.relais.cli.Main "/proc/${pid%)}/cmdline" || program="a Relais that is running already (process $pid"
     echo "problem|port $port is taken by ${program:-another program}|stop that program, or choose another port"
   else
     echo "ok|port $port is free|"
@@ -48,13 +50,13 @@ at_least "$files" 16384 warning "a process can open $files files, one for each c
 
 apart=$(($(date +%s) - now))
 if [ "${apart#-}" -gt 1800 ]; then
-  echo "problem|the clock differs from the manager's by $apart s, so certificates may not be valid|run: timedatectl set-ntp true"
+  echo "problem|the clock differs from the manager's by $apart s, so certificates may not be valid|turn on NTP with 'timedatectl set-ntp true'"
 elif [ "${apart#-}" -gt 10 ]; then
-  echo "warning|the clock differs from the manager's by $apart s|run: timedatectl set-ntp true"
+  echo "warning|the clock differs from the manager's by $apart s|turn on NTP with 'timedatectl set-ntp true'"
 else
   case $(timedatectl show --value -p NTPSynchronized 2>/dev/null) in
     yes) echo "ok|the clock is synchronized|" ;;
-    no) echo "warning|the clock is not synchronized|run: timedatectl set-ntp true" ;;
+    no) echo "warning|the clock is not synchronized|turn on NTP with 'timedatectl set-ntp true'" ;;
     *) echo "ok|the clock says $(date -u '+%Y-%m-%d %H:%M UTC'); there is no systemd to ask whether it is synchronized|" ;;
   esac
 fi

@@ -70,8 +70,8 @@ checksum() { for file in "$1"/*.* "$1/environment"; do contents "$file"; done | 
 require_free() {
   ! is_ours || return 0
   [ ! -s "$base/instance" ] || fail "this host already belongs to the instance $(cat "$base/instance"); remove it from that group first"
-  [ ! -d "$data" ] || [ -z "$(ls -A "$data" | grep -vx lost+found)" ] || fail "$data has the data of another Relais; move it away first"
   require_fit
+  [ ! -d "$data" ] || [ -z "$(ls -A "$data" | grep -vx lost+found)" ] || fail "$data has the data of another Relais; move it away first"
 }
 
 claim() {
@@ -121,7 +121,7 @@ configure() {
   echo "$package" >"$release/package"
   ln -sfn "$programs/$package" "$release/program"
   share "$base/releases" "$release"
-  said=$(check_configuration "$release") || fail "$said
+  said=$(check_configuration "$release") || fail "$(echo "$said" | sed -e '/^relais: the configuration contains/d' -e 's/^.*relais.yaml:[0-9:]* //')
 Correct the settings in the group's file."
   checksum "$release" >"$release/sum"
   echo "$stamp" >"$release/stamp"

@@ -15,10 +15,12 @@ prepare() {
 
 share() { chgrp relais "$@" && chmod g+rX "$@"; }
 
+unlink_command() { case $(readlink /usr/local/bin/relais) in "$programs"/*) rm /usr/local/bin/relais ;; esac }
+
 unregister() {
   [ ! -f "$unit" ] || systemctl disable --quiet relais
   rm -f "$unit"
-  [ "$(readlink /usr/local/bin/relais)" != "$base/current/program/bin/relais" ] || rm /usr/local/bin/relais
+  unlink_command
   systemctl daemon-reload
 }
 
@@ -36,7 +38,8 @@ start() {
     -e "s|/etc/default/relais|$base/current/environment|" "$base/current/program/share/relais.service" >"$unit.new"
   chmod 644 "$unit.new"
   mv "$unit.new" "$unit"
-  [ -e /usr/local/bin/relais ] || ln -sf "$base/current/program/bin/relais" /usr/local/bin/relais
+  unlink_command
+  [ -e /usr/local/bin/relais ] || ln -sf "$(readlink "$base/current/program")/bin/relais" /usr/local/bin/relais
   systemctl enable --quiet relais
   systemctl start --no-block relais
 }

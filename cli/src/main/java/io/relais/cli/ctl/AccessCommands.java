@@ -58,8 +58,8 @@ final class AccessCommands {
                     "groups",
                     groups == null ? List.of() : groups,
                     "password",
-                    ApiOptions.newPassword()));
-            asked.say("made");
+                    ApiOptions.newPassword(username)));
+            asked.say("added " + username);
           });
     }
 
@@ -155,7 +155,7 @@ final class AccessCommands {
             api.call(
                 "PUT",
                 ApiClient.path("/api/v1/users/{}", Map.of(), username),
-                Map.of("password", ApiOptions.newPassword()));
+                Map.of("password", ApiOptions.newPassword(username)));
             asked.say("changed");
           });
     }
@@ -225,8 +225,14 @@ final class AccessCommands {
             api.call(
                 "POST",
                 "/api/v1/accounts",
-                Map.of("username", username, "role", role, "password", ApiOptions.newPassword()));
-            asked.say("made");
+                Map.of(
+                    "username",
+                    username,
+                    "role",
+                    role,
+                    "password",
+                    ApiOptions.newPassword(username)));
+            asked.say("added " + username);
           });
     }
 
@@ -255,7 +261,7 @@ final class AccessCommands {
               body.put("role", role);
             }
             if (password) {
-              body.put("password", ApiOptions.newPassword());
+              body.put("password", ApiOptions.newPassword(username));
             }
             api.call("PUT", ApiClient.path("/api/v1/accounts/{}", Map.of(), username), body);
             asked.say("changed");
@@ -460,7 +466,8 @@ final class AccessCommands {
       return options.run(
           api -> {
             Map<String, Object> body =
-                Map.of("current", options.password(), "new", ApiOptions.newPassword());
+                Map.of(
+                    "current", options.password(), "new", ApiOptions.newPassword("your account"));
             api.call("PUT", "/api/v1/session/password", body);
             options.say("changed");
           });

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
@@ -199,7 +200,9 @@ final class ApiOptions {
   String password() throws IOException {
     String known = password;
     if (known == null) {
-      known = password("Password: ", "RELAIS_PASSWORD");
+      known =
+          password(
+              "Password of " + Objects.requireNonNullElse(user, "admin") + ": ", "RELAIS_PASSWORD");
       if (known.isEmpty()) {
         // The node would count it as a wrong one, and soon refuse the right one as well.
         throw new IOException("No password. Set RELAIS_PASSWORD or RELAIS_KEY");
@@ -210,10 +213,14 @@ final class ApiOptions {
   }
 
   /// For a user or an account.
-  static String newPassword() throws IOException {
-    String given = password("New password: ", "RELAIS_NEW_PASSWORD");
+  static String newPassword(String whose) throws IOException {
+    String given = password("New password for " + whose + ": ", "RELAIS_NEW_PASSWORD");
     if (given.isEmpty()) {
       throw new IOException("No new password. Set RELAIS_NEW_PASSWORD");
+    }
+    boolean wasTyped = System.getenv("RELAIS_NEW_PASSWORD") == null && terminal().isPresent();
+    if (wasTyped && !given.equals(ask("Again: "))) {
+      throw new IOException("The passwords differ, so nothing was changed");
     }
     return given;
   }
@@ -224,9 +231,13 @@ final class ApiOptions {
     return given != null ? given : ask(prompt);
   }
 
+  private static Optional<Console> terminal() {
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal);
+  }
+
   /// On a terminal without echo, else a line of standard input.
   private static String ask(String prompt) throws IOException {
-    Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    Optional<Console> terminal = terminal();
     if (terminal.isPresent()) {
       char[] typed = terminal.get().readPassword("%s", prompt);
       return typed == null ? "" : new String(typed);

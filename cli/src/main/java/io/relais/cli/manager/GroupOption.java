@@ -14,7 +14,7 @@ final class GroupOption {
   @Option(
       names = {"-g", "--group"},
       paramLabel = "GROUP",
-      description = "Name of the group. Default: the only one.")
+      description = "Name of the group. If there is only one, just create and destroy need it.")
   @Nullable String name;
 
   @Option(

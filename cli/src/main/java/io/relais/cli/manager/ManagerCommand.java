@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -65,8 +66,20 @@ public final class ManagerCommand implements Callable<Integer> {
   /// The words of the command that continues after a failure; null: there is none, or no need.
   private volatile @Nullable List<String> resume;
 
-  public ManagerCommand(String version) {
+  private ManagerCommand(String version) {
     this.version = version;
+  }
+
+  public static CommandLine of(String version) {
+    CommandLine command =
+        new CommandLine(new ManagerCommand(version)).setCaseInsensitiveEnumValuesAllowed(true);
+    requireNonNull(command.getSubcommands().get("run"))
+        .setStopAtPositional(true); // as in `run df -h`
+    command
+        .getSubcommands()
+        .values()
+        .forEach(one -> one.getCommandSpec().usageMessage().abbreviateSynopsis(true));
+    return command;
   }
 
   @Override
@@ -174,9 +187,20 @@ public final class ManagerCommand implements Callable<Integer> {
           @Nullable String instance,
       @Option(names = "--force", description = "Also if its host cannot be reached.") boolean force)
       throws IOException {
-    String name =
-        instance == null ? options.group.files().read().instances().getLast().name() : instance;
-    options.confirm("This deletes " + name + ". The other instances keep all data.", name);
+    List<Instance> all = options.group.files().read().instances();
+    String name = instance == null ? all.getLast().name() : instance;
+    String where =
+        all.stream()
+            .filter(one -> one.name().equals(name))
+            .map(one -> " on " + one.address())
+            .collect(Collectors.joining());
+    options.confirm(
+        "This deletes "
+            + name
+            + where
+            + ". The other instances keep all data."
+            + (all.size() == 3 ? "\nTwo are left, and neither works without the other." : ""),
+        name);
     change(
         options,
         group -> {
@@ -318,6 +342,7 @@ public final class ManagerCommand implements Callable<Integer> {
     try (ManagedGroup group = look(option.files(), option)) {
       URI url = group.dashboard(orAll(names));
       print("Dashboard: " + url + "\nFor 'relais ctl': export RELAIS_URL=" + url);
+      print("The first password of admin is in " + option.files().firstPassword());
       String browser =
           System.getenv()
               .getOrDefault(
@@ -428,7 +453,7 @@ public final class ManagerCommand implements Callable<Integer> {
             new Thread(
                 () -> {
                   if (resume != null) {
-                    print("\nInterrupted." + advice());
+                    terminal.endWith("\nInterrupted." + advice());
                   }
                 }));
     try (var group =
@@ -474,7 +499,8 @@ public final class ManagerCommand implements Callable<Integer> {
       print(
           "Sign in as admin with this password: "
               + password
-              + "\nNote it now, because it is not shown again.");
+              + "\nIt is not shown again, but it is in "
+              + options.group.files().firstPassword());
       if (group.group().provider() != Group.Provider.LOCAL) {
         print("Devices need a user to connect. Add one in the dashboard, under Users.");
       }

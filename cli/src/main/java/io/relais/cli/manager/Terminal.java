@@ -35,6 +35,7 @@ final class Terminal implements Dialog {
   private final Set<String> running = new LinkedHashSet<>();
   private final Map<String, String> answers = new HashMap<>();
   private int done;
+  private boolean hasEnded;
 
   Terminal(PrintWriter out, Shows shows, boolean mayAsk) {
     this.out = out;
@@ -76,7 +77,17 @@ final class Terminal implements Dialog {
     print(line + "\n");
   }
 
+  /// Prints the last line. Steps that fail because of Ctrl-C must not appear below it.
+  synchronized void endWith(String line) {
+    running.clear();
+    tell(line);
+    hasEnded = true;
+  }
+
   private void print(String lines) {
+    if (hasEnded) {
+      return;
+    }
     if (console == null || shows != Shows.PROGRESS) {
       out.print(lines);
     } else {
@@ -101,16 +112,18 @@ final class Terminal implements Dialog {
     return secret("RELAIS_PASSWORD", "Password of admin: ");
   }
 
-  private synchronized @Nullable String secret(String variable, String question) {
-    String known = answers.getOrDefault(variable, System.getenv(variable));
-    if (known != null || console == null || !mayAsk) {
-      return known;
+  private @Nullable String secret(String variable, String question) {
+    synchronized (answers) { // not the lock of this object, which Ctrl-C needs
+      String known = answers.getOrDefault(variable, System.getenv(variable));
+      if (known != null || console == null || !mayAsk) {
+        return known;
+      }
+      answers.put(
+          variable,
+          new String(
+              Objects.requireNonNullElse(
+                  console.readPassword("%s%s", CLEAR_LINE, question), new char[0])));
+      return answers.get(variable);
     }
-    answers.put(
-        variable,
-        new String(
-            Objects.requireNonNullElse(
-                console.readPassword("%s%s", CLEAR_LINE, question), new char[0])));
-    return answers.get(variable);
   }
 }

@@ -49,8 +49,15 @@ class SshGroupTest {
       assertThat(shell.works("run", "--sudo", "--", "id", "-un")).contains("lyon-3 | root");
       assertThat(shell.works("logs", "lyon-2", "-n", 200)).contains("Relais is ready");
 
+      assertThat(b.run("runuser -u ann -- /usr/local/bin/relais --version"))
+          .contains(Packages.version());
+
       upgradeUnderLoad();
       repair(a, b);
+
+      shell.environment.remove("RELAIS_SUDO_PASSWORD");
+      assertThat(shell.column("state")).as("without sudo").containsOnly("running");
+      shell.environment.put("RELAIS_SUDO_PASSWORD", "her password");
 
       shell.works("destroy", "--yes");
       for (Hosts.Host host : List.of(a, b, c)) {
