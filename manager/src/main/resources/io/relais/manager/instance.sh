@@ -51,7 +51,10 @@ has_joined() { [ -f "$data/log/cluster" ]; }
 # Prints yes if only Relais listens on a port. While Relais is down, any user of the host could.
 owns_port() {
   if [ -r /proc/net/tcp ]; then
-    users=$({ cat /proc/net/tcp && contents /proc/net/tcp6; } | awk -v port=":$(printf %04X "$1")" '$4 == "0A" && index($2, port) { print $8 }' | sort -u)
+    # Listening sockets come first. A busy node has 100,000 others.
+    users=$(for table in /proc/net/tcp*; do
+      awk -v port=":$(printf %04X "$1")" 'NR > 1 && $4 != "0A" { exit } index($2, port) { print $8 }' "$table"
+    done | sort -u)
     [ ! -d "$data" ] || [ "$users" != "$(stat -L -c %u "$data")" ] || echo yes
   else
     [ "$(process)" != running ] || echo yes

@@ -97,9 +97,22 @@ final class StreamKeeper {
     if (leads()) {
       submit(new Command.TrimStreams(bytesMax(settings), 0));
     }
+    store.streams().all().forEach(stream -> warnOfDeletedBacklog(stream, settings.rules()));
     submit(wanted(settings.rules()));
     if (!answered.await(ANSWER_SECONDS, TimeUnit.SECONDS)) {
       LOG.warn("The telemetry rules take effect when the store answers again");
+    }
+  }
+
+  private void warnOfDeletedBacklog(StreamState stream, List<Rule> rules) {
+    long waiting = stream.next() - stream.passed();
+    if (waiting > 0
+        && stream.wanted().containsKey(self)
+        && rules.stream().noneMatch(rule -> rule.name().equals(stream.name()))) {
+      LOG.warn(
+          "The rule {} is no longer configured, so its {} waiting messages are given up",
+          stream.name(),
+          waiting);
     }
   }
 

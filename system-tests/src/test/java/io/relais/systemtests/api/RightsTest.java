@@ -78,6 +78,18 @@ class RightsTest {
       POST rules/preview | operator | rules:read
       PUT rules/{name} | administrator | no scopes
       DELETE rules/{name} | administrator | no scopes
+      GET rules | viewer | rules:read
+      GET rules/{name}/failures | operator | rules:read
+      GET sinks | viewer | sinks:read
+      POST sinks/{name}/test | operator | sinks:read
+      GET history/measurements | viewer | history:read
+      DELETE history/measurements/{name} | administrator | history:write
+      GET history/series | viewer | history:read
+      GET history/latest | viewer | history:read
+      GET history/query | viewer | history:read
+      GET history/export | viewer | history:read
+      POST history/sql | operator | no scopes
+      POST history/sql/export | operator | no scopes
       GET webhooks | viewer | webhooks:read
       GET clients/{clientId}/timeline | operator | clients:read
       GET clients/{clientId}/timeline/live | operator | clients:read

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -266,5 +267,29 @@ class HistoryApiTest {
             assertThat(alarms(api))
                 .filteredOn(alarm -> alarm.startsWith("value"))
                 .containsExactly("value-out-of-range fridge/warm id:1"));
+  }
+
+  @Test
+  void a_sink_keeps_its_backlog_when_its_address_is_corrected() throws IOException {
+    try (var service = new Service()) {
+      Consumer<String> setUrl =
+          url ->
+              api.send(
+                      "PATCH",
+                      "/api/v1/configuration",
+                      Api.json(
+                          "{'changes': {'telemetry.sinks.web': {'type': 'http', 'url': '"
+                              + url
+                              + "'}}}"))
+                  .is(200);
+      setUrl.accept("http://127.0.0.1:" + ServerProcess.freePort());
+      api.put("/api/v1/rules/home", Api.json("{'filter': 'home', 'to': ['web']}")).is(204);
+      client().publish("home", "7", 1);
+      soon(() -> assertThat(get("sinks").at("/items/1/failing").asBoolean()).isTrue());
+
+      setUrl.accept(service.url());
+
+      soon(() -> assertThat(service.values()).containsExactly(7));
+    }
   }
 }
