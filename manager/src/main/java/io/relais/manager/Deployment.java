@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
@@ -100,19 +101,34 @@ final class Deployment {
       }
     }
     bringUp(down, outdated.keySet());
-    fleet.roll(
-        outdated,
-        "restart with Relais "
-            + PackageCache.version(requireNonNull(group.packageId()))
-            + " and the group's settings");
+    fleet.roll(outdated, "restart with " + program() + " and the group's settings");
     steps.each(fleet.all, this::finish);
+  }
+
+  private String program() {
+    return Objects.requireNonNullElse(
+        group.image(), "Relais " + PackageCache.version(requireNonNull(group.packageId())));
+  }
+
+  private void install(Installation on, String id) throws IOException {
+    if (group.image() != null) {
+      on.callLong(null, "pull", id, group.image());
+      return;
+    }
+    Path file = packages.file(id);
+    on.callLong(
+        file,
+        group.software() == Group.Software.DOCKER && PackageCache.isArchive(file)
+            ? "import_archive"
+            : "unpack",
+        id);
   }
 
   /// Only before the first node changes, so that further attempts do not push this backup out.
   private void backUp(Path folder) throws IOException {
     List<Installation> old =
         fleet.all.stream().filter(one -> !one.seen().good().isEmpty()).toList();
-    if (old.isEmpty() || !old.stream().allMatch(this::needsBackup)) {
+    if (group.image() != null || old.isEmpty() || !old.stream().allMatch(this::needsBackup)) {
       return;
     }
     if (Fleet.firstUp(old) != null) {
@@ -134,10 +150,7 @@ final class Deployment {
       steps.step(one, "create " + one.base, () -> one.call("claim"));
     }
     if (!one.seen().packages().contains(release.packageId())) {
-      steps.step(
-          one,
-          "install Relais " + PackageCache.version(release.packageId()),
-          () -> one.callLong(packages.file(release.packageId()), "unpack", release.packageId()));
+      steps.step(one, "install " + program(), () -> install(one, release.packageId()));
     }
     if (!isConfigured(one)) {
       steps.step(
@@ -182,7 +195,10 @@ final class Deployment {
     try {
       steps.each(single == null ? down : List.of(single), this::start);
       if (forms || down.size() == fleet.all.size() || Fleet.firstUp(fleet.all) == null) {
-        steps.step(clustered ? "wait for the cluster" : "wait for Relais", fleet::awaitAny);
+        steps.step(clustered ? "wait for the cluster" : "wait until ready", fleet::awaitAny);
+      }
+      if (group.image() != null) {
+        return;
       }
       fleet.ensureKey();
       Set<String> members = fleet.members().keySet();
@@ -239,12 +255,18 @@ final class Deployment {
       steps.step(
           one,
           "connect to " + one.instance.mqtt() + " from here",
-          () -> Probes.connectFromOutside(one.instance));
+          () -> {
+            if (Probes.connect(one.instance.address(), one.instance.ports().mqtt())
+                && group.provider() != Group.Provider.LOCAL) {
+              steps.dialog.tell(
+                  "warning: " + one.instance.mqtt() + " accepts clients without a password");
+            }
+          });
     } catch (IOException e) { // behind a jump host, that is as it should be
       steps.dialog.tell(
           "warning: "
               + e.getMessage()
-              + ". Relais is running. If devices on this network should reach it, open the port in the firewall");
+              + ". The broker is running. If devices on this network should reach it, open the port in the firewall");
     }
   }
 }

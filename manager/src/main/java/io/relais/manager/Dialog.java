@@ -1,6 +1,7 @@
 package io.relais.manager;
 
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// How the manager talks to its user. Any thread may call it.
@@ -12,6 +13,9 @@ public interface Dialog {
   void ended(String step, boolean succeeded, Duration took);
 
   void tell(String line);
+
+  /// Shows what Terraform would create, change and delete, and asks whether it may.
+  boolean approves(List<String> plan);
 
   /// @return null if there is none, or nobody to ask
   @Nullable String sudoPassword();

@@ -90,6 +90,9 @@ final class Fleet {
               return one;
             }
           }
+          if (!some.getFirst().isRelais) {
+            return null;
+          }
           Map<String, JsonNode> nodes = some.getFirst().nodes();
           return some.stream()
               .filter(one -> !hasCaughtUp(nodes.get(one.name())))
@@ -164,7 +167,8 @@ final class Fleet {
 
   /// With a key of its own, the manager does not mind if the user changes the password.
   void ensureKey() throws IOException {
-    if (steps.isDry ? secrets.apiKey() != null : !members().isEmpty()) {
+    if (!all.getFirst().isRelais
+        || (steps.isDry ? secrets.apiKey() != null : !members().isEmpty())) {
       return;
     }
     steps.step(
@@ -307,14 +311,19 @@ final class Fleet {
       }
       try {
         steps.step(one, title, () -> one.call("activate", release));
-        steps.step(one, "wait until it has caught up", () -> awaitReady(List.of(one)));
         steps.step(
             one,
-            "send test messages",
-            () -> {
-              Probes.exchangeMessages(all);
-              one.call("point", "good", release);
-            });
+            all.size() == 1 ? "wait until ready" : "wait until it has caught up",
+            () -> awaitReady(List.of(one)));
+        if (one.isRelais) {
+          steps.step(
+              one,
+              "send test messages",
+              () -> {
+                Probes.exchangeMessages(all);
+                one.call("point", "good", release);
+              });
+        }
       } catch (IOException e) {
         throw goBack(release.equals(one.seen().good()) ? List.of() : List.of(one), e);
       }

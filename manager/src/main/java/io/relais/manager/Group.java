@@ -11,6 +11,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// What the user wants: the contents of a group's file.
 ///
+/// @param terraform how Terraform creates the machines; null: it does not
+/// @param image of another broker; null: Relais
 /// @param packageId of the package that the instances should run; null: the manager's own
 /// @param dockerVersion for hosts that have no Docker; null: the first host decides
 /// @param sshOptions further arguments for `ssh`
@@ -19,7 +21,9 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param settings of Relais, as in its configuration file
 public record Group(
     Provider provider,
+    @Nullable Terraform terraform,
     Software software,
+    @Nullable String image,
     @JsonProperty("package") @Nullable String packageId,
     @Nullable String dockerVersion,
     List<String> sshOptions,
@@ -36,7 +40,40 @@ public record Group(
     @JsonProperty("local")
     LOCAL,
     @JsonProperty("ssh")
-    SSH
+    SSH,
+    @JsonProperty("scaleway")
+    SCALEWAY,
+    @JsonProperty("terraform")
+    TERRAFORM;
+
+    /// Whether Terraform creates the machines.
+    public boolean isCloud() {
+      return this == SCALEWAY || this == TERRAFORM;
+    }
+  }
+
+  /// @param module a folder; null: the module for Scaleway
+  /// @param variables of the module
+  public record Terraform(@Nullable String module, @Nullable ObjectNode variables) {
+    public Terraform {
+      require(
+          module == null || module.matches("/\\P{Cc}*"),
+          "terraform.module must be the absolute path of a folder");
+      for (String name : variables == null ? List.<String>of() : variables.propertyNames()) {
+        require(
+            name.matches("[a-zA-Z_][\\w-]*")
+                && !name.matches("source|version|providers|count|for_each|depends_on"),
+            "'" + name + "' cannot be the name of a variable");
+        require(
+            !name.matches("group|names|ssh_public_key"),
+            "the manager sets the variable '" + name + "'");
+        require(
+            !name.matches("(?i).*(secret|token|password|(secret|access|api)_?key)"),
+            "the variable '"
+                + name
+                + "' would put a secret into the group's file; give it to the provider in its environment variables");
+      }
+    }
   }
 
   /// How Relais gets there.
@@ -48,11 +85,20 @@ public record Group(
   }
 
   public Group {
-    require(provider != null, "provider is missing; it is local or ssh");
-    software = Objects.requireNonNullElse(software, Software.PACKAGE);
+    require(provider != null, "provider is missing; it is local, ssh, scaleway or terraform");
+    require(
+        terraform == null || provider.isCloud(),
+        "Terraform's module and variables need the provider scaleway or terraform");
+    require(
+        (provider == Provider.TERRAFORM) == (terraform != null && terraform.module() != null),
+        "the provider terraform needs a module (--module FOLDER), and no other provider takes one");
+    software = Objects.requireNonNullElse(software, usualSoftware(provider, image));
     require(
         provider != Provider.LOCAL || software == Software.PACKAGE,
-        "Docker needs the provider ssh");
+        "containers run on other machines; use --host, or --provider scaleway");
+    require(
+        listen == null || listen.matches("[\\w:][\\w.:-]*"),
+        "listen must be an address, like 0.0.0.0");
     require(
         packageId == null || packageId.matches("\\w[\\w.-]*"),
         "package must be a name that the manager has written; use `relais manager upgrade --package FILE`");
@@ -68,21 +114,43 @@ public record Group(
     require(
         instances.size() <= INSTANCES_MAX,
         "a group can have up to " + INSTANCES_MAX + " instances");
+    if (image != null) {
+      var _ = OtherBroker.of(image);
+      require(software == Software.DOCKER, "an image needs the software docker");
+      require(
+          instances.size() <= 1,
+          "the manager forms clusters only of Relais, so a group with "
+              + image
+              + " has one instance");
+    }
+    requireDistinct(provider, instances);
+  }
+
+  public static Software usualSoftware(Provider provider, @Nullable String image) {
+    return provider.isCloud() || image != null ? Software.DOCKER : Software.PACKAGE;
+  }
+
+  private static void requireDistinct(Provider provider, List<Instance> instances) {
     Set<String> used = new HashSet<>();
     for (Instance one : instances) {
-      require(
-          (one.host() == null) == (provider == Provider.LOCAL),
-          one.name()
-              + (one.host() == null
-                  ? " needs a host"
-                  : " cannot have a host, because the provider is local"));
       List<String> own = new ArrayList<>(List.of("name " + one.name()));
-      own.addAll(
-          one.host() == null
-              ? one.ports().all().stream().map(port -> "port " + port).toList()
-              : List.of("host " + one.host(), "address " + one.peer()));
+      if (provider == Provider.LOCAL) {
+        require(
+            one.host() == null, one.name() + " cannot have a host, because the provider is local");
+        one.ports().all().forEach(port -> own.add("port " + port));
+      } else if (one.host() != null) {
+        own.addAll(List.of("host " + one.host(), "address " + one.peer()));
+      } else {
+        require(provider.isCloud(), one.name() + " needs a host");
+      }
+      require(provider.isCloud() || !one.address().isEmpty(), one.name() + Instance.NEEDS_ADDRESS);
       own.forEach(what -> require(used.add(what), "two instances have the " + what));
     }
+  }
+
+  /// Null if the group runs Relais.
+  public @Nullable OtherBroker otherBroker() {
+    return image == null ? null : OtherBroker.of(image);
   }
 
   static void require(boolean holds, String otherwise) {
@@ -101,19 +169,37 @@ public record Group(
 
   /// A group of processes on this machine.
   public static Group local(List<Instance> instances) {
+    return of(Provider.LOCAL, null, Software.PACKAGE, null).withInstances(instances);
+  }
+
+  /// A group without instances and settings.
+  public static Group of(
+      Provider provider, @Nullable Terraform terraform, Software software, @Nullable String image) {
     return new Group(
-        Provider.LOCAL, Software.PACKAGE, null, null, List.of(), null, null, null, instances);
+        provider, terraform, software, image, null, null, List.of(), null, null, null, List.of());
   }
 
   Group withPackage(@Nullable String id) {
     return new Group(
-        provider, software, id, dockerVersion, sshOptions, listen, jvmOptions, settings, instances);
+        provider,
+        terraform,
+        software,
+        image,
+        id,
+        dockerVersion,
+        sshOptions,
+        listen,
+        jvmOptions,
+        settings,
+        instances);
   }
 
   Group withDocker(String version) {
     return new Group(
         provider,
+        terraform,
         software,
+        image,
         packageId,
         version,
         sshOptions,
@@ -126,7 +212,9 @@ public record Group(
   Group withInstances(List<Instance> all) {
     return new Group(
         provider,
+        terraform,
         software,
+        image,
         packageId,
         dockerVersion,
         sshOptions,

@@ -61,6 +61,10 @@ public record GroupFiles(Home home, String name) {
     return home.state().resolve(name + ".d");
   }
 
+  Path knownHosts() {
+    return folder().resolve("known_hosts");
+  }
+
   public Path firstPassword() {
     return folder().resolve(Secrets.FIRST_PASSWORD);
   }

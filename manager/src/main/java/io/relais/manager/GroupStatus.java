@@ -20,6 +20,7 @@ public record GroupStatus(
   /// @param state `running`, `starting`, `no-quorum`, `draining`, `stopped`, `failed`,
   ///   `not-installed`, `unreachable`, or `unknown` without sudo
   /// @param dashboard null if only `open` reaches it
+  /// @param connections null for another broker
   /// @param problem why something is not known
   public record Entry(
       String name,
@@ -28,27 +29,27 @@ public record GroupStatus(
       @Nullable String role,
       String mqtt,
       @Nullable String dashboard,
-      int connections,
+      @Nullable Integer connections,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String problem) {
-    static Entry of(Installation one) {
-      String state = "unreachable";
+    static Entry of(Installation one, String ifUnreachable) {
+      String state = one.host instanceof MissingHost ? "not-installed" : "unreachable";
       String version = null;
       String problem = null;
       JsonNode node = MissingNode.getInstance();
       try {
         // The API comes first, because it needs no sudo.
         String health = one.health();
-        if (health.equals(Installation.SILENT)) {
+        if (health.equals(Installation.SILENT) || !one.isRelais) {
           state = "unknown";
           Survey seen = one.survey();
-          state = state(seen);
+          state = health.equals(Installation.READY) ? "running" : state(seen);
           version = seen.packageId().isEmpty() ? null : PackageCache.version(seen.packageId());
         } else {
           state = health.equals(Installation.READY) ? "running" : health;
           node = one.nodes().getOrDefault(one.name(), node);
         }
       } catch (IOException e) {
-        problem = e.getMessage();
+        problem = e.getMessage() + (state.equals("unreachable") ? ifUnreachable : "");
       } catch (ApiFailure e) {
         problem = "its API refuses the manager; run `relais manager apply`. " + e.getMessage();
       }
@@ -59,8 +60,8 @@ public record GroupStatus(
           node.path("version").asString(version),
           node.path("role").asString(null),
           instance.mqtt(),
-          instance.host() == null ? "http://127.0.0.1:" + instance.ports().dashboard() : null,
-          node.path("connections").asInt(0),
+          one.host instanceof LocalHost ? "http://127.0.0.1:" + instance.ports().dashboard() : null,
+          one.isRelais ? Integer.valueOf(node.path("connections").asInt(0)) : null,
           problem);
     }
 

@@ -1,5 +1,7 @@
 package io.relais.manager;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.api.ApiClient;
 import io.relais.api.Json;
 import java.io.IOException;
@@ -39,6 +41,10 @@ final class Installation implements AutoCloseable {
   final Host host;
   final String base;
   final String data;
+
+  /// Other brokers have no API that the manager knows.
+  final boolean isRelais;
+
   private final String library;
   private final Secrets secrets;
   private final Consumer<String> log;
@@ -60,25 +66,32 @@ final class Installation implements AutoCloseable {
     this.log = line -> log.accept("  " + instance.name() + "> " + line);
     String identity = instance.name() + "." + secrets.id();
     String programs;
-    String runner;
-    if (instance.host() == null) {
+    OtherBroker other = group.otherBroker();
+    isRelais = other == null;
+    List<String> scripts = new ArrayList<>(List.of("instance.sh"));
+    if (group.provider() == Group.Provider.LOCAL) {
       Path folder = files.folder().resolve("instances").resolve(instance.name());
       host = new LocalHost(folder);
       base = folder.toString();
       data = base + "/data";
       programs = files.home().cache().resolve("programs").resolve(identity).toString();
-      runner = "local.sh";
+      scripts.add("local.sh");
     } else {
       host =
-          new SshHost(
-              instance.host(),
-              group.sshOptions(),
-              files.folder().resolve("known_hosts"),
-              sudoPassword);
+          group.provider().isCloud()
+              ? Cloud.host(files, group, instance.name(), sudoPassword)
+              : new SshHost(
+                  requireNonNull(instance.host()),
+                  group.sshOptions(),
+                  files.knownHosts(),
+                  sudoPassword);
       base = "/etc/relais";
       data = "/var/lib/relais";
       programs = "/opt/relais-manager";
-      runner = group.software() == Group.Software.DOCKER ? "docker.sh" : "systemd.sh";
+      scripts.add(group.software() == Group.Software.DOCKER ? "docker.sh" : "systemd.sh");
+    }
+    if (other != null) {
+      scripts.addAll(List.of("image.sh", other.word() + ".sh"));
     }
     library =
         Script.of(
@@ -86,15 +99,14 @@ final class Installation implements AutoCloseable {
                 "instance",
                 identity,
                 "runner",
-                runner,
+                scripts.getLast(),
                 "base",
                 base,
                 "data",
                 data,
                 "programs",
                 programs),
-            "instance.sh",
-            runner);
+            scripts.toArray(String[]::new));
   }
 
   String name() {
@@ -156,6 +168,12 @@ final class Installation implements AutoCloseable {
   ///
   /// @throws IOException if the host cannot be reached
   String health() throws IOException {
+    if (!isRelais) {
+      return Probes.speaksMqtt(host.reach(instance.ports().mqtt()))
+              && ask("process").endsWith("running")
+          ? READY
+          : SILENT;
+    }
     var request =
         (HttpURLConnection)
             dashboard().resolve("/health/ready").toURL().openConnection(Proxy.NO_PROXY);

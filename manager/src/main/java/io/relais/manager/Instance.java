@@ -11,8 +11,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// One node of a group.
 ///
-/// @param host the destination for `ssh`; null: this machine
-/// @param address where clients reach it
+/// @param host the destination for `ssh`; null: this machine, or one that Terraform has yet to
+///   create
+/// @param address where clients reach it; empty until Terraform has created the machine
 /// @param clusterAddress where the other nodes reach it; null: the same
 /// @param settings of Relais, on top of those of the group
 public record Instance(
@@ -22,6 +23,8 @@ public record Instance(
     @Nullable String clusterAddress,
     Ports ports,
     @Nullable ObjectNode settings) {
+  static final String NEEDS_ADDRESS =
+      " needs an address: a host name or an IP address, without a port";
   private static final String ADDRESS = "[\\w:][\\w.:-]*";
 
   /// @param cluster the port 100 above it is used too
@@ -82,11 +85,11 @@ public record Instance(
     if (host != null) {
       requireHost(host);
     }
+    address = Objects.requireNonNullElse(address, "");
     Group.require(
-        address != null
-            && address.matches(ADDRESS)
+        (address.isEmpty() || address.matches(ADDRESS))
             && (clusterAddress == null || clusterAddress.matches(ADDRESS)),
-        name + " needs an address: a host name or an IP address, without a port");
+        name + NEEDS_ADDRESS);
     ports = Objects.requireNonNullElse(ports, Ports.USUAL);
     Group.requireSettings(settings);
   }
@@ -98,7 +101,7 @@ public record Instance(
   }
 
   public String mqtt() {
-    return joined(address, ports.mqtt);
+    return address.isEmpty() ? "" : joined(address, ports.mqtt);
   }
 
   String peer() {

@@ -11,11 +11,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -63,6 +61,11 @@ public final class ManagedGroup implements AutoCloseable {
       lock = files.lock();
       group = files.read();
     }
+    if (!group().provider().isCloud() && Cloud.wasUsed(files)) {
+      throw new IOException(
+          "Terraform has created the machines of this group; put its provider back in "
+              + files.file());
+    }
   }
 
   private void save(Group changed) throws IOException {
@@ -76,10 +79,10 @@ public final class ManagedGroup implements AutoCloseable {
 
   /// Writes the file of a new group. Installs nothing.
   ///
-  /// @param count how many instances to add on this machine
+  /// @param count how many instances to add on this machine or in the cloud
   /// @param hosts on which to add one each
   public void create(Group first, int count, List<String> hosts) throws IOException {
-    Group made = grown(first, count, hosts);
+    Group made = new NewInstances(files, steps.dialog).addTo(first, count, hosts);
     isDraft = options.isDry && !files.exists() && !Files.exists(files.folder());
     lock = files.lock();
     if (files.exists()) {
@@ -96,73 +99,19 @@ public final class ManagedGroup implements AutoCloseable {
   /// Adds instances to the file. [#apply] installs them.
   public void add(int count, List<String> hosts) throws IOException {
     lock();
-    save(grown(group(), count, hosts));
-  }
-
-  private Group grown(Group from, int count, List<String> hosts) throws IOException {
-    boolean isLocal = from.provider() == Group.Provider.LOCAL;
-    Group.require(
-        isLocal ? hosts.isEmpty() : count == 0,
-        isLocal
-            ? "a local group has no hosts; use --instances"
-            : "name each machine with --host, like --host admin@10.0.0.1");
-    List<Instance> all = new ArrayList<>(from.instances());
-    Set<Integer> taken = count == 0 ? Set.of() : localPorts();
-    String address =
-        from.listen() == null || from.listen().matches("[0.:]+") ? "127.0.0.1" : from.listen();
-    for (int i = 0; i < count; i++) {
-      all.add(new Instance(nextName(all), null, address, null, Instance.Ports.free(taken), null));
-    }
-    for (String host : hosts) {
-      Instance.requireHost(host);
-      if (from.instances().stream().noneMatch(one -> host.equals(one.host()))) {
-        all.add(
-            new Instance(
-                nextName(all),
-                host,
-                SshHost.hostName(host, from.sshOptions()),
-                null,
-                Instance.Ports.USUAL,
-                null));
-      }
-    }
-    return from.withInstances(all);
-  }
-
-  private String nextName(List<Instance> all) {
-    String prefix = files.name() + "-";
-    return prefix
-        + (1
-            + all.stream()
-                .map(Instance::name)
-                .filter(name -> name.matches(prefix + "\\d{1,6}"))
-                .mapToInt(name -> Integer.parseInt(name.substring(prefix.length())))
-                .max()
-                .orElse(0));
-  }
-
-  /// Includes groups that are not running now.
-  private Set<Integer> localPorts() throws IOException {
-    Set<Integer> taken = new HashSet<>();
-    for (GroupFiles other : files.home().groups()) {
-      try {
-        other.read().instances().stream()
-            .filter(one -> one.host() == null)
-            .forEach(one -> taken.addAll(one.ports().all()));
-      } catch (IOException e) {
-        steps.dialog.tell("warning: " + e.getMessage());
-      }
-    }
-    return taken;
+    save(new NewInstances(files, steps.dialog).addTo(group(), count, hosts));
   }
 
   // ---- changes
 
   /// Brings the hosts to what the group's file says.
   public void apply() throws IOException {
+    if (!provideMachines()) {
+      return;
+    }
     Fleet fleet = surveyed();
-    if (group().packageId() == null) {
-      save(group().withPackage(packageOf(null)));
+    if (group().packageId() == null || group().image() != null) {
+      save(group().withPackage(defaultPackage()));
     }
     deploy(fleet);
   }
@@ -171,9 +120,17 @@ public final class ManagedGroup implements AutoCloseable {
   ///
   /// @param file null: the manager's own
   public void upgrade(@Nullable Path file) throws IOException {
+    Group.require(
+        group().image() == null,
+        "this group runs %s; for another version, change the image in %s and apply that"
+            .formatted(group().image(), files.file()));
+    String given = file == null ? null : packages().add(file);
+    if (!provideMachines()) {
+      return;
+    }
     Fleet fleet = surveyed();
     String before = files.installed().orElse(group()).packageId();
-    save(group().withPackage(packageOf(file)));
+    save(group().withPackage(given == null ? defaultPackage() : given));
     try {
       deploy(fleet);
     } catch (IOException | ApiFailure e) {
@@ -184,13 +141,41 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
+  /// @return false if this is a dry run, and machines are missing
+  private boolean provideMachines() throws IOException {
+    lock();
+    if (!group().provider().isCloud()) {
+      return true;
+    }
+    requireKnownNames();
+    var cloud = new Cloud(files, group(), steps);
+    List<String> names = group().instances().stream().map(Instance::name).toList();
+    boolean allExist =
+        cloud.plan(names, _ -> false, false).isEmpty() && names.stream().allMatch(cloud::had);
+    save(cloud.apply(names));
+    if (options.isDry && !allExist) {
+      steps.dialog.tell("Then the manager installs the broker on the new machines.");
+      return false;
+    }
+    disconnect(); // a new machine can have the address of the old one
+    steps.each(
+        chosen(List.of()),
+        one -> {
+          if (cloud.isNew(one.name())) {
+            cloud.awaitBoot(one, options.patience);
+          }
+        });
+    return true;
+  }
+
   private PackageCache packages() throws IOException {
     return new PackageCache(files.home(), group(), options.version);
   }
 
-  private String packageOf(@Nullable Path file) throws IOException {
-    if (file != null) {
-      return packages().add(file);
+  private String defaultPackage() throws IOException {
+    String image = group().image();
+    if (image != null) {
+      return OtherBroker.packageId(image);
     }
     if (group().provider() != Group.Provider.LOCAL) {
       steps.dialog.tell("Packing this program ...");
@@ -293,6 +278,33 @@ public final class ManagedGroup implements AutoCloseable {
     Group.require(!rest.isEmpty(), name + " is the last instance; use `relais manager destroy`");
     List<Installation> leaving =
         force && rest.equals(group().instances()) ? List.of() : chosen(List.of(name));
+    if (!group().provider().isCloud()) {
+      steps.each(leaveCluster(name, leaving, force), one -> uninstall(one, false));
+    } else if (Cloud.wasUsed(files)) {
+      var cloud = new Cloud(files, group(), steps);
+      List<String> staying = rest.stream().map(Instance::name).filter(cloud::had).toList();
+      Group.require(
+          !staying.isEmpty() || !cloud.had(name),
+          "only " + name + " has a machine; run `relais manager apply` first");
+      boolean isGone = cloud.plan(staying, name::equals, force).contains(name);
+      if (cloud.had(name) && group().packageId() != null) {
+        var _ = leaveCluster(name, leaving, force || isGone);
+      }
+      rest =
+          cloud.apply(staying).instances().stream()
+              .filter(one -> !one.name().equals(name))
+              .toList();
+    }
+    if (!options.isDry) {
+      secrets.forget(name);
+      files.keepCopy(group().withInstances(rest));
+    }
+    save(group().withInstances(rest));
+  }
+
+  /// @return the leaving instance, if its host answers
+  private List<Installation> leaveCluster(String name, List<Installation> leaving, boolean force)
+      throws IOException {
     List<Installation> reached =
         survey(force ? List.of() : leaving, "\nIf this host is gone for good, add --force");
     var others =
@@ -313,18 +325,13 @@ public final class ManagedGroup implements AutoCloseable {
               + name
               + " has the data, because the others have not joined it yet; run `relais manager apply` first");
     }
-    if (leaving.isEmpty()) {
+    if (leaving.isEmpty() && !group().provider().isCloud()) {
       steps.dialog.tell(
           "warning: "
               + name
               + " is not in the group's file, so its files and data stay on its host");
     }
-    steps.each(leaving.stream().filter(reached::contains).toList(), one -> uninstall(one, false));
-    if (!options.isDry) {
-      secrets.forget(name);
-      files.keepCopy(group().withInstances(rest));
-    }
-    save(group().withInstances(rest));
+    return leaving.stream().filter(reached::contains).toList();
   }
 
   /// Deletes all instances, and then the group.
@@ -335,7 +342,14 @@ public final class ManagedGroup implements AutoCloseable {
     if (!force) {
       requireKnownNames();
     }
-    if (group().packageId() != null || files.installed().isPresent()) { // else no host was touched
+    if (group().provider().isCloud() && !keepData) {
+      if (Cloud.wasUsed(files)) {
+        var cloud = new Cloud(files, group(), steps);
+        var _ = cloud.plan(List.of(), _ -> true, force);
+        var _ = cloud.apply(List.of());
+      }
+    } else if (group().packageId() != null
+        || files.installed().isPresent()) { // else no host was touched
       steps.each(
           survey(
               force ? List.of() : chosen(List.of()),
@@ -344,6 +358,9 @@ public final class ManagedGroup implements AutoCloseable {
     }
     if (keepData) {
       steps.dialog.tell("The data and the group stay. `relais manager install` brings it back.");
+      if (group().provider().isCloud()) {
+        steps.dialog.tell("The machines stay too, and your cloud still charges for them.");
+      }
       return;
     }
     steps.step(
@@ -368,26 +385,35 @@ public final class ManagedGroup implements AutoCloseable {
   public GroupStatus status() throws IOException {
     List<Installation> all = chosen(List.of());
     Map<Installation, GroupStatus.Entry> found = new ConcurrentHashMap<>();
-    steps.each(all, one -> found.put(one, GroupStatus.Entry.of(one)));
+    String advice =
+        group().provider().isCloud()
+            ? ". If the machine was deleted, `relais manager apply` creates a new one"
+            : "";
+    steps.each(all, one -> found.put(one, GroupStatus.Entry.of(one, advice)));
     return new GroupStatus(
         files.name(), group().provider(), all.stream().map(found::get).toList(), null);
   }
 
   /// The first password of `admin`, unless it was shown before.
   public @Nullable String firstPasswordOnce() throws IOException {
-    return secrets.showOnce();
+    String password = secrets.showOnce();
+    return password != null && group().otherBroker() == OtherBroker.EMQX ? "public" : password;
   }
 
   /// The address of a dashboard that answers. For a remote host, it works until the manager is
   /// closed.
   public URI dashboard(List<String> names) throws IOException {
+    OtherBroker other = group().otherBroker();
+    if (other != null && !other.hasDashboard()) {
+      throw new IOException(group().image() + " has no dashboard; see `relais manager logs`");
+    }
     List<String> problems = new ArrayList<>();
     for (Installation one : chosen(names)) {
       try {
         if (!one.health().equals(Installation.SILENT)) {
           return one.dashboard().resolve("/");
         }
-        problems.add(one.name() + ": Relais does not answer; see `relais manager status`");
+        problems.add(one.name() + ": the broker does not answer; see `relais manager status`");
       } catch (IOException e) {
         problems.add(one.name() + ": " + e.getMessage());
       }
@@ -548,12 +574,17 @@ public final class ManagedGroup implements AutoCloseable {
     return new Fleet(some, steps, secrets, options.patience);
   }
 
+  private void disconnect() throws IOException {
+    for (Installation one : installations.values()) {
+      one.close();
+    }
+    installations.clear();
+  }
+
   @Override
   public void close() throws IOException {
     try (var _ = lock) {
-      for (Installation one : installations.values()) {
-        one.close();
-      }
+      disconnect();
       if (lock != null && isDraft) {
         Home.delete(files.folder());
       }

@@ -71,8 +71,15 @@ final class PackageCache {
     return keep(file, versionIn(file.toAbsolutePath()), hash);
   }
 
+  /// Archives are compressed, and images are not.
+  static boolean isArchive(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return in.read() == 0x1f && in.read() == 0x8b;
+    }
+  }
+
   private String versionIn(Path file) throws IOException {
-    boolean isImage = group.software() == Group.Software.DOCKER;
+    boolean isImage = group.software() == Group.Software.DOCKER && !isArchive(file);
     Programs.Result listed =
         Programs.run(PATIENCE, "tar", isImage ? "-tf" : "-tzf", file.toString());
     Optional<String> member =
@@ -126,11 +133,9 @@ final class PackageCache {
                     .orFail()
                     .strip()));
       }
-      if (installed == null || isImage) {
+      if (installed == null) {
         throw new IOException(
-            "this program cannot make the "
-                + (isImage ? "image" : "package")
-                + " by itself; give one with --package FILE");
+            "this program cannot make the package by itself; give one with --package FILE");
       }
       return add(packed(Path.of(installed), work));
     } finally {

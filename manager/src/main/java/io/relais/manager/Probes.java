@@ -88,15 +88,29 @@ final class Probes {
     }
   }
 
-  /// Connects from this machine as a device would. A refusal is an answer too.
-  static void connectFromOutside(Instance to) throws IOException {
+  /// Whether a broker answers on this port of loopback.
+  static boolean speaksMqtt(int port) {
+    try {
+      var _ = connect("127.0.0.1", port);
+      return true;
+    } catch (IOException silent) {
+      return false;
+    }
+  }
+
+  /// Connects as a device without a password would. A refusal is an answer too.
+  ///
+  /// @return whether it was accepted
+  static boolean connect(String address, int port) throws IOException {
     try (var socket = new Socket()) {
-      socket.connect(new InetSocketAddress(to.address(), to.ports().mqtt()), ANSWER_MILLIS);
+      socket.connect(new InetSocketAddress(address, port), ANSWER_MILLIS);
       socket.setSoTimeout(ANSWER_MILLIS);
       socket.getOutputStream().write(HexFormat.of().parseHex(CONNECT));
-      if (socket.getInputStream().read() != CONNACK) {
+      byte[] answer = socket.getInputStream().readNBytes(4);
+      if (answer.length < 4 || answer[0] != CONNACK) {
         throw new IOException("the answer is not MQTT");
       }
+      return answer[3] == 0;
     }
   }
 }

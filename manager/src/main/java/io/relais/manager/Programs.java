@@ -86,6 +86,10 @@ public final class Programs {
   }
 
   /// Removes control characters, so that a host cannot give commands to the user's terminal.
+  static String printable(ByteArrayOutputStream line) {
+    return line.toString(StandardCharsets.UTF_8).replaceAll("[\\p{Cc}&&[^\\t]]", "");
+  }
+
   private static Future<String> collect(InputStream from, Consumer<String> lines) {
     var task =
         new FutureTask<>(
@@ -98,8 +102,7 @@ public final class Programs {
                   line.write(next);
                 }
                 if (next == '\n' || line.size() >= (next < 0 ? 1 : LINE_BYTES_MAX)) {
-                  String text =
-                      line.toString(StandardCharsets.UTF_8).replaceAll("[\\p{Cc}&&[^\\t]]", "");
+                  String text = printable(line);
                   line.reset();
                   lines.accept(text);
                   if (kept.length() < KEPT_CHARS_MAX) {

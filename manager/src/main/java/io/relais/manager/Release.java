@@ -32,6 +32,10 @@ record Release(
     ObjectNode yaml = GroupFiles.YAML.createObjectNode();
     merge(yaml, group.settings());
     merge(yaml, instance.settings());
+    OtherBroker other = group.otherBroker();
+    if (other != null) {
+      return other.release(group, instance, yaml, secrets);
+    }
     yaml.put("data", at.data);
     yaml.putObject("node").put("id", instance.name());
     yaml.putObject("admin").put("bind", "127.0.0.1:" + ports.dashboard());

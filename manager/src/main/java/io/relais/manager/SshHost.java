@@ -126,6 +126,10 @@ final class SshHost implements Host {
   private synchronized String connect() throws IOException {
     if (folder == null) {
       folder = Files.createTempDirectory(Path.of("/tmp"), "relais-ssh");
+      // Ctrl-C is the usual end of a tunnel.
+      for (String file : List.of("", "socket", "errors")) {
+        folder.resolve(file).toFile().deleteOnExit();
+      }
     }
     Path socket = folder.resolve("socket");
     if (master != null && master.isAlive()) {

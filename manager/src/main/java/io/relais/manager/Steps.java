@@ -71,6 +71,14 @@ final class Steps {
     }
   }
 
+  /// A step that changes nothing, and so runs in a dry run too.
+  void look(String title, Action action) throws IOException {
+    step(title, action);
+    if (isDry) {
+      action.run();
+    }
+  }
+
   void step(Installation on, String title, Action action) throws IOException {
     step(on.name() + ": " + title, action);
   }

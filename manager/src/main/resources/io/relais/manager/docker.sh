@@ -52,6 +52,27 @@ unregister() {
 
 packages() { ! has_docker || docker images "$images" --format '{{.Tag}}'; }
 
+# Makes an image from an archive of Relais and the few system files of this host that it needs.
+import_archive() {
+  root=$programs/.new.$$
+  rm -rf "${programs:?}"/.new.*
+  trap 'rm -rf "$root"' EXIT
+  umask 022
+  mkdir -p "$root/relais" "$root/etc" "$root/tmp"
+  tar -xzf - -C "$root/relais" --strip-components 1 --no-same-owner
+  chmod -R a+rX,go-w "$root/relais"
+  "$root/relais/runtime/bin/java" --version ||
+    fail "the package has no Java that runs on this host ($(uname -sm)); give an archive or image that does with --package"
+  tools="/bin/sh /bin/cat /bin/ls /bin/readlink"
+  for file in $tools /usr/lib/locale/C.*/LC_CTYPE $(find "$root" -name '*.so' -exec ldd $tools {} + 2>/dev/null |
+    sed -nE 's@.*\s((/usr)?/lib\S+) \(0x.*@\1@p' | sort -u); do
+    [ ! -e "$file" ] || install -D "$file" "$root$file"
+  done
+  echo "relais:x:$user:$user::$data:/bin/sh" >"$root/etc/passwd"
+  tar -C "$root" -c . | docker import --change "USER $user:$user" --change "WORKDIR $data" \
+    --change 'ENV PATH=/relais/bin:/bin' --change 'ENTRYPOINT ["relais"]' - "$images:$1"
+}
+
 unpack() {
   before=$(docker images --format '{{.Repository}}:{{.Tag}}')
   loaded=$(docker load --quiet)

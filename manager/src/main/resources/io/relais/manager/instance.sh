@@ -67,6 +67,14 @@ reaches() {
   timeout 3 bash -c ': </dev/tcp/$0/$1' "$1" "$2" || echo no
 }
 
+# await_boot [ADDRESS]. A new machine in a cloud answers SSH before it has set up apt and its private network.
+await_boot() {
+  ! command -v cloud-init >/dev/null || cloud-init status --wait || echo "cloud-init has reported a problem"
+  case ${1-} in '' | *[!0-9.]*) return 0 ;; esac
+  timeout 180 sh -c 'until grep -qwF "$0" /proc/net/fib_trie; do sleep 1; done' "$1" ||
+    fail "the machine has not received its private address $1; restart it"
+}
+
 # Notices files that somebody has changed or deleted.
 checksum() { for file in "$1"/*.* "$1/environment"; do contents "$file"; done | cksum; }
 

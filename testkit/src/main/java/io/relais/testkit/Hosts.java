@@ -6,7 +6,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,12 +24,12 @@ public final class Hosts implements AutoCloseable {
 
   private final Path folder;
   private final Process holder;
-  private final List<String> addresses;
+  private final String network;
 
-  private Hosts(Path folder, Process holder, List<String> addresses) {
+  private Hosts(Path folder, Process holder, String network) {
     this.folder = folder;
     this.holder = holder;
-    this.addresses = addresses;
+    this.network = network;
   }
 
   /// Returns when sshd answers on all hosts. Skips the test if this machine cannot boot them.
@@ -43,7 +42,7 @@ public final class Hosts implements AutoCloseable {
           new ProcessBuilder(SCRIPT, "hold", folder.toString(), Integer.toString(count))
               .redirectErrorStream(true)
               .start();
-      return new Hosts(folder, holder, awaitAddresses(holder));
+      return new Hosts(folder, holder, awaitNetwork(holder));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -55,7 +54,7 @@ public final class Hosts implements AutoCloseable {
     Assumptions.assumeTrue(refusal.isEmpty(), refusal);
   }
 
-  private static List<String> awaitAddresses(Process holder) throws IOException {
+  private static String awaitNetwork(Process holder) throws IOException {
     CompletableFuture<Void> limit =
         CompletableFuture.runAsync(
             () -> holder.descendants().forEach(ProcessHandle::destroy),
@@ -65,7 +64,7 @@ public final class Hosts implements AutoCloseable {
       StringBuilder output = new StringBuilder();
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.startsWith(READY)) {
-          return List.of(line.substring(READY.length()).split(" "));
+          return line.substring(READY.length());
         }
         output.append('\n').append(line);
       }
@@ -80,9 +79,14 @@ public final class Hosts implements AutoCloseable {
     return folder.resolve("key");
   }
 
+  /// The variable `folder` of the module `system-tests/terraform`, which adds hosts.
+  public Path folder() {
+    return folder;
+  }
+
   /// @param number counts from 0
   public Host host(int number) {
-    return new Host(folder.toString(), Integer.toString(number), addresses.get(number));
+    return new Host(folder.toString(), Integer.toString(number), network + "." + (10 + number));
   }
 
   @Override

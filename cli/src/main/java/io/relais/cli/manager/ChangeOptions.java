@@ -2,6 +2,8 @@ package io.relais.cli.manager;
 
 import java.io.Console;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -29,5 +31,14 @@ final class ChangeOptions {
         && !name.equals(console.readLine("%s%nType '%s' to continue: ", consequence, name))) {
       throw new IOException("That is not the name, so nothing was changed");
     }
+  }
+
+  /// The words of another command for the same group.
+  List<String> command(String name) throws IOException {
+    List<String> words = new ArrayList<>(List.of("manager", name, "--group", group.files().name()));
+    if (group.yes) {
+      words.add("--yes");
+    }
+    return words;
   }
 }

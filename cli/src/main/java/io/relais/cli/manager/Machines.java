@@ -12,7 +12,7 @@ final class Machines {
   @Option(
       names = "--instances",
       paramLabel = "N",
-      description = "Number of processes on this machine (default: 1).")
+      description = "Number of processes on this machine, or of machines in a cloud (default: 1).")
   @Nullable Integer instances;
 
   @Option(
@@ -22,7 +22,7 @@ final class Machines {
       description = "A machine, as you would give it to ssh. Repeatable.")
   List<String> hosts = List.of();
 
-  /// The number of local instances.
+  /// The number of instances without a given host.
   int count() {
     if (instances != null && (instances < 1 || instances > Group.INSTANCES_MAX)) {
       throw new WrongInput("--instances must be 1 to " + Group.INSTANCES_MAX);

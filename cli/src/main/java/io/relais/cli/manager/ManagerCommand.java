@@ -43,17 +43,22 @@ import tools.jackson.databind.node.ObjectNode;
     name = "manager",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Installs, upgrades and repairs groups of nodes, on this machine or over SSH.",
+    description =
+        "Installs, upgrades and repairs groups of nodes, on this machine, over SSH or in a cloud.",
     footer = {
       "",
       "Three nodes on this machine:",
       "  relais manager create --group demo --instances 3 --install",
       "A cluster on three hosts:",
-      "  relais manager create --group lyon --hosts root@a,root@b,root@c --install"
+      "  relais manager create --group lyon --hosts root@a,root@b,root@c --install",
+      "A new machine at Scaleway:",
+      "  relais manager create --group paris --provider scaleway --install"
     })
 public final class ManagerCommand implements Callable<Integer> {
   private static final String PACKAGE_IS =
       "An archive or image from 'relais package'. Default: this program.";
+  private static final String EMQX_SIGN_IN =
+      "Sign in as admin with the password public. EMQX then asks for a new one.";
   private static final String ALL_IS = "Default: all.";
 
   private interface Change {
@@ -112,10 +117,11 @@ public final class ManagerCommand implements Callable<Integer> {
                   + options.group.files().file()
                   + " with "
                   + instances.stream()
-                      .map(one -> one.name() + " (" + one.mqtt() + ")")
+                      .map(
+                          one -> one.name() + (one.mqtt().isEmpty() ? "" : " (" + one.mqtt() + ")"))
                       .collect(Collectors.joining(", ")));
           if (install) {
-            resume = List.of("manager", "install", "--group", name);
+            resume = options.command("install");
             group.apply();
             summarize(group, options);
           } else if (!options.dryRun) {
@@ -172,7 +178,7 @@ public final class ManagerCommand implements Callable<Integer> {
         options,
         group -> {
           group.add(machines.count(), machines.hosts);
-          resume = List.of("manager", "apply", "--group", options.group.files().name());
+          resume = options.command("apply");
           group.apply();
           summarize(group, options);
         });
@@ -191,7 +197,7 @@ public final class ManagerCommand implements Callable<Integer> {
     String name = instance == null ? all.getLast().name() : instance;
     String where =
         all.stream()
-            .filter(one -> one.name().equals(name))
+            .filter(one -> one.name().equals(name) && !one.address().isEmpty())
             .map(one -> " on " + one.address())
             .collect(Collectors.joining());
     options.confirm(
@@ -341,8 +347,14 @@ public final class ManagerCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     try (ManagedGroup group = look(option.files(), option)) {
       URI url = group.dashboard(orAll(names));
-      print("Dashboard: " + url + "\nFor 'relais ctl': export RELAIS_URL=" + url);
-      print("The first password of admin is in " + option.files().firstPassword());
+      print("Dashboard: " + url);
+      print(
+          group.group().image() == null
+              ? "For 'relais ctl': export RELAIS_URL="
+                  + url
+                  + "\nThe first password of admin is in "
+                  + option.files().firstPassword()
+              : EMQX_SIGN_IN);
       String browser =
           System.getenv()
               .getOrDefault(
@@ -492,19 +504,26 @@ public final class ManagerCommand implements Callable<Integer> {
   private void summarize(ManagedGroup group, ChangeOptions options) throws IOException {
     show(group, options);
     String password = options.dryRun ? null : group.firstPasswordOnce();
-    if (password != null) {
-      print(
-          "\nDashboard: %s manager open --group %s"
-              .formatted(program(), options.group.files().name()));
-      print(
-          "Sign in as admin with this password: "
-              + password
-              + "\nIt is not shown again, but it is in "
-              + options.group.files().firstPassword());
-      if (group.group().provider() != Group.Provider.LOCAL) {
-        print("Devices need a user to connect. Add one in the dashboard, under Users.");
-      }
+    if (password == null) {
+      return;
     }
+    GroupFiles files = options.group.files();
+    String dashboard =
+        "\nDashboard: %s manager open --group %s\n".formatted(program(), files.name());
+    String asAdmin =
+        " as admin with this password: %s\nIt is not shown again, but it is in %s"
+            .formatted(password, files.firstPassword());
+    String users = "\nDevices need a user to connect. Add one in the dashboard, under ";
+    print(
+        switch (group.group().otherBroker()) {
+          case null ->
+              dashboard
+                  + "Sign in"
+                  + asAdmin
+                  + (group.group().provider() == Group.Provider.LOCAL ? "" : users + "Users.");
+          case EMQX -> dashboard + EMQX_SIGN_IN + users + "Authentication.";
+          case MOSQUITTO -> "\nMosquitto has no dashboard. Devices connect" + asAdmin;
+        });
   }
 
   private void show(ManagedGroup group, ChangeOptions options) throws IOException {

@@ -1,5 +1,6 @@
 package io.relais.cli.manager;
 
+import io.relais.api.Json;
 import io.relais.manager.Group;
 import io.relais.manager.GroupFiles;
 import io.relais.manager.ManagedGroup;
@@ -8,11 +9,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The options that describe a new group.
 final class NewGroup {
@@ -20,15 +25,35 @@ final class NewGroup {
 
   @Option(
       names = "--provider",
-      paramLabel = "local|ssh",
-      description = "Default: ssh with --host, otherwise local.")
+      paramLabel = "NAME",
+      description =
+          "local, ssh, scaleway or terraform. Default: ssh with --host, terraform with --module, otherwise local.")
   Group.@Nullable Provider provider;
+
+  @Option(
+      names = "--module",
+      paramLabel = "FOLDER",
+      description = "Your own Terraform module that creates the machines.")
+  @Nullable Path module;
+
+  @Option(
+      names = "--var",
+      paramLabel = "NAME=VALUE",
+      description = "Variable for Terraform, like zone=nl-ams-1 or type=PLAY2-NANO. Repeatable.")
+  Map<String, String> variables = new LinkedHashMap<>();
+
+  @Option(
+      names = "--image",
+      paramLabel = "IMAGE",
+      description = "Install another broker, like emqx/emqx:5.0.9 or eclipse-mosquitto:2.")
+  @Nullable String image;
 
   @Option(
       names = "--software",
       paramLabel = "package|docker",
-      description = "Run Relais as a service of systemd (default), or in a container.")
-  Group.Software software = Group.Software.PACKAGE;
+      description =
+          "Run Relais as a service of systemd, or in a container. Default: docker in a cloud, otherwise package.")
+  Group.@Nullable Software software;
 
   @Option(
       names = "--docker-version",
@@ -71,9 +96,10 @@ final class NewGroup {
     sshOptions.forEach(option -> ssh.addAll(List.of("-o", option)));
     var group =
         new Group(
-            Objects.requireNonNullElse(
-                provider, machines.hosts.isEmpty() ? Group.Provider.LOCAL : Group.Provider.SSH),
-            software,
+            provider(),
+            terraform(),
+            Objects.requireNonNullElse(software, Group.usualSoftware(provider(), image)),
+            image,
             null,
             dockerVersion,
             ssh,
@@ -88,5 +114,38 @@ final class NewGroup {
     } else {
       throw new WrongInput("--file describes the whole group, so leave out the other options");
     }
+  }
+
+  private Group.Provider provider() {
+    if (provider != null) {
+      return provider;
+    }
+    if (module != null) {
+      return Group.Provider.TERRAFORM;
+    }
+    return machines.hosts.isEmpty() ? Group.Provider.LOCAL : Group.Provider.SSH;
+  }
+
+  private Group.@Nullable Terraform terraform() {
+    if (module == null && variables.isEmpty()) {
+      return null;
+    }
+    if (module != null && !Files.isDirectory(module)) {
+      throw new WrongInput("--module " + module + " is not a folder");
+    }
+    ObjectNode values = Json.MAPPER.createObjectNode();
+    variables.forEach(
+        (name, value) -> {
+          try {
+            values.set(
+                name,
+                value.matches("[\\[{].*") ? Json.MAPPER.readTree(value) : values.stringNode(value));
+          } catch (JacksonException _) {
+            throw new WrongInput(
+                "write a list or map as JSON, like --var '" + name + "=[\"a\", \"b\"]'");
+          }
+        });
+    return new Group.Terraform(
+        module == null ? null : module.toAbsolutePath().normalize().toString(), values);
   }
 }

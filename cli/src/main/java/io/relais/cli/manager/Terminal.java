@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -75,6 +76,19 @@ final class Terminal implements Dialog {
   @Override
   public synchronized void tell(String line) {
     print(line + "\n");
+  }
+
+  @Override
+  public boolean approves(List<String> plan) {
+    tell("\n" + String.join("\n", plan) + "\n");
+    if (!mayAsk) {
+      return true;
+    }
+    if (console == null) {
+      tell("Without a terminal, confirm this plan with --yes.");
+      return false;
+    }
+    return String.valueOf(console.readLine("Apply this plan? [y/N] ")).strip().matches("(?i)y|yes");
   }
 
   /// Prints the last line. Steps that fail because of Ctrl-C must not appear below it.

@@ -1,0 +1,356 @@
+package io.relais.manager;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The machines of a group that Terraform creates. The module gets the names, and returns the
+/// addresses.
+///
+/// The manager notes each machine before it installs anything there. It applies no plan that
+/// deletes such a machine, unless the command is meant to.
+///
+/// Owner: the thread of the command, which holds the group's lock.
+final class Cloud {
+  private static final String WAIT_FOR_LOCK = "-lock-timeout=15m";
+  private static final String PLAN = "tfplan";
+
+  private final GroupFiles files;
+  private final Group group;
+  private final Steps steps;
+  private final Path folder;
+  private final JsonNode known;
+  private boolean hasChanges;
+
+  Cloud(GroupFiles files, Group group, Steps steps) throws IOException {
+    this.files = files;
+    this.group = group;
+    this.steps = steps;
+    folder = files.folder().resolve("terraform");
+    known = known(files);
+  }
+
+  private static Path notes(GroupFiles files) {
+    return files.folder().resolve("machines.json");
+  }
+
+  private static Path key(GroupFiles files) {
+    return files.folder().resolve("ssh-key");
+  }
+
+  /// Whether Terraform may have created anything for this group.
+  static boolean wasUsed(GroupFiles files) {
+    return Files.exists(notes(files))
+        || Files.exists(files.folder().resolve("terraform/terraform.tfstate"));
+  }
+
+  /// The last output of the module.
+  private static JsonNode known(GroupFiles files) throws IOException {
+    try {
+      return Json.MAPPER.readTree(
+          Files.exists(notes(files)) ? Files.readString(notes(files)) : "{}");
+    } catch (JacksonException e) {
+      throw new IOException(
+          notes(files)
+              + " is damaged; replace it with the output of `terraform output -json instances`",
+          e);
+    }
+  }
+
+  /// The host key is pinned for the machine, not for its address, because clouds reuse addresses.
+  static Host host(
+      GroupFiles files, Group group, String name, Supplier<@Nullable String> sudoPassword)
+      throws IOException {
+    JsonNode machine = known(files).path(name);
+    if (machine.isMissingNode()) {
+      return new MissingHost();
+    }
+    List<String> options = new ArrayList<>(group.sshOptions());
+    options.addAll(
+        List.of(
+            "-i",
+            key(files).toString(),
+            "-o",
+            "IdentitiesOnly=yes",
+            "-o",
+            "StrictHostKeyChecking=accept-new",
+            "-o",
+            "CheckHostIP=no",
+            "-o",
+            "HostKeyAlias=relais-" + PackageCache.hash(id(machine))));
+    return new SshHost(
+        machine.path("host").asString(""), options, files.knownHosts(), sudoPassword);
+  }
+
+  private static String id(JsonNode machine) {
+    return machine.path("id").asString("");
+  }
+
+  /// Whether this instance had a machine when the command began.
+  boolean had(String name) {
+    return known.has(name);
+  }
+
+  /// Whether [#apply] has created the machine of this instance.
+  boolean isNew(String name) throws IOException {
+    return !id(known(files).path(name)).equals(id(known.path(name)));
+  }
+
+  /// Plans for exactly these machines, and lets the user approve.
+  ///
+  /// @param names empty: everything is destroyed
+  /// @param mayDelete says which instances the command is meant to delete
+  /// @param force also if Terraform has lost track of one of those
+  /// @return the instances whose machines no longer exist
+  Set<String> plan(List<String> names, Predicate<String> mayDelete, boolean force)
+      throws IOException {
+    var terraform = new TerraformProgram(folder);
+    writeConfiguration(
+        names.isEmpty() ? group.instances().stream().map(Instance::name).toList() : names);
+    if (Files.exists(folder.resolve(".terraform.tfstate.lock.info"))) {
+      steps.dialog.tell(
+          "An earlier run of Terraform has not finished. If it is still working, this one waits for it.");
+    }
+    steps.look("terraform init", () -> terraform.run(_ -> {}, "init"));
+    steps.look(
+        "terraform plan",
+        () ->
+            terraform.run(
+                _ -> {}, "plan", WAIT_FOR_LOCK, "-out=" + PLAN, "-destroy=" + names.isEmpty()));
+    var plan = new TerraformPlan(terraform.json("show", PLAN));
+    Set<String> gone = check(plan, mayDelete, force);
+    List<String> lines = new ArrayList<>(plan.changes());
+    hasChanges = !lines.isEmpty();
+    if (hasChanges) {
+      lines.addFirst("Terraform will:");
+      gone.stream()
+          .filter(names::contains)
+          .forEach(
+              name ->
+                  lines.add(
+                      "The machine of %s no longer exists. %s"
+                          .formatted(
+                              name,
+                              2 * gone.size() < known.size()
+                                  ? "The new one copies the data from the others."
+                                  : "The new one has no data; restore a backup afterwards.")));
+      if (names.stream().anyMatch(name -> !had(name))) {
+        lines.add("Your cloud charges for machines until you remove them or destroy the group.");
+      }
+      if (steps.isDry) {
+        lines.forEach(steps.dialog::tell);
+      } else {
+        lines.add("The whole plan is in " + terraform.output("plan"));
+        lines.forEach(steps::log);
+        if (!steps.dialog.approves(lines)) {
+          throw new Declined();
+        }
+      }
+    }
+    return gone;
+  }
+
+  private Set<String> check(TerraformPlan plan, Predicate<String> mayDelete, boolean force)
+      throws IOException {
+    Set<String> gone = new TreeSet<>();
+    for (String name : known.propertyNames()) {
+      TerraformPlan.Fate fate = plan.fate(id(known.path(name)));
+      if (fate == TerraformPlan.Fate.DELETED && !mayDelete.test(name)) {
+        throw new IOException(
+            "Terraform would delete the machine of %s with its data, so nothing was changed. Undo the change in %s or in the module. To replace a machine, add an instance and remove the old one"
+                .formatted(name, files.file()));
+      }
+      if (fate == TerraformPlan.Fate.MISSING) {
+        if (!(force && mayDelete.test(name)) && answers(name)) {
+          throw new IOException(
+              "The machine of %s is running, but Terraform does not find it. Check that your credentials are for the same project as before, and that the state is still in %s. To give up the machine, use `remove` or `destroy` with --force, and delete it in the cloud's console"
+                  .formatted(name, folder));
+        }
+        gone.add(name);
+      }
+    }
+    return gone;
+  }
+
+  private boolean answers(String name) {
+    try (Host host = host(files, group, name, () -> null)) {
+      return host.run(new Script("true", null, Installation.SHORT), false, _ -> {}).code() == 0;
+    } catch (IOException e) {
+      steps.log(name + ": " + e.getMessage());
+      return false;
+    }
+  }
+
+  private void writeConfiguration(List<String> names) throws IOException {
+    Group.Terraform wanted =
+        Objects.requireNonNullElse(group.terraform(), new Group.Terraform(null, null));
+    Home.createPrivate(folder);
+    Path module = wanted.module() == null ? scaleway() : Path.of(wanted.module());
+    if (!Files.isDirectory(module)) {
+      throw new IOException(
+          "The module %s is not a folder; correct terraform.module in %s"
+              .formatted(module, files.file()));
+    }
+    ObjectNode call =
+        wanted.variables() == null ? Json.MAPPER.createObjectNode() : wanted.variables().deepCopy();
+    // Terraform would copy a module with an absolute path, which breaks the paths in it.
+    String source = folder.toRealPath().relativize(module.toRealPath()).toString();
+    call.put("source", source.startsWith("../") ? source : "./" + source)
+        .put("group", files.name())
+        .put("ssh_public_key", publicKey());
+    names.forEach(call.putArray("names")::add);
+    PrivateFile.replace(
+        folder.resolve("main.tf.json"),
+        """
+        {"//": "Written by relais manager. Put your own additions into other files.",
+        "module": {"machines": %s},
+        "output": {"instances": {"value": "${module.machines.instances}"}}}
+        """
+            .formatted(call.toPrettyString().replaceAll("([$%])[{]", "$1$1{")));
+  }
+
+  /// A group keeps its copy of the module, so that a newer manager does not change its machines.
+  private Path scaleway() throws IOException {
+    Path file = Home.createPrivate(folder.resolve("scaleway")).resolve("main.tf");
+    if (!Files.exists(file)) {
+      PrivateFile.replace(file, Script.of(Map.of(), "scaleway/main.tf"));
+    }
+    Map<String, String> given = System.getenv();
+    String configuration =
+        given.getOrDefault(
+            "SCW_CONFIG_PATH",
+            given.getOrDefault("XDG_CONFIG_HOME", given.get("HOME") + "/.config")
+                + "/scw/config.yaml");
+    if (given.getOrDefault("SCW_SECRET_KEY", "").isEmpty()
+        && !Files.exists(Path.of(configuration))) {
+      throw new IOException(
+          """
+          There are no credentials for Scaleway.
+          Create an API key at https://console.scaleway.com/iam/api-keys
+          Then run `scw init`, or set SCW_ACCESS_KEY, SCW_SECRET_KEY and SCW_DEFAULT_PROJECT_ID before you start the manager.""");
+    }
+    return requireNonNull(file.getParent());
+  }
+
+  private String publicKey() throws IOException {
+    String key = key(files).toString();
+    if (!Files.exists(key(files))) {
+      Programs.run(
+              Installation.SHORT,
+              "ssh-keygen",
+              "-q",
+              "-t",
+              "ed25519",
+              "-N",
+              "",
+              "-C",
+              "relais-" + files.name(),
+              "-f",
+              key)
+          .orFail();
+      Files.delete(Path.of(key + ".pub"));
+    }
+    return Programs.run(Installation.SHORT, "ssh-keygen", "-y", "-f", key).orFail().strip();
+  }
+
+  private void applyPlan() throws IOException {
+    if (!steps.isDry) {
+      PrivateFile.replace(notes(files), known.toPrettyString());
+    }
+    Steps.Action apply =
+        () ->
+            new TerraformProgram(folder)
+                .run(
+                    line -> {
+                      if (line.startsWith(TerraformPlan.MODULE)) {
+                        String progress = "       " + line.replace(TerraformPlan.MODULE, "");
+                        steps.log(progress);
+                        steps.dialog.tell(progress.replaceFirst(" \\[id=[^,]*]$", ""));
+                      }
+                    },
+                    "apply",
+                    WAIT_FOR_LOCK,
+                    PLAN);
+    if (hasChanges) {
+      try {
+        steps.step("terraform apply", apply);
+      } catch (IOException e) {
+        throw new IOException(
+            e.getMessage()
+                + "\nWhat Terraform has created still exists, and may cost money. `relais manager destroy` deletes all of it.",
+            e);
+      }
+    } else if (!steps.isDry) {
+      apply.run(); // the outputs may have changed
+    }
+  }
+
+  /// Applies the plan.
+  ///
+  /// @param names as for [#plan]
+  /// @return the group with the addresses of its machines
+  Group apply(List<String> names) throws IOException {
+    applyPlan();
+    if (steps.isDry) {
+      return group;
+    }
+    JsonNode output =
+        names.isEmpty() ? known : new TerraformProgram(folder).json("output", "instances");
+    ObjectNode machines = Json.MAPPER.createObjectNode();
+    names.forEach(name -> machines.set(name, output.path(name)));
+    try {
+      Group located =
+          group.withInstances(
+              group.instances().stream()
+                  .map(one -> machines.has(one.name()) ? on(machines.path(one.name()), one) : one)
+                  .toList());
+      PrivateFile.replace(notes(files), machines.toPrettyString());
+      return located;
+    } catch (WrongInput e) {
+      throw new IOException("The module's output 'instances' is wrong: " + e.getMessage(), e);
+    }
+  }
+
+  private static Instance on(JsonNode machine, Instance one) {
+    for (String field : List.of("id", "host", "address")) {
+      Group.require(
+          !machine.path(field).asString("").isEmpty(), "it has no " + field + " for " + one.name());
+    }
+    return new Instance(
+        one.name(),
+        machine.path("host").asString(),
+        machine.path("address").asString(),
+        machine.hasNonNull("cluster_address") ? machine.path("cluster_address").asString("") : null,
+        one.ports(),
+        one.settings());
+  }
+
+  /// Waits until a new machine answers SSH and has finished its setup.
+  void awaitBoot(Installation one, Duration patience) throws IOException {
+    steps.step(
+        one,
+        "wait for the machine",
+        () -> {
+          // If the time runs out, the call says why the machine does not answer.
+          var _ = Steps.await(patience, () -> answers(one.name()));
+          one.callLong(
+              null, "await_boot", Objects.requireNonNullElse(one.instance.clusterAddress(), ""));
+        });
+  }
+}

@@ -1,0 +1,130 @@
+package io.relais.manager;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
+
+/// A broker that the manager can install instead of Relais, from its official image.
+public enum OtherBroker {
+  EMQX(
+      "=",
+      "EMQX_\\w+",
+      "EMQX_LOG__CONSOLE_HANDLER__LEVEL: info",
+      """
+      EMQX_NODE_NAME=emqx@127.0.0.1
+      EMQX_AUTHENTICATION=[{mechanism = password_based, backend = built_in_database, user_id_type = username}]
+      """),
+  MOSQUITTO(
+      " ",
+      "[a-z_]+",
+      "max_queued_messages: 10000",
+      """
+      allow_anonymous false
+      password_file /mosquitto/data/passwords
+      persistence true
+      persistence_location /mosquitto/data/
+      listener 1883
+      listener 8083
+      protocol websockets
+      """);
+
+  private static final Pattern IMAGE =
+      Pattern.compile(
+          "(?:\\w[\\w.:-]*/)*(\\w[\\w.-]*)(?::(\\w[\\w.-]{0,63}))?(?:@sha256:\\p{XDigit}{64})?");
+
+  private final String separator;
+  private final String keys;
+  private final String example;
+  private final String defaults;
+
+  OtherBroker(String separator, String keys, String example, String defaults) {
+    this.separator = separator;
+    this.keys = keys;
+    this.example = example;
+    this.defaults = defaults;
+  }
+
+  static OtherBroker of(String image) {
+    Matcher parts = IMAGE.matcher(image);
+    return Stream.of(values())
+        .filter(one -> parts.matches() && parts.group(1).contains(one.word()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new WrongInput(
+                    "'"
+                        + image
+                        + "' is not an image of EMQX or Mosquitto, like emqx/emqx:5.0.9 or eclipse-mosquitto:2. For Relais in a container, use --software docker"));
+  }
+
+  /// Its version reads like `emqx-5.0.9`.
+  static String packageId(String image) throws IOException {
+    String tag = IMAGE.matcher(image).replaceFirst("$2");
+    return "%s-%s-%s"
+        .formatted(of(image).word(), tag.isEmpty() ? "latest" : tag, PackageCache.hash(image));
+  }
+
+  String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  public boolean hasDashboard() {
+    return this == EMQX;
+  }
+
+  Release release(Group group, Instance instance, ObjectNode settings, Secrets secrets)
+      throws IOException {
+    Instance.Ports ports = instance.ports();
+    String listen = Objects.requireNonNullElse(group.listen(), "0.0.0.0");
+    List<Integer> used = new ArrayList<>(List.of(ports.mqtt(), ports.websocket()));
+    var published =
+        new StringJoiner("\n")
+            .add(Instance.joined(listen, ports.mqtt()) + ":1883")
+            .add(Instance.joined(listen, ports.websocket()) + ":8083");
+    if (!Set.of("0.0.0.0", "127.0.0.1").contains(listen)) {
+      published.add("127.0.0.1:" + ports.mqtt() + ":1883"); // for the health check
+    }
+    Map<String, String> files = new TreeMap<>();
+    if (hasDashboard()) {
+      published.add("127.0.0.1:" + ports.dashboard() + ":18083");
+      used.add(ports.dashboard());
+    } else {
+      files.put("users.txt", "admin:" + secrets.firstPassword() + "\n");
+    }
+    files.put("ports.txt", published.toString());
+    files.put("settings.conf", configuration(settings));
+    String packageId = requireNonNull(group.packageId());
+    String id = PackageCache.hash(packageId + files);
+    return new Release(id, packageId, id, files, used, false);
+  }
+
+  /// The user's settings, and the defaults that they do not replace.
+  private String configuration(ObjectNode settings) {
+    var lines = new StringJoiner("\n", "", "\n");
+    settings.forEachEntry(
+        (key, value) -> {
+          Group.require(
+              key.matches(keys) && value.isValueNode() && value.asString("").matches("\\P{Cc}*"),
+              "'%s' is not a setting of %s; write each on one line, like %s"
+                  .formatted(key, word(), example));
+          lines.add(key + separator + value.asString(""));
+        });
+    defaults
+        .lines()
+        .filter(line -> !settings.has(line.substring(0, line.indexOf(separator))))
+        .forEach(lines::add);
+    return lines.toString();
+  }
+}

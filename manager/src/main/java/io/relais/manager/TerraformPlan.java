@@ -1,0 +1,73 @@
+package io.relais.manager;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/// What Terraform would do, as `terraform show -json` describes it.
+record TerraformPlan(JsonNode json) {
+  /// The beginning of each address, which tells the user nothing.
+  static final String MODULE = "module.machines.";
+
+  /// What happens to a machine.
+  enum Fate {
+    KEPT,
+    DELETED,
+    /// The user has asked for a new one with `terraform taint`.
+    TAINTED,
+    /// Terraform does not find it.
+    MISSING
+  }
+
+  private Stream<JsonNode> resources() {
+    return json.path("resource_changes").valueStream();
+  }
+
+  private static String action(JsonNode resource) {
+    JsonNode actions = resource.at("/change/actions");
+    return actions.size() > 1 ? "replace" : actions.path(0).asString("");
+  }
+
+  Fate fate(String id) {
+    List<JsonNode> found =
+        resources().filter(one -> one.at("/change/before/id").asString("").equals(id)).toList();
+    for (JsonNode one : found) {
+      if (action(one).matches("delete|replace")) {
+        return one.path("action_reason").asString("").equals("replace_because_tainted")
+            ? Fate.TAINTED
+            : Fate.DELETED;
+      }
+    }
+    return found.isEmpty() ? Fate.MISSING : Fate.KEPT;
+  }
+
+  /// One line for each resource that changes.
+  List<String> changes() {
+    return resources()
+        .filter(one -> !action(one).matches("no-op|read"))
+        .map(
+            one ->
+                "  %-7s %s%s"
+                    .formatted(
+                        action(one),
+                        one.path("address").asString("").replace(MODULE, ""),
+                        details(one)))
+        .toList();
+  }
+
+  /// The names of what changes, or the type that decides the price.
+  private static String details(JsonNode resource) {
+    JsonNode before = resource.at("/change/before");
+    JsonNode after = resource.at("/change/after");
+    Stream<String> words =
+        before.isObject()
+            ? after.propertyNames().stream()
+                .filter(name -> !after.path(name).equals(before.path(name)))
+            : Stream.of("type", "instance_type", "server_type", "machine_type")
+                .map(name -> after.path(name).asString(""))
+                .filter(type -> type.matches("[\\w.-]+"));
+    String all = words.collect(Collectors.joining(", "));
+    return all.isEmpty() ? "" : " (" + all + ")";
+  }
+}
