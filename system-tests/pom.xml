@@ -84,6 +84,26 @@
           </compilerArgs>
         </configuration>
       </plugin>
+      <plugin>
+        <!-- Types that are generated from the schema of Scaleway's provider. ScalewayModuleTest only reads them. -->
+        <groupId>io.github.download-maven-plugin</groupId>
+        <artifactId>download-maven-plugin</artifactId>
+        <version>2.1.0</version>
+        <executions>
+          <execution>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>wget</goal>
+            </goals>
+            <configuration>
+              <url>https://registry.npmjs.org/@pulumiverse/scaleway/-/scaleway-1.54.0.tgz</url>
+              <sha512>2d8d9d7fa89e61d8755372cdbd01a0220e118623a6c34e5f229be92fa49117abd58e28f2821fac18b95d1d0645d84655417cd74c11badbb734b8c204f6ad7a6a</sha512>
+              <outputFileName>scaleway-types.tgz</outputFileName>
+              <readTimeOut>60000</readTimeOut>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

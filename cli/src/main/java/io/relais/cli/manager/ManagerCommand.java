@@ -478,6 +478,9 @@ public final class ManagerCommand implements Callable<Integer> {
       if (options.dryRun) {
         print("This was a dry run: nothing was changed.");
       }
+    } catch (Declined e) {
+      throw new IOException(
+          e.getMessage() + advice() + (Terminal.console() == null ? " --yes" : ""), e);
     } catch (GroupBusy | FileSystemException e) {
       throw e;
     } catch (IOException | ApiFailure e) {

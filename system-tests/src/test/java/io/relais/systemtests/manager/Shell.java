@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.api.Json;
+import io.relais.testkit.Commands;
 import io.relais.testkit.Link;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.RelaisProcess;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 
 /// Runs `relais manager` for the group `lyon`, as a user without a terminal does.
 final class Shell {
@@ -115,5 +117,18 @@ final class Shell {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Runs Terraform or OpenTofu in a folder. Skips the test if there is neither.
+  static String terraform(Path folder, String arguments) {
+    String program =
+        Commands.run("sh", "-c", "command -v terraform || command -v tofu || true").strip();
+    Assumptions.assumeFalse(program.isEmpty(), "neither terraform nor tofu is on the PATH");
+    return Commands.run(
+        "sh",
+        "-c",
+        "cd \"$1\" && umask 077 && CHECKPOINT_DISABLE=1 \"$0\" " + arguments,
+        program,
+        folder.toString());
   }
 }

@@ -168,7 +168,8 @@ class SshGroupTest {
   }
 
   @Test
-  void a_host_gets_docker_at_a_pinned_version_and_the_image() throws IOException {
+  void a_host_gets_docker_at_a_pinned_version_and_runs_relais_and_then_mosquitto()
+      throws IOException {
     try (Hosts hosts = Hosts.start(1)) {
       Hosts.Host host = hosts.host(0);
       shell.works(
@@ -198,6 +199,52 @@ class SshGroupTest {
           .contains("Unrecognized VM option", "running again on lyon-1");
       shell.works("destroy", "--yes");
       assertThat(host.run("docker ps -aq; docker images -q")).isEmpty();
+
+      installMosquitto(hosts);
     }
+  }
+
+  private void installMosquitto(Hosts hosts) throws IOException {
+    Hosts.Host host = hosts.host(0);
+    assertThat(
+            shell.fails(
+                "create",
+                "-i",
+                hosts.key(),
+                "--host",
+                "root@" + host,
+                "--image",
+                "eclipse-mosquitto:2",
+                "--install"))
+        .contains("that this host reaches its registry");
+    Path image = shell.state.resolveSibling("mosquitto.tar");
+    Commands.run(
+        "sh",
+        "-ec",
+        """
+        programs=$(for name in sh cat mv mosquitto mosquitto_passwd; do command -v $name; done)
+        tar -chf "$0" $programs $(ldd $programs | grep -o '/[^ ]* (' | tr -d '(' | sort -u)
+        """,
+        image.toString());
+    host.put(image, "/root/mosquitto.tar");
+    host.run("docker import /root/mosquitto.tar eclipse-mosquitto:2");
+
+    String said = shell.works("install");
+    assertThat(said)
+        .containsPattern("lyon-1 +running +mosquitto-2")
+        .doesNotContain("FAILED", "without a password");
+    String login =
+        " -h %s -u admin -P %s -t kept".formatted(host, Shell.find("password: (\\S+)", said));
+    Commands.run(("mosquitto_pub -r -q 1 -m hello" + login).split(" "));
+
+    shell.edit(text -> text + "settings: {allow_anonymous: perhaps}\n");
+    assertThat(shell.fails("apply"))
+        .contains("Invalid allow_anonymous value", "running again on lyon-1");
+    shell.edit(text -> text.replace("perhaps", "true"));
+    assertThat(shell.works("apply")).contains("accepts clients without a password");
+    assertThat(Commands.run(("mosquitto_sub -C 1 -W 30" + login).split(" "))).isEqualTo("hello\n");
+
+    shell.works("destroy", "--yes");
+    assertThat(host.run("docker ps -aq; find /etc /var/lib -maxdepth 1 -name relais")).isEmpty();
   }
 }

@@ -1,0 +1,118 @@
+package io.relais.systemtests.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.testkit.Commands;
+import io.relais.testkit.Hosts;
+import io.relais.testkit.Packages;
+import io.relais.testkit.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The manager with the real Terraform, which creates Debian hosts in network namespaces.
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class CloudGroupTest {
+  private Shell shell;
+  private Path home;
+  private Path terraform;
+
+  @BeforeEach
+  void open(@TempDir Path folder) {
+    home = folder;
+    shell = new Shell(home);
+    terraform = shell.state.resolve("lyon.d/terraform");
+    Shell.terraform(home, "version");
+  }
+
+  @Test
+  void machines_are_created_replaced_and_destroyed() throws IOException {
+    try (Hosts hosts = Hosts.start(0)) {
+      assertThat(
+              shell.fails(
+                  "create",
+                  "--module",
+                  Path.of("terraform").toAbsolutePath(),
+                  "--var",
+                  "folder=" + hosts.folder(),
+                  "--var",
+                  "zone=here",
+                  "--var",
+                  "before=. " + home.resolve("before"),
+                  "--install"))
+          .contains("create  terraform_data.host[\"lyon-1\"]", "confirm this plan with --yes");
+      assertThat(hosts.folder().resolve("host-0")).doesNotExist();
+
+      interruptAndContinue();
+      assertThat(hosts.host(0).run("docker ps --format '{{.Names}}'")).isEqualTo("relais");
+      exceedQuota();
+      refuseToLoseAMachine();
+
+      // A real provider notices by itself that the machine is gone.
+      Commands.run("./hosts", "delete", hosts.folder().toString(), "0");
+      Shell.terraform(terraform, "state rm module.machines.terraform_data.host");
+      Files.writeString(home.resolve("before"), "true");
+      shell.edit(text -> text.replaceFirst("software: .*", "software: package")); // faster
+      assertThat(shell.works("apply", "--yes", "--package", Packages.archive()))
+          .contains("The machine of lyon-1 no longer exists. The new one has no data")
+          .containsPattern("lyon-1 +running");
+      assertThat(Commands.run("find", shell.state.toString(), "-perm", "/077")).isEmpty();
+
+      assertThat(shell.works("destroy", "--yes"))
+          .contains("delete  terraform_data.host[\"lyon-1\"]", "Destruction complete");
+      assertThat(hosts.folder().resolve("host-0")).doesNotExist();
+      assertThat(shell.state).isEmptyDirectory();
+    }
+  }
+
+  /// Terraform outlives the manager and saves its state, so no machine is created twice.
+  private void interruptAndContinue() throws IOException {
+    Files.writeString(
+        home.resolve("before"),
+        "cd %s; echo held; timeout 300 sh -c 'until [ -e go ]; do sleep 0.1; done'"
+            .formatted(home));
+    try (ServerProcess first = shell.begin("install", "--yes")) {
+      Shell.awaitOutput(first, "held");
+      ProcessHandle.of(first.pid()).orElseThrow().destroyForcibly();
+      first.awaitEnd(Shell.PATIENCE);
+      try (ServerProcess second =
+          shell.begin("install", "--yes", "--package", Packages.archive())) {
+        Shell.awaitOutput(second, "An earlier run of Terraform has not finished");
+        Files.createFile(home.resolve("go"));
+        second.awaitEnd(Shell.PATIENCE);
+        assertThat(second.output())
+            .containsPattern("lyon-1 +running")
+            .doesNotContain("Creating", "FAILED");
+      }
+    }
+  }
+
+  private void exceedQuota() throws IOException {
+    Files.writeString(
+        home.resolve("before"),
+        "echo 'quota exceeded(s): instances_servers has reached its quota (1/1)'; false");
+    assertThat(shell.fails("add", "--yes"))
+        .contains("(1/1)", "Raise the quota", "manager apply --group lyon --yes");
+    assertThat(shell.column("state")).containsExactly("running", "not-installed");
+    assertThat(shell.works("remove", "--yes")).containsPattern("lyon-1 +running");
+  }
+
+  private void refuseToLoseAMachine() throws IOException {
+    shell.edit(text -> text.replaceFirst("zone: .*", "zone: there"));
+    assertThat(shell.fails("apply", "--yes"))
+        .contains("would delete the machine of lyon-1 with its data");
+    shell.edit(text -> text.replace("zone: there", "zone: here"));
+
+    Path state = terraform.resolve("terraform.tfstate");
+    Files.move(state, home.resolve("state"));
+    assertThat(shell.fails("destroy", "--yes"))
+        .contains("lyon-1 is running, but Terraform does not find it");
+    Files.move(home.resolve("state"), state, StandardCopyOption.REPLACE_EXISTING);
+  }
+}
