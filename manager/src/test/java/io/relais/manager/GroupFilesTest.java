@@ -22,7 +22,7 @@ class GroupFilesTest {
           """
      ""                                                            | does not describe a group
      provider: [                                                   | line 1
-     provider: cloud                                               | provider must be one of [local, ssh]
+     provider: cloud                                               | provider must be one of [local, ssh, scaleway, terraform]
      {settings: {a: &x b, c: *x}}                                  | in quotes
           {settings: {a: 1.10}}                                         | in quotes
           {provider: ssh}                                               | has no instances

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.relais.api.ApiFailure;
 import io.relais.api.Json;
 import io.relais.cli.ctl.Table;
+import io.relais.manager.Declined;
 import io.relais.manager.Group;
 import io.relais.manager.GroupBusy;
 import io.relais.manager.GroupFiles;
