@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.relais.api.ApiFailure;
 import io.relais.api.Json;
 import io.relais.cli.ctl.Table;
+import io.relais.cli.screens.Browser;
+import io.relais.cli.screens.Screens;
 import io.relais.manager.Declined;
 import io.relais.manager.Group;
 import io.relais.manager.GroupBusy;
@@ -43,11 +45,13 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
     name = "manager",
     mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
+    synopsisSubcommandLabel = "[COMMAND]",
     description =
         "Installs, upgrades and repairs groups of nodes, on this machine, over SSH or in a cloud.",
     footer = {
       "",
+      "With menus, in a terminal:",
+      "  relais manager",
       "Three nodes on this machine:",
       "  relais manager create --group demo --instances 3 --install",
       "A cluster on three hosts:",
@@ -89,9 +93,16 @@ public final class ManagerCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
-    spec.commandLine().usage(spec.commandLine().getErr());
-    return 2;
+  public Integer call() throws IOException {
+    if (Terminal.console() == null || "dumb".equals(System.getenv("TERM"))) {
+      spec.commandLine().usage(spec.commandLine().getErr());
+      return 2;
+    }
+    new Screens(
+            new ManagedGroup.Options(
+                version, Duration.ofSeconds(ChangeOptions.TIMEOUT_SECONDS), false))
+        .run();
+    return 0;
   }
 
   @Command(
@@ -356,17 +367,11 @@ public final class ManagerCommand implements Callable<Integer> {
                   + "\nThe first password of admin is in "
                   + option.files().firstPassword()
               : EMQX_SIGN_IN);
-      String browser =
-          System.getenv()
-              .getOrDefault(
-                  "BROWSER", System.getProperty("os.name").startsWith("Mac") ? "open" : "xdg-open");
-      try {
-        new ProcessBuilder(browser, url.toString())
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-      } catch (IOException _) {
-        print("Cannot start a browser with " + browser + ", so open this address yourself.");
+      if (!Browser.opens(url)) {
+        print(
+            "Cannot start a browser with "
+                + Browser.program()
+                + ", so open this address yourself.");
       }
       if (group.group().provider() != Group.Provider.LOCAL) {
         print("The tunnel stays open until you press Ctrl-C.");

@@ -1,0 +1,445 @@
+package io.relais.cli.screens;
+
+import io.relais.cli.screens.Dialogs.Action;
+import io.relais.cli.screens.Dialogs.Back;
+import io.relais.cli.screens.Dialogs.Choice;
+import io.relais.cli.screens.Dialogs.Page;
+import io.relais.cli.screens.Progress.Kind;
+import io.relais.cli.screens.Tty.Row;
+import io.relais.cli.screens.Tty.Style;
+import io.relais.manager.Group;
+import io.relais.manager.GroupFiles;
+import io.relais.manager.GroupStatus;
+import io.relais.manager.Instance;
+import io.relais.manager.ManagedGroup;
+import io.relais.manager.OtherBroker;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The instances of a group, and the menu of each. Every entry calls the same method of
+/// [ManagedGroup] as its command.
+///
+/// Owner: the thread of the screens. The shutdown hook calls [#unfinished] and [#close].
+final class GroupScreen {
+  private static final int LOG_LINES = 200;
+
+  private interface Change {
+    void make(ManagedGroup group, Remedies remedies) throws IOException;
+  }
+
+  /// The options `--force` and `--package`. The user can choose one if a failure recommends it.
+  private record Remedies(boolean force, @Nullable Path file) {}
+
+  private final Tty tty;
+  private final Dialogs dialogs;
+  private final GroupFiles files;
+  private final ManagedGroup.Options options;
+  private final Map<Text, String> passwords = new ConcurrentHashMap<>();
+
+  /// Each holds the tunnel to the dashboard of one instance.
+  private final Map<Instance, ManagedGroup> tunnels = new ConcurrentHashMap<>();
+
+  private volatile @Nullable Watch watch;
+  private volatile String unfinished = "";
+
+  GroupScreen(Tty tty, Dialogs dialogs, GroupFiles files, ManagedGroup.Options options) {
+    this.tty = tty;
+    this.dialogs = dialogs;
+    this.files = files;
+    this.options = options;
+  }
+
+  void create(Group wanted, Form.Machines machines) throws IOException {
+    try (ManagedGroup group = openQuietly()) {
+      group.create(wanted, machines.count(), machines.hosts());
+    }
+    dialogs.attempt(files.name(), this::install);
+    run();
+  }
+
+  void run() throws IOException {
+    boolean stays = true;
+    while (stays && files.exists()) {
+      stays = dialogs.menu(this::list);
+    }
+    stopWatching(Duration.ZERO);
+  }
+
+  private Page<Action> list() {
+    GroupStatus status = status();
+    List<Choice<Action>> choices = new ArrayList<>();
+    List<Row> text = Row.of(Objects.requireNonNullElse(status.problem(), ""), Style.BAD);
+    if (text.isEmpty()) {
+      List<Row> table = table(status.instances());
+      text = List.of(new Row("  " + table.getFirst().text(), Style.STRONG));
+      for (GroupStatus.Entry one : status.instances()) {
+        choices.add(new Choice<>(table.get(choices.size() + 1), () -> instance(one.name())));
+      }
+      choices.add(dialogs.choice(Text.ADD, this::add));
+      choices.add(dialogs.choice(Text.INSTALL, this::install));
+      choices.add(dialogs.choice(Text.UPGRADE, this::upgrade));
+      choices.add(dialogs.choice(Text.DESTROY, this::destroy));
+    }
+    choices.add(dialogs.choice(Text.BACK, Dialogs.LEAVE));
+    return new Page<>(files.name(), text, false, choices);
+  }
+
+  /// The head, and a row for each instance.
+  private List<Row> table(List<GroupStatus.Entry> instances) {
+    List<List<String>> cells =
+        Stream.concat(Stream.of(head()), instances.stream().map(this::cells)).toList();
+    String format =
+        IntStream.range(0, head().size())
+            .mapToObj(
+                i ->
+                    "%-"
+                        + cells.stream().mapToInt(row -> row.get(i).length()).max().orElseThrow()
+                        + "s")
+            .collect(Collectors.joining("  "));
+    return IntStream.range(0, cells.size())
+        .mapToObj(
+            i ->
+                new Row(
+                    format.formatted(cells.get(i).toArray()),
+                    i == 0 ? Style.STRONG : style(instances.get(i - 1).state())))
+        .toList();
+  }
+
+  private List<String> head() {
+    return List.of(dialogs.say(Text.COLUMNS).split(","));
+  }
+
+  private List<String> cells(GroupStatus.Entry one) {
+    return List.of(
+        one.name(),
+        Phrases.in(dialogs.language, one.state()),
+        Objects.requireNonNullElse(one.version(), "-"),
+        Phrases.in(dialogs.language, Objects.requireNonNullElse(one.role(), "-")),
+        one.role() == null ? "-" : "" + one.connections(),
+        one.mqtt());
+  }
+
+  private static Style style(String state) {
+    return switch (state) {
+      case Watch.NOT_YET_KNOWN -> Style.PLAIN;
+      case "running" -> Style.GOOD;
+      case "failed", "unreachable", "no-quorum" -> Style.BAD;
+      default -> Style.WARNING;
+    };
+  }
+
+  private void instance(String name) throws IOException {
+    List<String> only = List.of(name);
+    List<Choice<Action>> choices =
+        List.of(
+            dialogs.choice(entrance(), () -> dashboard(name)),
+            dialogs.choice(Text.LOGS, () -> logs(name)),
+            dialogs.choice(Text.SHELL, () -> shell(name)),
+            dialogs.choice(
+                Text.START, () -> change(name, Text.START, (group, _) -> group.start(only))),
+            dialogs.choice(
+                Text.STOP, () -> disturb(name, Text.STOP, (group, _) -> group.stop(only))),
+            dialogs.choice(
+                Text.RESTART, () -> disturb(name, Text.RESTART, (group, _) -> group.restart(only))),
+            dialogs.choice(Text.UPGRADE, this::upgrade),
+            dialogs.choice(Text.REMOVE, () -> remove(name)),
+            dialogs.choice(Text.BACK, Dialogs.LEAVE));
+    boolean stays = true;
+    while (stays && find(name).isPresent()) {
+      stays = dialogs.menu(() -> new Page<>(name, details(name), false, choices));
+    }
+  }
+
+  private List<Instance> instances() throws IOException {
+    return files.exists() ? files.read().instances() : List.of();
+  }
+
+  private Optional<Instance> find(String name) throws IOException {
+    return instances().stream().filter(one -> one.name().equals(name)).findFirst();
+  }
+
+  private List<Row> details(String name) {
+    List<Row> rows = new ArrayList<>();
+    for (GroupStatus.Entry one : status().instances()) {
+      if (one.name().equals(name)) {
+        for (int i = 1; i < head().size(); i++) {
+          rows.add(
+              new Row(
+                  "%-10s %s".formatted(head().get(i), cells(one).get(i)),
+                  i == 1 ? style(one.state()) : Style.PLAIN));
+        }
+        rows.addAll(Row.of(Objects.requireNonNullElse(one.problem(), ""), Style.BAD));
+      }
+    }
+    rows.addAll(dialogs.rows(Text.GROUP_FILE, files.file()));
+    return rows;
+  }
+
+  // ---- looking
+
+  private Text entrance() throws IOException {
+    return files.read().otherBroker() == OtherBroker.MOSQUITTO ? Text.PASSWORD : Text.DASHBOARD;
+  }
+
+  private String firstPassword() throws IOException {
+    if (files.read().otherBroker() == OtherBroker.EMQX) {
+      return "public";
+    }
+    return Files.exists(files.firstPassword())
+        ? Files.readString(files.firstPassword()).strip()
+        : Phrases.in(dialogs.language, "unknown");
+  }
+
+  private void dashboard(String name) throws IOException {
+    String title = title(name, entrance());
+    if (entrance() == Text.PASSWORD) {
+      dialogs.choose(
+          title, dialogs.rows(Text.NO_DASHBOARD, firstPassword()), List.of(Text.CONTINUE));
+      return;
+    }
+    Instance instance = find(name).orElseThrow(Back::new);
+    ManagedGroup tunnel = tunnels.computeIfAbsent(instance, _ -> openQuietly());
+    URI url;
+    try {
+      url = progress(title, Kind.LOOK).run(() -> tunnel.dashboard(List.of(name)));
+    } catch (IOException e) { // the machine or the options of ssh may have changed
+      tunnels.remove(instance);
+      tunnel.close();
+      throw e;
+    }
+    List<Row> text =
+        new ArrayList<>(dialogs.rows(Browser.opens(url) ? Text.BROWSER : Text.NO_BROWSER, url));
+    text.addAll(dialogs.rows(Text.SIGN_IN, firstPassword()));
+    if (instance.host() != null) {
+      text.addAll(dialogs.rows(Text.TUNNEL));
+    }
+    dialogs.choose(title, text, List.of(Text.CONTINUE));
+  }
+
+  private void logs(String name) throws IOException {
+    String title = title(name, Text.LOGS);
+    Progress progress = progress(title, Kind.LOOK);
+    progress.run(
+        () -> {
+          try (var group = new ManagedGroup(files, progress, options)) {
+            group.logs(List.of(name), LOG_LINES, true);
+            return true;
+          }
+        });
+    dialogs.choose(title, progress.rows(), List.of(Text.CONTINUE));
+  }
+
+  private void shell(String name) throws IOException {
+    tty.giveBack(dialogs.say(Text.IN_SHELL, name));
+    try (ManagedGroup group = openQuietly()) {
+      var _ = group.shell(List.of(name));
+    } finally {
+      tty.take();
+    }
+  }
+
+  // ---- changes
+
+  private void install() throws IOException {
+    deploy(Text.INSTALL, GroupScreen::apply);
+  }
+
+  private static void apply(ManagedGroup group, Remedies remedies) throws IOException {
+    if (remedies.file == null) {
+      group.apply();
+    } else {
+      group.upgrade(remedies.file);
+    }
+  }
+
+  private void add() throws IOException {
+    Group before = files.read();
+    Form.Machines more = new Form(dialogs, title(files.name(), Text.ADD)).machines(before);
+    deploy(
+        Text.ADD,
+        (group, remedies) -> {
+          if (group.group().instances().size()
+              == before.instances().size()) { // once, not at each attempt
+            group.add(more.count(), more.hosts());
+          }
+          apply(group, remedies);
+        });
+  }
+
+  private void upgrade() throws IOException {
+    Path file = dialogs.askPath(title(files.name(), Text.UPGRADE), Text.ASK_PACKAGE, false);
+    deploy(
+        Text.UPGRADE,
+        (group, remedies) -> group.upgrade(remedies.file == null ? file : remedies.file));
+  }
+
+  private void remove(String name) throws IOException {
+    int count = instances().size();
+    if (count == 1) {
+      destroy();
+      return;
+    }
+    List<Row> text = new ArrayList<>(dialogs.rows(Text.REMOVES, name));
+    text.addAll(count == 3 ? dialogs.rows(Text.PAIR) : List.of());
+    dialogs.confirm(title(name, Text.REMOVE), text, Text.REMOVE);
+    change(name, Text.REMOVE, (group, remedies) -> group.remove(name, remedies.force));
+  }
+
+  private void destroy() throws IOException {
+    String names = instances().stream().map(Instance::name).collect(Collectors.joining(", "));
+    dialogs.confirm(
+        title(files.name(), Text.DESTROY), dialogs.rows(Text.DESTROYS, names), Text.DESTROY);
+    change(files.name(), Text.DESTROY, (group, remedies) -> group.destroy(false, remedies.force));
+    passwords.clear();
+  }
+
+  private void disturb(String name, Text what, Change change) throws IOException {
+    dialogs.confirm(title(name, what), dialogs.rows(Text.DISCONNECTS, name), what);
+    change(name, what, change);
+  }
+
+  private void change(String subject, Text what, Change change) throws IOException {
+    var job = new Job(title(subject, what), change);
+    dialogs.choose(job.title, job.make(what), List.of(Text.CONTINUE));
+  }
+
+  /// A change that shows its plan first, and offers the dashboard at the end.
+  private void deploy(Text what, Change change) throws IOException {
+    var job = new Job(title(files.name(), what), change);
+    // Without machines, Terraform's plan is all there is to show, and the change itself shows it.
+    if (what != Text.INSTALL || instances().stream().anyMatch(one -> !one.address().isEmpty())) {
+      List<Row> plan = job.run(Kind.PLAN);
+      plan.addAll(0, dialogs.rows(Text.PLAN));
+      dialogs.confirm(job.title, plan, Text.RUN_PLAN);
+    }
+    // The file has the new instances by then, so adding again would make even more.
+    List<Row> done = job.make(what == Text.ADD ? Text.INSTALL : what);
+    if (dialogs.choose(job.title, done, List.of(entrance(), Text.CONTINUE)) != Text.CONTINUE) {
+      dashboard(instances().getFirst().name());
+    }
+  }
+
+  /// A change that is tried until it works, or the user goes back.
+  private final class Job {
+    private final String title;
+    private final Change change;
+    private Remedies remedies = new Remedies(false, null);
+
+    Job(String title, Change change) {
+      this.title = title;
+      this.change = change;
+    }
+
+    /// @param resume the entry that continues after Ctrl-C
+    List<Row> make(Text resume) throws IOException {
+      unfinished = dialogs.say(Text.INTERRUPTED, files.name(), dialogs.say(resume));
+      try {
+        List<Row> rows = run(Kind.CHANGE);
+        closeTunnelsExcept(instances());
+        rows.addAll(Row.of(dialogs.say(Text.FINISHED), Style.GOOD));
+        return rows;
+      } finally {
+        unfinished = "";
+      }
+    }
+
+    List<Row> run(Kind kind) throws IOException {
+      var how = new ManagedGroup.Options(options.version(), options.patience(), kind == Kind.PLAN);
+      while (true) {
+        Progress progress = progress(title, kind);
+        try {
+          return progress.run(
+              () -> {
+                stopWatching(
+                    options.patience()); // it would recreate the folder of a destroyed group
+                try (var group = new ManagedGroup(files, progress, how)) {
+                  change.make(group, remedies);
+                  return progress.rows();
+                }
+              });
+        } catch (IOException e) {
+          progress.add(dialogs.say(Text.FAILED), Style.PLAIN);
+          if (kind == Kind.CHANGE && Files.exists(files.log())) {
+            progress.add(dialogs.say(Text.LOG_FILE, files.log()), Style.PLAIN);
+          }
+          askHowToGoOn(progress.rows(), Progress.message(e));
+        }
+      }
+    }
+
+    private void askHowToGoOn(List<Row> rows, String failure) throws IOException {
+      List<Text> ways = new ArrayList<>(List.of(Text.RETRY, Text.BACK));
+      if (failure.contains("add --force")) {
+        ways.add(Text.FORCE);
+      }
+      if (failure.contains("--package")) {
+        ways.add(Text.GIVE_PACKAGE);
+      }
+      Text way = dialogs.choose(title, rows, ways);
+      remedies =
+          new Remedies(
+              way == Text.FORCE,
+              way == Text.GIVE_PACKAGE
+                  ? dialogs.askPath(title, Text.ASK_PACKAGE, false)
+                  : remedies.file);
+    }
+  }
+
+  // ---- for all entries
+
+  private String title(String subject, Text what) {
+    return subject + " | " + dialogs.say(what);
+  }
+
+  private Progress progress(String title, Kind kind) {
+    return new Progress(dialogs, title, kind, passwords);
+  }
+
+  /// For work that has no steps and asks nothing.
+  private ManagedGroup openQuietly() {
+    return new ManagedGroup(files, progress(files.name(), Kind.LOOK), options);
+  }
+
+  private GroupStatus status() {
+    Watch current = Objects.requireNonNullElseGet(watch, () -> new Watch(files, this::openQuietly));
+    watch = current;
+    return current.status();
+  }
+
+  private void stopWatching(Duration patience) {
+    Optional.ofNullable(watch).ifPresent(one -> one.stop(patience));
+    watch = null;
+  }
+
+  private void closeTunnelsExcept(List<Instance> kept) throws IOException {
+    for (Map.Entry<Instance, ManagedGroup> one : Map.copyOf(tunnels).entrySet()) {
+      if (!kept.contains(one.getKey())) {
+        tunnels.remove(one.getKey());
+        one.getValue().close();
+      }
+    }
+  }
+
+  /// How to continue the change that is running; empty if none is.
+  String unfinished() {
+    return unfinished;
+  }
+
+  void close() throws IOException {
+    stopWatching(Duration.ofSeconds(1));
+    closeTunnelsExcept(List.of());
+  }
+}

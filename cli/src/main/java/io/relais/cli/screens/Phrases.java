@@ -1,0 +1,86 @@
+package io.relais.cli.screens;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Translates the states, roles and step titles that the module `manager` gives in English. Any
+/// other phrase stays as it is.
+final class Phrases {
+  /// English, French and Spanish. `%s` is a part that stays. The first line that fits counts.
+  private static final String TABLE =
+      """
+      running | actif | activo
+      starting | démarrage | iniciando
+      no-quorum | sans quorum | sin cuórum
+      draining | évacuation | vaciando
+      stopped | arrêté | detenido
+      failed | en échec | con fallo
+      not-installed | non installé | sin instalar
+      unreachable | injoignable | inaccesible
+      unknown | inconnu | desconocido
+      single | seul | único
+      leader | leader | líder
+      follower | suiveur | seguidor
+      learner | apprenti | aprendiz
+      Packing this program ... | Création du paquet ... | Creando el paquete ...
+      Terraform will: | Le plan de Terraform : | El plan de Terraform:
+      The whole plan is in %s | Le plan complet est dans %s | El plan completo está en %s
+      Your cloud charges for machines until you remove them or destroy the group. | Votre cloud facture les machines jusqu'à leur suppression. | Su nube cobra por las máquinas hasta que las elimine.
+      Then the manager installs the broker on the new machines. | Le gestionnaire installe ensuite le broker sur les nouvelles machines. | Después, el gestor instala el bróker en las máquinas nuevas.
+      check the machine | vérifier la machine | comprobar la máquina
+      create the manager's API key | créer la clé d'API du gestionnaire | crear la clave de API del gestor
+      create /%s | créer /%s | crear /%s
+      install %s | installer %s | instalar %s
+      write the configuration | écrire la configuration | escribir la configuración
+      write configuration and certificate | écrire la configuration et le certificat | escribir la configuración y el certificado
+      start | démarrer | iniciar
+      start Docker | démarrer Docker | iniciar Docker
+      stop | arrêter | detener
+      restart | redémarrer | reiniciar
+      restart with %s and the group's settings | redémarrer avec %s et les réglages du groupe | reiniciar con %s y los ajustes del grupo
+      wait for the cluster | attendre le cluster | esperar al clúster
+      wait for the machine | attendre la machine | esperar a la máquina
+      wait until ready | attendre que tout soit prêt | esperar a que todo esté listo
+      wait until it has caught up | attendre qu'elle soit à jour | esperar a que se ponga al día
+      send a test message | envoyer un message de test | enviar un mensaje de prueba
+      send test messages | envoyer des messages de test | enviar mensajes de prueba
+      send a test message over every pair | tester chaque paire avec un message | probar cada par con un mensaje
+      connect to %s from here | se connecter à %s depuis ici | conectar con %s desde aquí
+      connect to %s | se connecter à %s | conectar con %s
+      join the cluster | rejoindre le cluster | unirse al clúster
+      drain, and leave the cluster | évacuer les clients et quitter le cluster | trasladar los clientes y salir del clúster
+      accept clients again | accepter de nouveau les clients | volver a aceptar clientes
+      send its clients to the others | envoyer ses clients aux autres | enviar sus clientes a las demás
+      back up the data to %s | sauvegarder les données dans %s | guardar una copia de los datos en %s
+      go back to what it ran before | revenir à l'état précédent | volver al estado anterior
+      stop, uninstall, and delete %s | arrêter, désinstaller et supprimer %s | detener, desinstalar y borrar %s
+      delete the group's file, keys and backups | supprimer le fichier, les clés et les sauvegardes du groupe | borrar el archivo, las claves y las copias del grupo
+      """;
+
+  private static final List<Phrase> ALL = TABLE.lines().map(Phrase::of).toList();
+
+  /// @param english may follow the name of an instance
+  private record Phrase(Pattern english, String french, String spanish) {
+    static Phrase of(String line) {
+      String[] parts = line.split(" \\| ", -1);
+      return new Phrase(
+          Pattern.compile(
+              "^((?!warning)\\S+: )?\\Q" + parts[0].replace("%s", "\\E(.+)\\Q") + "\\E$"),
+          "$1" + parts[1].replace("%s", "$2"),
+          "$1" + parts[2].replace("%s", "$2"));
+    }
+  }
+
+  private Phrases() {}
+
+  static String in(Language language, String english) {
+    for (Phrase phrase : ALL) {
+      Matcher found = phrase.english.matcher(english);
+      if (found.matches()) {
+        return found.replaceFirst(language.pick("$0", phrase.french, phrase.spanish));
+      }
+    }
+    return english;
+  }
+}

@@ -1,0 +1,208 @@
+package io.relais.cli.screens;
+
+import io.relais.api.ApiFailure;
+import io.relais.cli.screens.Dialogs.Back;
+import io.relais.cli.screens.Tty.Row;
+import io.relais.cli.screens.Tty.Style;
+import io.relais.manager.Declined;
+import io.relais.manager.Dialog;
+import io.relais.manager.WrongInput;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+
+/// Runs work on another thread, shows its steps, and brings its questions to the user.
+///
+/// Owner: its lock for the rows. Only the thread in [#run] touches the terminal.
+///
+/// Limits: keeps the last 1,000 rows.
+final class Progress implements Dialog {
+  private static final int ROWS_MAX = 1_000;
+
+  enum Kind {
+    /// Numbers the steps of a dry run.
+    PLAN,
+    /// Only Ctrl-C ends it early.
+    CHANGE,
+    /// The user can go back at any time.
+    LOOK
+  }
+
+  private final Dialogs dialogs;
+  private final String title;
+  private final Kind kind;
+  private final Map<Text, String> passwords;
+  private final Map<Text, Optional<String>> answers = new ConcurrentHashMap<>();
+  private final Queue<FutureTask<?>> questions = new ConcurrentLinkedQueue<>(); // one for a thread
+  private final Deque<Row> rows = new ArrayDeque<>();
+  private final Map<String, Long> begunNanos = new LinkedHashMap<>();
+  private int planned;
+  private volatile boolean isShown;
+
+  /// @param passwords those that have worked for this group. Success adds to them
+  Progress(Dialogs dialogs, String title, Kind kind, Map<Text, String> passwords) {
+    this.dialogs = dialogs;
+    this.title = title;
+    this.kind = kind;
+    this.passwords = passwords;
+  }
+
+  /// @throws IOException if the work fails. The rows then end with its message
+  <T> T run(Callable<T> work) throws IOException {
+    var task = new FutureTask<>(work);
+    isShown = true;
+    Thread.ofPlatform().daemon().name("relais-work").start(task);
+    try {
+      while (!task.isDone()) {
+        dialogs.follow(
+            title, this::current, kind == Kind.LOOK, () -> task.isDone() || !questions.isEmpty());
+        Optional.ofNullable(questions.poll()).ifPresent(FutureTask::run);
+      }
+    } finally {
+      isShown = false;
+      task.cancel(true);
+    }
+    if (task.state() == Future.State.SUCCESS) {
+      answers.forEach((question, answer) -> answer.ifPresent(one -> passwords.put(question, one)));
+      return task.resultNow();
+    }
+    passwords.clear();
+    Throwable failure = task.exceptionNow();
+    if (failure instanceof Declined) {
+      throw new Back();
+    }
+    if (!(failure instanceof IOException
+        || failure instanceof ApiFailure
+        || failure instanceof WrongInput)) {
+      throw new IllegalStateException(title + " has failed", failure);
+    }
+    add("\n" + message(failure), Style.BAD);
+    throw new IOException(message(failure), failure);
+  }
+
+  /// The message of a file's exception can be just its name.
+  static String message(Throwable failure) {
+    return failure instanceof FileSystemException || failure.getMessage() == null
+        ? failure.toString()
+        : failure.getMessage();
+  }
+
+  synchronized List<Row> rows() {
+    return new ArrayList<>(rows);
+  }
+
+  private synchronized List<Row> current() {
+    List<Row> all = rows();
+    begunNanos.forEach(
+        (step, begun) ->
+            all.add(
+                new Row(
+                    line("...", step, Duration.ofNanos(System.nanoTime() - begun)), Style.STRONG)));
+    return all.isEmpty() ? dialogs.rows(Text.WAIT) : all;
+  }
+
+  private String line(String state, String step, Duration took) {
+    return "%-6s %s (%s s)".formatted(state, Phrases.in(dialogs.language, step), took.toSeconds());
+  }
+
+  synchronized void add(String lines, Style style) {
+    rows.addAll(Row.of(lines, style));
+    while (rows.size() > ROWS_MAX) {
+      rows.removeFirst();
+    }
+  }
+
+  @Override
+  public synchronized void begins(String step) {
+    if (kind == Kind.PLAN) {
+      add("%3s. %s".formatted(++planned, Phrases.in(dialogs.language, step)), Style.PLAIN);
+    } else {
+      begunNanos.put(step, System.nanoTime());
+    }
+  }
+
+  @Override
+  public synchronized void ended(String step, boolean succeeded, Duration took) {
+    if (begunNanos.remove(step) != null) {
+      add(
+          line(dialogs.say(succeeded ? Text.STEP_DONE : Text.STEP_FAILED), step, took),
+          succeeded ? Style.PLAIN : Style.BAD);
+    }
+  }
+
+  @Override
+  public void tell(String line) {
+    add(
+        kind == Kind.LOOK ? line : Phrases.in(dialogs.language, line),
+        line.startsWith("warning: ") ? Style.WARNING : Style.PLAIN);
+  }
+
+  @Override
+  public boolean approves(List<String> plan) {
+    return ask(() -> {
+          dialogs.confirm(
+              title,
+              plan.stream().map(line -> new Row(Phrases.in(dialogs.language, line))).toList(),
+              Text.RUN_PLAN);
+          return true;
+        })
+        .isPresent();
+  }
+
+  @Override
+  public @Nullable String sudoPassword() {
+    return secret("RELAIS_SUDO_PASSWORD", Text.SUDO_PASSWORD);
+  }
+
+  @Override
+  public @Nullable String adminPassword() {
+    return secret("RELAIS_PASSWORD", Text.ADMIN_PASSWORD);
+  }
+
+  /// Asks once for all hosts. Work in the background gets only a password that has worked, because
+  /// repeating a wrong one can lock the account.
+  private @Nullable String secret(String variable, Text question) {
+    String known = passwords.get(question);
+    if (known != null || !isShown) {
+      return known;
+    }
+    return answers
+        .computeIfAbsent(
+            question,
+            _ ->
+                Optional.ofNullable(System.getenv(variable))
+                    .or(() -> ask(() -> dialogs.askSecret(title, question))))
+        .orElse(null);
+  }
+
+  /// Empty if the user goes back.
+  private <T> Optional<T> ask(Callable<T> dialog) {
+    var question = new FutureTask<>(dialog);
+    questions.add(question);
+    try {
+      return Optional.of(question.get());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException e) {
+      if (!(e.getCause() instanceof Back)) {
+        throw new IllegalStateException("Cannot ask the user", e);
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,208 @@
+package io.relais.cli.screens;
+
+/// What the screens say, in English, French and Spanish.
+enum Text {
+  KEYS_CHOOSE(
+      "Up/Down: move  Enter: choose  Esc: back",
+      "Haut/Bas : déplacer  Entrée : choisir  Échap : retour",
+      "Arriba/Abajo: mover  Intro: elegir  Esc: volver"),
+  KEYS_ASK(
+      "Enter: accept  Esc: back",
+      "Entrée : valider  Échap : retour",
+      "Intro: aceptar  Esc: volver"),
+  KEYS_WAIT(
+      "Working ...  Ctrl-C: interrupt and quit",
+      "En cours ...  Ctrl-C : interrompre et quitter",
+      "En curso ...  Ctrl-C: interrumpir y salir"),
+  KEYS_SCROLL(
+      "-- lines %s-%s of %s. Left/Right: scroll --",
+      "-- lignes %s-%s sur %s. Gauche/Droite : défiler --",
+      "-- líneas %s-%s de %s. Izquierda/Derecha: desplazar --"),
+  TOO_SMALL(
+      "This terminal is too small. Enlarge it to %sx%s, or press Ctrl-C and see `relais manager --help`.",
+      "Ce terminal est trop petit. Agrandissez-le à %sx%s, ou faites Ctrl-C et voyez `relais manager --help`.",
+      "Este terminal es demasiado pequeño. Amplíelo a %sx%s, o pulse Ctrl-C y consulte `relais manager --help`."),
+  BACK("Back", "Retour", "Volver"),
+  CANCEL("Cancel", "Annuler", "Cancelar"),
+  CONTINUE("Continue", "Continuer", "Continuar"),
+  QUIT("Quit", "Quitter", "Salir"),
+  WAIT("One moment ...", "Un instant ...", "Un momento ..."),
+  LANGUAGE("Language", "Langue", "Idioma"),
+  GROUPS("Groups", "Groupes", "Grupos"),
+  NO_GROUPS(
+      "There are no groups yet. A group is one broker with one or more instances.",
+      "Il n'y a pas encore de groupe. Un groupe est un broker formé d'une ou de plusieurs instances.",
+      "Todavía no hay grupos. Un grupo es un bróker con una o varias instancias."),
+  CHOOSE_GROUP(
+      "Choose a group, or create one.",
+      "Choisissez un groupe, ou créez-en un.",
+      "Elija un grupo o cree uno."),
+  NEW_GROUP("New group", "Nouveau groupe", "Nuevo grupo"),
+  ASK_NAME(
+      "What is the name of the group?", "Quel est le nom du groupe ?", "¿Cómo se llama el grupo?"),
+  NAME_TAKEN(
+      "Another group has this name.",
+      "Un autre groupe porte ce nom.",
+      "Otro grupo ya tiene este nombre."),
+  WRONG_NAME(
+      "Use up to 40 letters (a-z), digits, - and _. Begin with a letter or digit.",
+      "Utilisez jusqu'à 40 lettres (a-z), chiffres, - et _. Commencez par une lettre ou un chiffre.",
+      "Use hasta 40 letras (a-z), cifras, - y _. Empiece por una letra o una cifra."),
+  ASK_WHERE("Where should it run?", "Où doit-il tourner ?", "¿Dónde debe ejecutarse?"),
+  LOCAL("On this machine", "Sur cette machine", "En esta máquina"),
+  SCALEWAY(
+      "On new machines at Scaleway (billed to your account)",
+      "Sur de nouvelles machines chez Scaleway (payantes)",
+      "En máquinas nuevas de Scaleway (de pago)"),
+  SSH(
+      "On my own hosts, over SSH",
+      "Sur mes propres hôtes, par SSH",
+      "En mis propios servidores, por SSH"),
+  TERRAFORM(
+      "On machines from my own Terraform module",
+      "Sur des machines de mon propre module Terraform",
+      "En máquinas de mi propio módulo de Terraform"),
+  ASK_ZONE("In which zone?", "Dans quelle zone ?", "¿En qué zona?"),
+  ASK_TYPE("Which type of machine?", "Quel type de machine ?", "¿Qué tipo de máquina?"),
+  ASK_MODULE(
+      "Which folder has the module?",
+      "Quel dossier contient le module ?",
+      "¿Qué carpeta contiene el módulo?"),
+  ASK_VARIABLES(
+      "Which variables does the module need, if any? Example: region=eu size=small",
+      "De quelles variables le module a-t-il besoin ? Exemple : region=eu size=small",
+      "¿Qué variables necesita el módulo? Ejemplo: region=eu size=small"),
+  WRONG_VARIABLES(
+      "Write each as name=value, without spaces or commas in it.",
+      "Écrivez chacune sous la forme nom=valeur, sans espace ni virgule.",
+      "Escriba cada una como nombre=valor, sin espacios ni comas."),
+  ASK_SOFTWARE("What should run there?", "Que faut-il y installer ?", "¿Qué hay que instalar?"),
+  CONTAINER("Relais in a container", "Relais dans un conteneur", "Relais en un contenedor"),
+  SERVICE("Relais as a service", "Relais comme service", "Relais como servicio"),
+  EMQX("EMQX in a container", "EMQX dans un conteneur", "EMQX en un contenedor"),
+  MOSQUITTO(
+      "Mosquitto in a container", "Mosquitto dans un conteneur", "Mosquitto en un contenedor"),
+  ASK_KEY(
+      "Which file has the private SSH key? Leave this empty to use your usual keys.",
+      "Quel fichier contient la clé privée SSH ? Laissez vide pour utiliser vos clés habituelles.",
+      "¿Qué archivo contiene la clave privada SSH? Déjelo vacío para usar sus claves habituales."),
+  ASK_HOST(
+      "Which host? Example: root@10.0.0.1",
+      "Quel hôte ? Exemple : root@10.0.0.1",
+      "¿Qué servidor? Ejemplo: root@10.0.0.1"),
+  ASK_HOSTS(
+      "Which hosts? Each gets one instance. Example: root@10.0.0.1, admin@mqtt2",
+      "Quels hôtes ? Chacun reçoit une instance. Exemple : root@10.0.0.1, admin@mqtt2",
+      "¿Qué servidores? Cada uno recibe una instancia. Ejemplo: root@10.0.0.1, admin@mqtt2"),
+  NO_HOSTS(
+      "Name at least one host.", "Indiquez au moins un hôte.", "Indique al menos un servidor."),
+  ASK_COUNT(
+      "How many new instances?\nA Relais cluster needs three in all to survive the loss of one.",
+      "Combien de nouvelles instances ?\nIl en faut trois en tout pour qu'un cluster Relais survive à une panne.",
+      "¿Cuántas instancias nuevas?\nUn clúster de Relais necesita tres en total para soportar la pérdida de una."),
+  ASK_PACKAGE(
+      "Which archive or image from `relais package`? Leave this empty to install the version of this program.",
+      "Quelle archive ou image de `relais package` ? Laissez vide pour installer la version de ce programme.",
+      "¿Qué archivo o imagen de `relais package`? Déjelo vacío para instalar la versión de este programa."),
+  NO_SUCH_FILE(
+      "There is no file or folder '%s'.",
+      "Le fichier ou dossier « %s » n'existe pas.", "No existe el archivo o la carpeta «%s»."),
+  SUDO_PASSWORD(
+      "Password for sudo on the hosts:",
+      "Mot de passe de sudo sur les hôtes :",
+      "Contraseña de sudo en los servidores:"),
+  ADMIN_PASSWORD("Password of admin:", "Mot de passe d'admin :", "Contraseña de admin:"),
+  COLUMNS(
+      "NAME,STATE,VERSION,ROLE,CLIENTS,ADDRESS",
+      "NOM,ÉTAT,VERSION,RÔLE,CLIENTS,ADRESSE",
+      "NOMBRE,ESTADO,VERSIÓN,ROL,CLIENTES,DIRECCIÓN"),
+  GROUP_FILE("Settings: %s", "Réglages : %s", "Ajustes: %s"),
+  ADD("Add instances", "Ajouter des instances", "Añadir instancias"),
+  INSTALL("Install or repair", "Installer ou réparer", "Instalar o reparar"),
+  UPGRADE("Upgrade the group", "Mettre à jour le groupe", "Actualizar el grupo"),
+  DESTROY("Destroy the group", "Détruire le groupe", "Destruir el grupo"),
+  DASHBOARD("Open the dashboard", "Ouvrir le tableau de bord", "Abrir el panel"),
+  LOGS("Logs", "Journaux", "Registros"),
+  SHELL("Shell", "Shell", "Shell"),
+  START("Start", "Démarrer", "Iniciar"),
+  STOP("Stop", "Arrêter", "Detener"),
+  RESTART("Restart", "Redémarrer", "Reiniciar"),
+  REMOVE("Remove", "Supprimer", "Eliminar"),
+  BROWSER(
+      "If no browser appears, open this address:\n\n  %s",
+      "Si aucun navigateur n'apparaît, ouvrez cette adresse :\n\n  %s",
+      "Si no aparece un navegador, abra esta dirección:\n\n  %s"),
+  NO_BROWSER(
+      "No browser could be started. Open this address:\n\n  %s",
+      "Impossible de lancer un navigateur. Ouvrez cette adresse :\n\n  %s",
+      "No se pudo iniciar un navegador. Abra esta dirección:\n\n  %s"),
+  SIGN_IN(
+      "\nSign in as admin. Unless you have changed it, the password is:\n\n  %s",
+      "\nConnectez-vous comme admin. Si vous ne l'avez pas changé, le mot de passe est :\n\n  %s",
+      "\nInicie sesión como admin. Si no la ha cambiado, la contraseña es:\n\n  %s"),
+  TUNNEL(
+      "\nThis address is an SSH tunnel. It works until you quit the manager.",
+      "\nCette adresse est un tunnel SSH, ouvert jusqu'à la fermeture du gestionnaire.",
+      "\nEsta dirección es un túnel SSH. Funciona hasta que salga del gestor."),
+  IN_SHELL(
+      "This is a shell for %s. Type exit to go back.",
+      "Voici un shell pour %s. Tapez exit pour revenir.",
+      "Este es un shell para %s. Escriba exit para volver."),
+  DISCONNECTS(
+      "This disconnects the clients of %s.",
+      "Les clients de %s seront déconnectés.", "Los clientes de %s se desconectarán."),
+  REMOVES(
+      "This deletes %s with the data that it stores. In a cluster, the other instances have a copy.",
+      "Cela supprime %s et ses données. Dans un cluster, les autres instances en ont une copie.",
+      "Esto elimina %s con sus datos. En un clúster, las demás instancias tienen una copia."),
+  PAIR(
+      "Two are left, and neither works without the other.",
+      "Il en restera deux, et aucune ne fonctionne sans l'autre.",
+      "Quedarán dos, y ninguna funciona sin la otra."),
+  DESTROYS(
+      "This deletes %s with all messages, users, history and backups.",
+      "Cela supprime %s avec tous les messages, les utilisateurs, l'historique et les sauvegardes.",
+      "Esto elimina %s con todos los mensajes, los usuarios, el historial y las copias de seguridad."),
+  PLAN("The plan:", "Le plan :", "El plan:"),
+  PASSWORD("Show the password", "Afficher le mot de passe", "Mostrar la contraseña"),
+  NO_DASHBOARD(
+      "Mosquitto has no dashboard. Devices connect as admin with this password:\n\n  %s",
+      "Mosquitto n'a pas de tableau de bord. Les appareils se connectent comme admin avec ce mot de passe :\n\n  %s",
+      "Mosquitto no tiene panel. Los dispositivos se conectan como admin con esta contraseña:\n\n  %s"),
+  RUN_PLAN("Run this plan", "Exécuter ce plan", "Ejecutar este plan"),
+  STEP_DONE("done", "fait", "hecho"),
+  STEP_FAILED("FAILED", "ÉCHEC", "FALLO"),
+  FINISHED("Finished.", "Terminé.", "Terminado."),
+  FAILED(
+      "\nRemove the cause, and try again. The manager does only what is missing.",
+      "\nCorrigez la cause, puis réessayez. Le gestionnaire ne fait que ce qui manque.",
+      "\nCorrija la causa y vuelva a intentarlo. El gestor solo hace lo que falta."),
+  LOG_FILE("Log: %s", "Journal : %s", "Registro: %s"),
+  RETRY("Try again", "Réessayer", "Reintentar"),
+  FORCE(
+      "Skip the hosts that do not answer (--force)",
+      "Ignorer les hôtes qui ne répondent pas (--force)",
+      "Omitir los servidores que no responden (--force)"),
+  GIVE_PACKAGE(
+      "Name a package (--package)",
+      "Indiquer un paquet (--package)",
+      "Indicar un paquete (--package)"),
+  INTERRUPTED(
+      "Interrupted.\nTo continue, open %s in the manager, and choose '%s'.",
+      "Interrompu.\nPour continuer, ouvrez %s dans le gestionnaire et choisissez « %s ».",
+      "Interrumpido.\nPara continuar, abra %s en el gestor y elija «%s».");
+
+  private final String english;
+  private final String french;
+  private final String spanish;
+
+  Text(String english, String french, String spanish) {
+    this.english = english;
+    this.french = french;
+    this.spanish = spanish;
+  }
+
+  String in(Language language) {
+    return language.pick(english, french, spanish);
+  }
+}

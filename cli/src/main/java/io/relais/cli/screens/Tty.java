@@ -1,0 +1,203 @@
+package io.relais.cli.screens;
+
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The whole terminal: single keys in, rows of text out. Ctrl-C stays a signal, so it ends the
+/// manager and the programs that it runs, as it does for a command.
+///
+/// Owner: the thread of the screens. The shutdown hook calls [#end], so output has a lock.
+final class Tty {
+  static final String NONE = "";
+  static final String UP = "\033[A";
+  static final String DOWN = "\033[B";
+  static final String RIGHT = "\033[C";
+  static final String LEFT = "\033[D";
+  static final String PAGE_UP = "\033[5~";
+  static final String PAGE_DOWN = "\033[6~";
+  static final String ENTER = "\n";
+  static final String ESCAPE = "\033";
+  static final String BACKSPACE = "\177";
+  static final String CTRL_U = "\025";
+
+  /// The alternate screen, no cursor, and no wrapping; and back.
+  private static final String TAKE = "\033[?1049h\033[?25l\033[?7l";
+
+  private static final String GIVE_BACK = "\033[0m\033[?7h\033[?25h\033[?1049l";
+  private static final Pattern KEY = Pattern.compile("(?s)\033[\\[O][0-?]*[@-~]|.");
+  private static final Pattern UNFINISHED = Pattern.compile("\033([\\[O][0-?]*)?");
+  private static final Pattern INVISIBLE = Pattern.compile("\033\\[[0-9;]*m|[\\p{Cc}\\p{Cf}]");
+  private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /// Java assumes ASCII if the locale is not installed, which is common over SSH.
+  private static final Charset CHARSET =
+      System.out.charset().equals(StandardCharsets.US_ASCII)
+          ? StandardCharsets.UTF_8
+          : System.out.charset();
+
+  enum Style {
+    PLAIN("0"),
+    TITLE("1;36"),
+    STRONG("1"),
+    SELECTED("7"),
+    GOOD("32"),
+    WARNING("33"),
+    BAD("31");
+
+    private final String code;
+
+    Style(String code) {
+      this.code = code;
+    }
+  }
+
+  /// Has no control characters, so text from a host cannot give commands to the terminal.
+  record Row(String text, Style style) {
+    Row {
+      text = INVISIBLE.matcher(text.replace('\t', ' ')).replaceAll("");
+    }
+
+    Row(String text) {
+      this(text, Style.PLAIN);
+    }
+
+    static List<Row> of(String lines, Style style) {
+      return lines.lines().map(line -> new Row(line, style)).toList();
+    }
+  }
+
+  record Size(int columns, int rows) {}
+
+  private final InputStream in = new FileInputStream(FileDescriptor.in);
+  private final boolean hasColor = System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
+  private final String settings;
+  private Size size = new Size(80, 24);
+  private long nextMeasureNanos = System.nanoTime();
+  private String typed = "";
+  private List<Row> shown = List.of();
+  private boolean isTaken;
+  private boolean hasEnded;
+
+  Tty() throws IOException {
+    settings = stty("-g");
+  }
+
+  synchronized void take() throws IOException {
+    if (!hasEnded) {
+      isTaken = true;
+      stty("-icanon -echo -ixon icrnl susp undef quit undef min 0 time 1".split(" "));
+      print(TAKE);
+      shown = List.of();
+    }
+  }
+
+  Size size() throws IOException {
+    if (System.nanoTime() - nextMeasureNanos >= 0) {
+      Matcher told = Pattern.compile("([1-9]\\d*) ([1-9]\\d*)").matcher(stty("size"));
+      if (told.matches()) { // a serial line says 0 0
+        var now = new Size(Integer.parseInt(told.group(2)), Integer.parseInt(told.group(1)));
+        shown = now.equals(size) ? shown : List.of();
+        size = now;
+      }
+      nextMeasureNanos = System.nanoTime() + MEASURE_NANOS;
+    }
+    return size;
+  }
+
+  /// Sends only the rows that have changed, so the user can select and copy the others.
+  synchronized void draw(List<Row> rows) {
+    var out = new StringBuilder();
+    List<Row> all = new ArrayList<>();
+    for (int i = 0; i < size.rows; i++) {
+      Row row = i < rows.size() ? rows.get(i) : new Row("");
+      all.add(row);
+      if (i >= shown.size() || !row.equals(shown.get(i))) {
+        String text = row.text.stripTrailing();
+        text = text.length() > size.columns ? text.substring(0, size.columns - 1) + ">" : text;
+        out.append("\033[").append(i + 1).append(";1H\033[K");
+        out.append(hasColor ? "\033[" + row.style.code + "m" + text + "\033[0m" : text);
+      }
+    }
+    shown = all;
+    if (isTaken) {
+      print(out.toString());
+    }
+  }
+
+  /// A character or an escape sequence; [#NONE] after a tenth of a second without one.
+  String key() throws IOException {
+    if (typed.isEmpty()) {
+      read();
+    }
+    if (UNFINISHED.matcher(typed).matches()) {
+      read();
+    }
+    Matcher first = KEY.matcher(typed);
+    if (!first.lookingAt()) {
+      return NONE;
+    }
+    typed = typed.substring(first.end());
+    return first.group().replace("\033O", "\033[").replace("\b", BACKSPACE);
+  }
+
+  private void read() throws IOException {
+    byte[] bytes = new byte[4_096];
+    typed += new String(bytes, 0, Math.max(0, in.read(bytes)), CHARSET);
+  }
+
+  /// Restores the terminal, and prints these lines on it.
+  synchronized void giveBack(String lines) throws IOException {
+    if (isTaken) {
+      isTaken = false;
+      print(GIVE_BACK + (lines.isEmpty() ? "" : lines + "\n"));
+      stty(settings);
+    }
+  }
+
+  /// The same for good.
+  synchronized void end(String lines) throws IOException {
+    hasEnded = true;
+    giveBack(lines);
+  }
+
+  private static void print(String text) {
+    System.out.writeBytes(text.getBytes(CHARSET));
+    System.out.flush();
+  }
+
+  /// Tries again, because Ctrl-C also ends an `stty` that is running at that moment.
+  private static String stty(String... arguments) throws IOException {
+    var program =
+        new ProcessBuilder(Stream.concat(Stream.of("stty"), Stream.of(arguments)).toList())
+            .redirectInput(ProcessBuilder.Redirect.INHERIT)
+            .redirectErrorStream(true);
+    String said = "";
+    for (int attempt = 0; attempt < 3; attempt++) {
+      try {
+        Process process = program.start();
+        try (var output = process.inputReader()) {
+          said = output.readAllAsString().strip();
+        }
+        if (process.onExit().join().exitValue() == 0) {
+          return said;
+        }
+      } catch (IOException e) {
+        said = String.valueOf(e.getMessage());
+      }
+    }
+    throw new IOException(
+        "Cannot control this terminal with stty ("
+            + said
+            + "). Use the commands in `relais manager --help`");
+  }
+}
