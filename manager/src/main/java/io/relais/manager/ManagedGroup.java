@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,6 +39,7 @@ public final class ManagedGroup implements AutoCloseable {
   private final Secrets secrets;
   private final Map<Instance, Installation> installations = new ConcurrentHashMap<>();
   private @Nullable Group group;
+  private @Nullable Group beforeAdd;
   private @Nullable Closeable lock;
   private boolean isDraft; // the group exists only for a dry run
 
@@ -99,6 +101,7 @@ public final class ManagedGroup implements AutoCloseable {
   /// Adds instances to the file. [#apply] installs them.
   public void add(int count, List<String> hosts) throws IOException {
     lock();
+    beforeAdd = group();
     save(new NewInstances(files, steps.dialog).addTo(group(), count, hosts));
   }
 
@@ -150,8 +153,14 @@ public final class ManagedGroup implements AutoCloseable {
     requireKnownNames();
     var cloud = new Cloud(files, group(), steps);
     List<String> names = group().instances().stream().map(Instance::name).toList();
-    boolean allExist =
-        cloud.plan(names, _ -> false, false).isEmpty() && names.stream().allMatch(cloud::had);
+    boolean allExist;
+    try {
+      allExist =
+          cloud.plan(names, _ -> false, false).isEmpty() && names.stream().allMatch(cloud::had);
+    } catch (Declined e) {
+      save(Objects.requireNonNullElse(beforeAdd, group()));
+      throw e;
+    }
     save(cloud.apply(names));
     if (options.isDry && !allExist) {
       steps.dialog.tell("Then the manager installs the broker on the new machines.");

@@ -190,8 +190,14 @@ public final class ManagerCommand implements Callable<Integer> {
         options,
         group -> {
           group.add(machines.count(), machines.hosts);
+          List<String> again = resume;
           resume = options.command("apply");
-          group.apply();
+          try {
+            group.apply();
+          } catch (Declined e) { // the file does not have the new instances
+            resume = again;
+            throw e;
+          }
           summarize(group, options);
         });
   }

@@ -54,6 +54,7 @@ final class GroupScreen {
 
   private volatile @Nullable Watch watch;
   private volatile String unfinished = "";
+  private boolean isRelais = true; // other brokers can neither grow nor take a package
 
   GroupScreen(Tty tty, Dialogs dialogs, GroupFiles files, ManagedGroup.Options options) {
     this.tty = tty;
@@ -73,6 +74,7 @@ final class GroupScreen {
   void run() throws IOException {
     boolean stays = true;
     while (stays && files.exists()) {
+      dialogs.attempt(files.name(), () -> isRelais = files.read().image() == null);
       stays = dialogs.menu(this::list);
     }
     stopWatching(Duration.ZERO);
@@ -88,9 +90,13 @@ final class GroupScreen {
       for (GroupStatus.Entry one : status.instances()) {
         choices.add(new Choice<>(table.get(choices.size() + 1), () -> instance(one.name())));
       }
-      choices.add(dialogs.choice(Text.ADD, this::add));
+      if (isRelais) {
+        choices.add(dialogs.choice(Text.ADD, this::add));
+      }
       choices.add(dialogs.choice(Text.INSTALL, this::install));
-      choices.add(dialogs.choice(Text.UPGRADE, this::upgrade));
+      if (isRelais) {
+        choices.add(dialogs.choice(Text.UPGRADE, this::upgrade));
+      }
       choices.add(dialogs.choice(Text.DESTROY, this::destroy));
     }
     choices.add(dialogs.choice(Text.BACK, Dialogs.LEAVE));
@@ -143,20 +149,24 @@ final class GroupScreen {
 
   private void instance(String name) throws IOException {
     List<String> only = List.of(name);
+    Choice<Action> upgrade = dialogs.choice(Text.UPGRADE, this::upgrade);
     List<Choice<Action>> choices =
-        List.of(
-            dialogs.choice(entrance(), () -> dashboard(name)),
-            dialogs.choice(Text.LOGS, () -> logs(name)),
-            dialogs.choice(Text.SHELL, () -> shell(name)),
-            dialogs.choice(
-                Text.START, () -> change(name, Text.START, (group, _) -> group.start(only))),
-            dialogs.choice(
-                Text.STOP, () -> disturb(name, Text.STOP, (group, _) -> group.stop(only))),
-            dialogs.choice(
-                Text.RESTART, () -> disturb(name, Text.RESTART, (group, _) -> group.restart(only))),
-            dialogs.choice(Text.UPGRADE, this::upgrade),
-            dialogs.choice(Text.REMOVE, () -> remove(name)),
-            dialogs.choice(Text.BACK, Dialogs.LEAVE));
+        Stream.<Choice<Action>>of(
+                dialogs.choice(entrance(), () -> dashboard(name)),
+                dialogs.choice(Text.LOGS, () -> logs(name)),
+                dialogs.choice(Text.SHELL, () -> shell(name)),
+                dialogs.choice(
+                    Text.START, () -> change(name, Text.START, (group, _) -> group.start(only))),
+                dialogs.choice(
+                    Text.STOP, () -> disturb(name, Text.STOP, (group, _) -> group.stop(only))),
+                dialogs.choice(
+                    Text.RESTART,
+                    () -> disturb(name, Text.RESTART, (group, _) -> group.restart(only))),
+                upgrade,
+                dialogs.choice(Text.REMOVE, () -> remove(name)),
+                dialogs.choice(Text.BACK, Dialogs.LEAVE))
+            .filter(one -> isRelais || !one.equals(upgrade))
+            .toList();
     boolean stays = true;
     while (stays && find(name).isPresent()) {
       stays = dialogs.menu(() -> new Page<>(name, details(name), false, choices));
@@ -319,8 +329,12 @@ final class GroupScreen {
   /// A change that shows its plan first, and offers the dashboard at the end.
   private void deploy(Text what, Change change) throws IOException {
     var job = new Job(title(files.name(), what), change);
-    // Without machines, Terraform's plan is all there is to show, and the change itself shows it.
-    if (what != Text.INSTALL || instances().stream().anyMatch(one -> !one.address().isEmpty())) {
+    // For new machines, Terraform's plan is all there is to show, and the change itself shows it.
+    boolean createsMachines =
+        what == Text.ADD
+            ? files.read().provider().isCloud()
+            : instances().stream().anyMatch(one -> one.address().isEmpty());
+    if (!createsMachines) {
       List<Row> plan = job.run(Kind.PLAN);
       plan.addAll(0, dialogs.rows(Text.PLAN));
       dialogs.confirm(job.title, plan, Text.RUN_PLAN);
