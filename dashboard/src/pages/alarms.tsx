@@ -4,7 +4,7 @@ import { ownNode } from "../api/cluster";
 import { may } from "../api/session";
 import type { Alarm } from "../api/types";
 import { usePaged } from "../api/use";
-import { query, setQuery } from "../route";
+import { at, query, setQuery } from "../route";
 import { t } from "../text";
 import { bytes, duration, millis, percent, rate, value } from "../text/format";
 import {
@@ -88,6 +88,14 @@ function Severity({ of }: { of: Alarm["severity"] }) {
   return <Badge tone={of === "critical" ? "bad" : "warn"}>{t().system.severities[of]}</Badge>;
 }
 
+function Client({ id }: { id: string }) {
+  return (
+    <A href={at("/clients/:clientId", { clientId: id })}>
+      <Name of={id} mono />
+    </A>
+  );
+}
+
 function Active() {
   const words = t().system;
   const alarms = usePaged((page, signal) => call("GET /alarms", { query: page, signal }), [], 5_000);
@@ -108,6 +116,7 @@ function Active() {
                 <h3>{called(one)}</h3>
                 <Severity of={one.severity} />
                 {one.subject && <Name of={one.subject} mono />}
+                {one.clientId && <Client id={one.clientId} />}
                 {!!one.node && ownNode.value !== null && <Badge>{one.node}</Badge>}
                 <span class="quiet small row-end">
                   {words.since} <Ago of={one.raisedAt} />
@@ -189,6 +198,7 @@ function Past() {
                 [t().common.state, state(open)],
                 [words.severity, <Severity of={open.severity} />],
                 !!open.node && [t().common.node, <Name of={open.node} />],
+                !!open.clientId && [t().common.clientId, <Client id={open.clientId} />],
                 !!open.subject && [words.subject, <Name of={open.subject} mono />],
                 isMeasured(open) && [words.value, <span class="num">{measured(open.name, open.value)}</span>],
                 isMeasured(open) && [words.threshold, <span class="num">{measured(open.name, open.threshold)}</span>],

@@ -23,6 +23,7 @@ import {
   TextField,
   toast,
 } from "../ui";
+import { CopyToStore } from "./copy-to-store";
 import { RuleAsk } from "./rule-ask";
 import { Differences, summed } from "./rule-differences";
 import { RuleForm } from "./rule-form";
@@ -86,7 +87,13 @@ export default function Authorization() {
   return (
     <Page title={t().frame.pages.authorization} about={words.about} actions={mayAdd}>
       {asked.failure && <Problem of={asked.failure} onRetry={asked.refresh} />}
-      {where.data && <Notice tone="warn">{words.configured(cut(where.data))}</Notice>}
+      {where.data && (
+        <CopyToStore
+          text={words.configured(cut(where.data))}
+          setting="authorization.rules"
+          copy={() => call("POST /authorization/rules/copy-to-store", {}).then(() => [])}
+        />
+      )}
       {mine && inForce && !areSame(mine.base, inForce.rules) && <Notice tone="warn">{words.othersNotice}</Notice>}
       {!rows && !asked.failure && <Loading />}
       {rows && base && (

@@ -24,6 +24,7 @@ import {
   TextField,
   toast,
 } from "../ui";
+import { CopyToStore } from "./copy-to-store";
 import { RowButtons } from "./row-buttons";
 import { UserImport } from "./user-import";
 import "./access.css";
@@ -113,6 +114,15 @@ export default function Users() {
   );
   return (
     <Page title={t().frame.pages.users} about={words.about} actions={buttons}>
+      {users.items.some((user) => user.source === "file") && (
+        <CopyToStore
+          text={t().access.copyToStore.usersInFile}
+          setting="authentication.password-file"
+          copy={async () =>
+            (await call("POST /users/copy-to-store", {})).refusals.map((one) => `${cut(one.username ?? "")}: ${one.reason}`)
+          }
+        />
+      )}
       <div class="row">
         <SearchField label={words.search} value={filter} onSearch={(text) => setQuery({ filter: text })} />
       </div>

@@ -1,5 +1,12 @@
 /** Access control: who may connect, what they may do, and who runs the broker. */
 export const access = {
+  copyToStore: {
+    verb: "Copy to the store",
+    usersInFile: "Some users come from the password file, so you cannot change them here.",
+    text: "What is in the store can be changed here. The copy replaces stored rules, or the passwords of stored users with the same names. The file is not changed.",
+    next: (setting: string) => `Copied. The file still decides. Delete ${setting} from the configuration file, then reload the configuration.`,
+    refused: (some: string) => `Some users were not copied, so keep the file: ${some}`,
+  },
   authorization: {
     about:
       "Rules decide what clients may publish and subscribe to, and which client IDs they may use. The first rule that matches the client, the action and the topic applies.",

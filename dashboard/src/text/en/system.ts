@@ -222,6 +222,13 @@ export const system = {
   lasted: "Duration",
   threshold: "Threshold",
   against: (value: string, threshold: string) => `${value}, threshold ${threshold}`,
+  certificate: {
+    names: "Certificate for",
+    issuer: "Issued by",
+    until: "Valid until",
+    expired: "expired",
+    left: (days: number) => `${days} ${days === 1 ? "day" : "days"} left`,
+  },
 
   // settings
   settingsAbout: "Your language, theme and session, and what this browser stores.",

@@ -1,6 +1,13 @@
 import type { access as English } from "../en/access";
 
 export const access: typeof English = {
+  copyToStore: {
+    verb: "Copiar al almacén",
+    usersInFile: "Algunos usuarios vienen del archivo de contraseñas, por lo que no puede cambiarlos aquí.",
+    text: "Lo que está en el almacén se puede cambiar aquí. La copia sustituye las reglas guardadas, o las contraseñas de los usuarios con el mismo nombre. El archivo no cambia.",
+    next: (setting) => `Copiado. El archivo sigue teniendo prioridad. Elimine ${setting} del archivo de configuración y recargue la configuración.`,
+    refused: (some) => `Algunos usuarios no se copiaron, así que conserve el archivo: ${some}`,
+  },
   authorization: {
     about:
       "Las reglas deciden qué pueden publicar los clientes, a qué pueden suscribirse y qué ID de cliente pueden usar. Se aplica la primera regla que coincide con el cliente, la acción y el topic.",

@@ -229,6 +229,13 @@ export const system: typeof English = {
   lasted: "Duración",
   threshold: "Umbral",
   against: (value, threshold) => `${value}, umbral ${threshold}`,
+  certificate: {
+    names: "Certificado para",
+    issuer: "Emitido por",
+    until: "Válido hasta",
+    expired: "caducado",
+    left: (days) => `${days === 1 ? "queda 1 día" : `quedan ${days} días`}`,
+  },
 
   // settings
   settingsAbout: "Su idioma, su tema y su sesión, y lo que guarda este navegador.",

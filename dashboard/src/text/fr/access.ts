@@ -1,6 +1,13 @@
 import type { access as English } from "../en/access";
 
 export const access: typeof English = {
+  copyToStore: {
+    verb: "Copier dans le stockage",
+    usersInFile: "Certains utilisateurs viennent du fichier de mots de passe. Vous ne pouvez donc pas les modifier ici.",
+    text: "Le contenu du stockage est modifiable ici. La copie remplace les règles stockées, ou les mots de passe des utilisateurs de même nom. Le fichier reste inchangé.",
+    next: (setting) => `Copie terminée. Le fichier reste prioritaire. Supprimez ${setting} du fichier de configuration, puis rechargez la configuration.`,
+    refused: (some) => `Certains utilisateurs n’ont pas été copiés. Gardez donc le fichier : ${some}`,
+  },
   authorization: {
     about:
       "Les règles décident de ce que les clients peuvent publier, de leurs abonnements et des ID client qu’ils peuvent utiliser. La première règle qui correspond au client, à l’action et au topic s’applique.",

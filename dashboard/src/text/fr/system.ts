@@ -229,6 +229,13 @@ export const system: typeof English = {
   lasted: "Durée",
   threshold: "Seuil",
   against: (value, threshold) => `${value}, seuil ${threshold}`,
+  certificate: {
+    names: "Certificat pour",
+    issuer: "Émis par",
+    until: "Valide jusqu’au",
+    expired: "expiré",
+    left: (days) => `encore ${days} ${days < 2 ? "jour" : "jours"}`,
+  },
 
   // settings
   settingsAbout: "Votre langue, votre thème et votre session, et ce que ce navigateur conserve.",

@@ -77,6 +77,13 @@ final class AccessCalls {
         .by(this::setRules);
     operations
         .post(
+            "/api/v1/authorization/rules/copy-to-store",
+            Role.ADMINISTRATOR,
+            "Copy the rules of the configuration to the store")
+        .givesArrayOf(Rule.class)
+        .by(this::copyRules);
+    operations
+        .post(
             "/api/v1/authorization/rules/try",
             Role.OPERATOR,
             "Test what other rules would change for current clients")
@@ -230,5 +237,11 @@ final class AccessCalls {
     rules.set(wanted);
     audit.note(call, before, wanted);
     return null;
+  }
+
+  private Object copyRules(Call call) {
+    List<Rule> copied = rules.copyToStore();
+    audit.note(call, null, copied);
+    return copied;
   }
 }

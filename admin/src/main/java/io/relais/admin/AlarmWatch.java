@@ -1,23 +1,21 @@
 package io.relais.admin;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.api.Listener;
 import io.relais.api.Overview;
 import io.relais.broker.Administration;
+import io.relais.broker.count.Counter;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.SyncTimes;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Checks every second whether something is wrong, and reports it to [Alarms].
@@ -34,20 +33,22 @@ import org.jspecify.annotations.Nullable;
 final class AlarmWatch implements Pulse.Watcher {
   private static final double CLEAR = 0.9; // of a threshold: what is below is good
   private static final int RATE_SECONDS = 60;
+  private static final int QUIET_SECONDS = 3;
   private static final int SYNC_SECONDS = 10;
   private static final int DISK_EACH_SECONDS = 5;
-  private static final int CERTIFICATES_EACH_SECONDS = 60;
 
   /// The newest values of a counter, one for each second.
   private static final class Sums {
     private final long[] values;
     private long seen;
+    private long quietSeconds;
 
     Sums(int seconds) {
       values = new long[seconds + 1];
     }
 
     void add(long sum) {
+      quietSeconds = sum == values[Math.floorMod(seen - 1, values.length)] ? quietSeconds + 1 : 0;
       values[(int) (seen++ % values.length)] = sum;
     }
 
@@ -140,9 +141,7 @@ final class AlarmWatch implements Pulse.Watcher {
         broker.measurements().connectionsMax(),
         limits.connectionsPercent());
     store();
-    if (seconds % CERTIFICATES_EACH_SECONDS == 0) {
-      certificates();
-    }
+    certificates();
     listeners();
     rates(now);
     stall();
@@ -279,43 +278,27 @@ final class AlarmWatch implements Pulse.Watcher {
     if (limits.certificate().isZero()) {
       return;
     }
-    Map<String, Path> files = watching.certificates().get();
-    alarms.keepOnly(AlarmName.CERTIFICATE_EXPIRES, List.copyOf(files.keySet()));
-    double threshold = limits.certificate().toDays();
-    Map<Path, Instant> ends = new HashMap<>();
-    files.forEach(
-        (listener, file) -> {
-          Instant end = ends.computeIfAbsent(file, AlarmWatch::end);
-          Duration left = Duration.between(Instant.now(), end);
-          boolean bad = left.compareTo(limits.certificate()) < 0;
-          alarms.see(
-              AlarmName.CERTIFICATE_EXPIRES,
-              listener,
-              bad,
-              !bad,
-              left.toHours() / 24.0,
-              threshold,
-              () ->
-                  end.equals(Instant.EPOCH)
-                      ? file + " cannot be read as a certificate"
-                      : "the certificate %s expires at %s".formatted(file, end));
-        });
-  }
-
-  /// When the first certificate in a file expires. If there is no certificate, a time long ago.
-  private static Instant end(Path file) {
-    Instant first = Instant.MAX;
-    try (InputStream in = Files.newInputStream(file)) {
-      for (var one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        if (one instanceof X509Certificate certificate) {
-          Instant end = certificate.getNotAfter().toInstant();
-          first = end.isBefore(first) ? end : first;
-        }
-      }
-    } catch (IOException | CertificateException e) {
-      return Instant.EPOCH;
+    List<Listener> secure =
+        listeners.get().stream().filter(one -> one.certificate() != null).toList();
+    alarms.keepOnly(AlarmName.CERTIFICATE_EXPIRES, secure.stream().map(Listener::name).toList());
+    for (Listener one : secure) {
+      var certificate = requireNonNull(one.certificate());
+      Duration left = Duration.between(Instant.now(), certificate.expiresAt());
+      boolean bad = left.compareTo(limits.certificate()) < 0;
+      alarms.see(
+          AlarmName.CERTIFICATE_EXPIRES,
+          one.name(),
+          bad,
+          !bad,
+          left.toHours() / 24.0,
+          (double) limits.certificate().toDays(),
+          () ->
+              "the certificate for %s %s at %s; replace its files, and Relais reads them without a restart"
+                  .formatted(
+                      certificate.subject(),
+                      left.isNegative() ? "expired" : "expires",
+                      certificate.expiresAt()));
     }
-    return first == Instant.MAX ? Instant.EPOCH : first;
   }
 
   private void listeners() {
@@ -345,23 +328,74 @@ final class AlarmWatch implements Pulse.Watcher {
         AlarmName.CONNECTS_REFUSED,
         refused,
         limits.refusedConnects(),
-        "%.1f refused logins per second");
+        "logins were refused",
+        List::of);
     rate(
         AlarmName.MESSAGES_DROPPED,
         dropped,
         limits.droppedMessages(),
-        "%.1f dropped messages per second; see relais_messages_dropped_total for the reasons");
+        "messages were dropped",
+        this::dropCauses);
   }
 
   private long expired() {
-    return broker.measurements().count(io.relais.broker.count.Counter.DROPPED_EXPIRED);
+    return broker.measurements().count(Counter.DROPPED_EXPIRED);
   }
 
-  private void rate(AlarmName name, Sums sums, int limit, String message) {
-    if (limit > 0) {
-      double rate = (double) sums.grown() / RATE_SECONDS;
-      above(name, null, rate, limit, () -> message.formatted(rate));
+  /// A sample of what an alarm counts.
+  private record Cause(@Nullable String clientId, String reason) {}
+
+  private List<Cause> dropCauses() {
+    long since = System.currentTimeMillis() - TimeUnit.SECONDS.toMillis(RATE_SECONDS);
+    return broker.history().drops().stream()
+        .filter(one -> one.timeMillis() >= since && one.reason() != Counter.DROPPED_EXPIRED)
+        .map(
+            one ->
+                new Cause(
+                    one.clientId() == null || one.clientId().startsWith("$share/")
+                        ? one.publisher()
+                        : one.clientId(),
+                    one.reason().reason()))
+        .toList();
+  }
+
+  private void rate(
+      AlarmName name, Sums sums, int limit, String what, Supplier<List<Cause>> sample) {
+    if (limit == 0) {
+      return;
     }
+    double rate = (double) sums.grown() / RATE_SECONDS;
+    boolean good = rate < limit * CLEAR;
+    Cause cause =
+        good
+            ? null
+            : sample.get().stream()
+                .collect(Collectors.groupingBy(one -> one, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse(null);
+    alarms.see(
+        name,
+        null,
+        cause == null ? null : cause.clientId,
+        rate >= limit,
+        good,
+        rate,
+        limit,
+        () -> {
+          var text = new StringBuilder("%d %s in the last minute".formatted(sums.grown(), what));
+          if (sums.quietSeconds >= QUIET_SECONDS) {
+            text.append(", but none in the last %d s".formatted(sums.quietSeconds));
+          }
+          if (cause != null) {
+            text.append("; most often: ")
+                .append(cause.reason)
+                .append(cause.clientId == null ? "" : ", client '" + cause.clientId + "'");
+          }
+          return text.toString();
+        });
   }
 
   private void stall() {

@@ -25,7 +25,8 @@ final class Alarms {
   private static final class AlarmState {
     int bad;
     int good;
-    @Nullable Alarm active;
+    @Nullable Alarm active; // as it was raised
+    @Nullable Alarm current;
   }
 
   /// Is told when an alarm is raised or cleared. Must not wait.
@@ -54,6 +55,7 @@ final class Alarms {
         alarm.id(),
         alarm.name(),
         alarm.subject(),
+        alarm.clientId(),
         alarm.severity(),
         alarm.message(),
         alarm.value(),
@@ -68,9 +70,22 @@ final class Alarms {
   /// @param subject null: there is only one
   /// @param bad whether the value has reached the threshold
   /// @param good whether the value is clearly better than the threshold. Never true if `bad` is
+  void see(
+      AlarmName name,
+      @Nullable String subject,
+      boolean bad,
+      boolean good,
+      double value,
+      double threshold,
+      Supplier<String> message) {
+    see(name, subject, null, bad, good, value, threshold, message);
+  }
+
+  /// The same, with the client that is most involved.
   synchronized void see(
       AlarmName name,
       @Nullable String subject,
+      @Nullable String clientId,
       boolean bad,
       boolean good,
       double value,
@@ -88,11 +103,27 @@ final class Alarms {
     state.bad = bad ? state.bad + 1 : 0;
     state.good = good ? state.good + 1 : 0;
     if (state.active == null && state.bad >= name.raiseAfter) {
-      state.active = raise(name, subject, value, threshold, message.get());
+      state.active = raise(name, subject, clientId, value, threshold, message.get());
+      state.current = state.active;
     } else if (state.active != null && state.good >= name.clearAfter) {
       clear(state.active);
       states.remove(key);
-    } else if (state.active == null && !bad) {
+    } else if (state.active != null) {
+      Alarm first = state.active;
+      state.current =
+          new Alarm(
+              first.id(),
+              first.name(),
+              subject,
+              clientId,
+              first.severity(),
+              good ? "back to normal; the alarm ends if it stays that way" : message.get(),
+              value,
+              threshold,
+              first.raisedAt(),
+              null,
+              node);
+    } else if (!bad) {
       states.remove(key);
     }
   }
@@ -115,13 +146,19 @@ final class Alarms {
   }
 
   private Alarm raise(
-      AlarmName name, @Nullable String subject, double value, double threshold, String message) {
+      AlarmName name,
+      @Nullable String subject,
+      @Nullable String clientId,
+      double value,
+      double threshold,
+      String message) {
     long now = nowMillis.getAsLong();
     var alarm =
         new Alarm(
             ids.next(now),
             name.label(),
             subject,
+            clientId,
             name.severity,
             message,
             value,
@@ -137,12 +174,12 @@ final class Alarms {
     listener.cleared(cleared(alarm, Instant.ofEpochMilli(nowMillis.getAsLong())));
   }
 
-  /// Oldest first.
+  /// With the results of the last check, oldest first.
   synchronized List<Alarm> active() {
     List<Alarm> found = new ArrayList<>();
     for (AlarmState state : states.values()) {
-      if (state.active != null) {
-        found.add(state.active);
+      if (state.current != null) {
+        found.add(state.current);
       }
     }
     found.sort(Comparator.comparing(Alarm::id));

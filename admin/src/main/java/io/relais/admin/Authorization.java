@@ -103,11 +103,27 @@ public final class Authorization {
       throw Failure.conflict("%s is set in %s; change the rules there".formatted(KEY, origin));
     }
     var rules = new Rules(parse(wanted));
-    Answers.found(
-        broker.submit(
-            new Command.PutDocument(SETTINGS, KEY, false, Json.MAPPER.writeValueAsString(wanted))));
+    store(wanted);
     inForce = rules;
     broker.access().setPolicy(rules);
+  }
+
+  /// Stores the rules of the configuration, so that they stay in force when they are deleted there.
+  synchronized List<Rule> copyToStore() {
+    if (origin == null) {
+      throw Failure.conflict(
+          "The configuration of this node has no rules; those in force are in the store already");
+    }
+    List<Rule> all = inForce();
+    var _ = parse(all);
+    store(all);
+    return all;
+  }
+
+  private void store(List<Rule> all) {
+    Answers.found(
+        broker.submit(
+            new Command.PutDocument(SETTINGS, KEY, false, Json.MAPPER.writeValueAsString(all))));
   }
 
   private static List<io.relais.broker.access.Rule> parse(List<Rule> wanted) {

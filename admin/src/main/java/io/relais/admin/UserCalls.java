@@ -66,6 +66,13 @@ final class UserCalls {
         .gives(UsersImported.class)
         .by(this::importUsers);
     operations
+        .post(
+            "/api/v1/users/copy-to-store",
+            Role.ADMINISTRATOR,
+            "Copy the users of the password file to the store")
+        .gives(UsersImported.class)
+        .by(this::copyToStore);
+    operations
         .put(
             "/api/v1/users/{username}",
             Role.ADMINISTRATOR,
@@ -95,7 +102,7 @@ final class UserCalls {
   private void notInFile(String username) {
     if (users.namesInFile().contains(username)) {
       throw Failure.conflict(
-          "The user '%s' is in the password file; change it there with 'relais passwd'"
+          "The user '%s' is in the password file; change it there with 'relais passwd', or see 'relais ctl users copy-to-store'"
               .formatted(username));
     }
   }
@@ -209,7 +216,27 @@ final class UserCalls {
           "has %d passwords that must be hashed, but the limit is %d; import it in parts"
               .formatted(toHash, HASHED_MAX));
     }
-    Report report = take(lines, replace, dryRun);
+    return audited(call, take(lines, users.namesInFile(), replace, dryRun), dryRun);
+  }
+
+  /// The file decides as long as it is configured, so its passwords replace those in the store.
+  private Object copyToStore(Call call) {
+    List<UserFile.Line> lines = new ArrayList<>();
+    users
+        .hashesInFile()
+        .forEach(
+            (name, hash) ->
+                lines.add(
+                    new UserFile.Line(
+                        lines.size() + 1, new ImportedUser(name, null, hash, null), null)));
+    if (lines.isEmpty()) {
+      throw Failure.conflict(
+          "This node has no users in a password file. To add users from another file, import it");
+    }
+    return audited(call, take(lines, Set.of(), true, false), false);
+  }
+
+  private UsersImported audited(Call call, Report report, boolean dryRun) {
     if (!dryRun) {
       List<String> changed = new ArrayList<>(report.added);
       changed.addAll(report.replaced);
@@ -242,9 +269,9 @@ final class UserCalls {
   private record Sent(
       UserFile.Line line, String username, boolean isNew, CompletableFuture<Outcome> answer) {}
 
-  private Report take(List<UserFile.Line> lines, boolean replace, boolean dryRun) {
+  private Report take(
+      List<UserFile.Line> lines, Set<String> inFile, boolean replace, boolean dryRun) {
     var report = new Report();
-    Set<String> inFile = users.namesInFile();
     Map<String, Integer> seen = new HashMap<>();
     List<Sent> sent = new ArrayList<>(); // together they cost few waits for the disk
     for (UserFile.Line line : lines) {
@@ -260,7 +287,8 @@ final class UserCalls {
       if (before != null) {
         report.refuse(line, "is the same user as in line " + before);
       } else if (inFile.contains(username)) {
-        report.refuse(line, "is in the password file; change the user there");
+        report.refuse(
+            line, "is in the password file; change the user there, or copy that file to the store");
       } else if (!isNew && !replace) {
         report.refuse(line, "already exists; to replace it, use the option for that");
       } else if (dryRun) {

@@ -1,9 +1,7 @@
 package io.relais.admin;
 
 import io.relais.storage.StoreLimits;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +9,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param store the limits of the store
 /// @param listeners the names of the configured listeners
-/// @param certificates the certificate files by listener name
 /// @param unfit why this node cannot apply the values that the API has set; null: it can
 /// @param otlp null: metrics are not sent
 public record Watching(
     AlarmLimits alarms,
     StoreLimits store,
     Supplier<List<String>> listeners,
-    Supplier<Map<String, Path>> certificates,
     Supplier<@Nullable String> unfit,
     @Nullable OtlpSettings otlp) {}

@@ -88,4 +88,17 @@ class AlarmsTest {
     assertThat(alarms.active()).extracting(Alarm::subject).containsExactly("b");
     assertThat(told).hasSize(3).last().asString().startsWith("cleared a");
   }
+
+  @Test
+  void an_active_alarm_says_what_is_true_now() {
+    see("a", 20, DROPS.raiseAfter);
+    alarms.see(DROPS, "a", "pump", true, false, 50, 10, () -> "worse");
+    assertThat(alarms.active().getFirst())
+        .extracting(Alarm::value, Alarm::clientId, Alarm::message)
+        .containsExactly(50.0, "pump", "worse");
+
+    see("a", 1, 1);
+    assertThat(alarms.active().getFirst().message()).startsWith("back to normal");
+    assertThat(told).containsExactly("raised a at 20.0");
+  }
 }

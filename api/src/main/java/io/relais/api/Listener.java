@@ -1,5 +1,7 @@
 package io.relais.api;
 
+import org.jspecify.annotations.Nullable;
+
 /// A listener for MQTT.
 ///
 /// @param transport `tcp`, `tls`, `websocket`, `secure-websocket` or `unix`
@@ -7,6 +9,7 @@ package io.relais.api;
 /// @param address with the port that it has
 /// @param allowLocalAnonymous whether clients on loopback need no user name
 /// @param connections that came by it and are open, also those whose client is not known yet
+/// @param certificate null without TLS
 public record Listener(
     String name,
     String transport,
@@ -15,4 +18,5 @@ public record Listener(
     boolean allowAnonymous,
     boolean allowLocalAnonymous,
     int connections,
+    @Nullable Certificate certificate,
     String node) {}

@@ -114,6 +114,7 @@ public final class Broker implements AutoCloseable {
             events,
             drops,
             new RefusalLog(settings.logsRefusals()),
+            new ConnectionLog(settings.logsConnections()),
             new LiveRewrites(),
             system,
             new Watches(),
@@ -180,6 +181,7 @@ public final class Broker implements AutoCloseable {
     before.flapping().change(settings.flapping());
     before.events().turn(settings.events());
     before.refusals().turn(settings.logsRefusals());
+    before.connectionLog().turn(settings.logsConnections());
     system.each(settings.sysIntervalSeconds());
   }
 

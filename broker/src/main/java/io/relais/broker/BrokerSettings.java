@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param redirectForGood whether clients should not come back
 /// @param events whether to publish `$events/...`
 /// @param logsRefusals whether to log why clients cannot connect
+/// @param logsConnections whether to log each connect and disconnect
 /// @param flapping how often a client may connect
 public record BrokerSettings(
     int receiveMaximum,
@@ -46,6 +47,7 @@ public record BrokerSettings(
     boolean redirectForGood,
     boolean events,
     boolean logsRefusals,
+    boolean logsConnections,
     FlappingLimits flapping) {
 
   /// The largest possible packet, including its fixed header.

@@ -314,6 +314,7 @@ final class Lifecycle {
       loop.counters().increment(Counter.SESSIONS_TAKEN_OVER);
     }
     if (wasOpen && session != null) {
+      services.connectionLog().disconnected(session.client(), reason);
       connection.trace().note("ended: " + ClientEvents.word(reason));
       services.events().disconnected(loop, session.client(), reason);
     }

@@ -3,6 +3,8 @@ package io.relais.broker;
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ListenerSettings;
 import java.net.SocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An open listener of a broker.
@@ -64,5 +66,10 @@ public final class OpenListener {
   public void change(ListenerSettings now, AckLevel level) {
     listener().change(now);
     ackLevel = level;
+  }
+
+  /// The certificates that new clients see; empty without TLS.
+  public List<X509Certificate> chain() {
+    return listener().chain();
   }
 }

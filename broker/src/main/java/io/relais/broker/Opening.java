@@ -273,6 +273,7 @@ final class Opening {
     }
     connection.deadlines().onOpen(keepAlive);
     services.events().connected(loop, session.client());
+    services.connectionLog().connected(session.client(), connect.cleanStart(), keepAlive);
     services.flapping().onConnected(session.clientId());
     if (reader.onOpen(peer.listener().maximumPacketBytes())) {
       session.outbound().drain();

@@ -40,7 +40,7 @@ final class StartCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     shortenDnsCache();
     Loaded loaded = options.load();
-    StderrLog.setLevel(loaded.configuration().log().level());
+    StderrLog.follow(loaded.configuration().log());
     Logger log = LoggerFactory.getLogger("io.relais.Start");
     loaded.warnings().forEach(log::warn);
 

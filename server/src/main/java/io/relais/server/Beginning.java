@@ -7,7 +7,6 @@ import io.relais.cluster.Store;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.Loaded;
-import io.relais.server.config.LogLevel;
 import io.relais.server.config.Stored;
 import io.relais.server.log.StderrLog;
 import java.io.IOException;
@@ -77,9 +76,8 @@ record Beginning(
     loaded.warnings().stream()
         .filter(warning -> !given.warnings().contains(warning))
         .forEach(LOG::warn);
-    LogLevel level = loaded.configuration().log().level();
-    if (level != given.configuration().log().level()) {
-      StderrLog.setLevel(level);
+    if (!loaded.configuration().log().equals(given.configuration().log())) {
+      StderrLog.follow(loaded.configuration().log());
     }
     if (!stored.values().isEmpty()) {
       LOG.info(

@@ -1,5 +1,6 @@
 package io.relais.server;
 
+import io.relais.api.Certificate;
 import io.relais.broker.AckLevel;
 import io.relais.broker.Broker;
 import io.relais.broker.OpenListener;
@@ -12,9 +13,14 @@ import io.relais.server.config.HostPort;
 import io.relais.server.config.ListenerConfiguration;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +38,8 @@ final class Listeners {
 
   private record Open(Wanted as, OpenListener handle) {
     Relais.Serving serving() {
-      return new Relais.Serving(as.listener, handle.address(), handle.connections());
+      return new Relais.Serving(
+          as.listener, handle.address(), handle.connections(), described(handle.chain()));
     }
   }
 
@@ -176,5 +183,30 @@ final class Listeners {
       }
     }
     open = List.copyOf(now);
+  }
+
+  private static @Nullable Certificate described(List<X509Certificate> chain) {
+    if (chain.isEmpty()) {
+      return null;
+    }
+    X509Certificate own = chain.getFirst();
+    return new Certificate(
+        own.getSubjectX500Principal().toString(),
+        own.getIssuerX500Principal().toString(),
+        names(own),
+        Collections.min(chain.stream().map(one -> one.getNotAfter().toInstant()).toList()));
+  }
+
+  private static List<String> names(X509Certificate of) {
+    try {
+      return Stream.ofNullable(of.getSubjectAlternativeNames())
+          .flatMap(Collection::stream)
+          .map(entry -> (Object) entry.get(1))
+          .filter(String.class::isInstance)
+          .map(String.class::cast)
+          .toList();
+    } catch (CertificateParsingException e) {
+      return List.of("unreadable: " + e.getMessage());
+    }
   }
 }

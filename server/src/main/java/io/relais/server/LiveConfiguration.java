@@ -371,8 +371,8 @@ final class LiveConfiguration implements RunningConfiguration {
     if (!from.metrics().slowSubscribers().equals(to.metrics().slowSubscribers())) {
       broker.administration().measurements().setSlowLimits(Watched.slow(to));
     }
-    if (from.log().level() != to.log().level()) {
-      StderrLog.setLevel(to.log().level());
+    if (!from.log().equals(to.log())) {
+      StderrLog.follow(to.log());
     }
     wanted = next;
     stored = nextStored;

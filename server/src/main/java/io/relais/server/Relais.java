@@ -5,6 +5,7 @@ import io.relais.admin.AdminSettings;
 import io.relais.admin.Authorization;
 import io.relais.admin.Rewriting;
 import io.relais.admin.RunningConfiguration;
+import io.relais.api.Certificate;
 import io.relais.api.Listener;
 import io.relais.broker.Administration;
 import io.relais.broker.Broker;
@@ -54,7 +55,11 @@ public final class Relais implements AutoCloseable {
   ///
   /// @param address with the actual port, even if port 0 was configured
   /// @param connections the number of open connections
-  public record Serving(ListenerConfiguration listener, SocketAddress address, int connections) {}
+  public record Serving(
+      ListenerConfiguration listener,
+      SocketAddress address,
+      int connections,
+      @Nullable Certificate certificate) {}
 
   /// What a program can add when it embeds a node. The `relais` command uses [#NONE].
   ///
@@ -307,6 +312,7 @@ public final class Relais implements AutoCloseable {
         listener.allowAnonymous(),
         listener.acceptsLocalAnonymous(),
         serving.connections(),
+        serving.certificate(),
         node);
   }
 

@@ -75,6 +75,7 @@ final class Settings {
         redirect != null && redirect.permanent(),
         mqtt.events(),
         configuration.log().refusals(),
+        configuration.log().connections(),
         new FlappingLimits(flapping.attempts(), flapping.window(), flapping.ban()));
   }
 

@@ -8,10 +8,8 @@ import io.relais.server.config.AlarmsConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.OtlpConfiguration;
-import io.relais.server.config.TlsConfiguration;
 import io.relais.storage.StoreLimits;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -29,7 +27,6 @@ final class Watched {
         alarms(configuration.alarms()),
         store,
         () -> now.get().listeners().stream().map(ListenerConfiguration::name).toList(),
-        () -> certificates(now.get()),
         live::unfit,
         otlp(configuration.metrics().otlp()));
   }
@@ -46,17 +43,6 @@ final class Watched {
         alarms.droppedMessages(),
         alarms.stall(),
         alarms.cpuPercent());
-  }
-
-  private static Map<String, Path> certificates(Configuration configuration) {
-    Map<String, Path> files = new HashMap<>();
-    for (ListenerConfiguration listener : configuration.listeners()) {
-      TlsConfiguration tls = listener.tls();
-      if (tls != null) {
-        files.put(listener.name(), tls.certificate());
-      }
-    }
-    return files;
   }
 
   private static @Nullable OtlpSettings otlp(@Nullable OtlpConfiguration otlp) {

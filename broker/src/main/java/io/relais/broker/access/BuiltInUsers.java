@@ -3,7 +3,9 @@ package io.relais.broker.access;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.Users;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,12 @@ public final class BuiltInUsers implements AuthenticationSource {
   @Override
   public boolean isConfigured() {
     return file != null || !stored.isEmpty();
+  }
+
+  /// The password hashes in the password file, sorted by user name.
+  public Map<String, String> hashesInFile() {
+    PasswordFile now = file;
+    return now == null ? Map.of() : new TreeMap<>(now.hashes());
   }
 
   /// The user names in the password file, sorted.

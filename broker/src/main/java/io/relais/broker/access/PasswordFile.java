@@ -62,6 +62,10 @@ public final class PasswordFile implements AutoCloseable {
     return users.get(username);
   }
 
+  Map<String, String> hashes() {
+    return users;
+  }
+
   Set<String> names() {
     return users.keySet();
   }

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -250,6 +252,11 @@ public final class Listener implements AutoCloseable {
 
   OriginRule origins() {
     return origins;
+  }
+
+  /// The certificates that new clients see; empty without TLS. Any thread.
+  public List<X509Certificate> chain() {
+    return tls == null ? List.of() : tls.chain();
   }
 
   @Nullable TlsIdentity tls() {

@@ -105,7 +105,7 @@ final class TlsIdentity implements AutoCloseable {
   private final TlsSettings settings;
   private volatile SslContext context;
   private Look served;
-  private Material material;
+  private volatile Material material;
   private Look listed;
   private RevocationLists lists;
   private List<String> problems;
@@ -129,6 +129,10 @@ final class TlsIdentity implements AutoCloseable {
   /// Returns the context for a new connection.
   SslContext context() {
     return context;
+  }
+
+  List<X509Certificate> chain() {
+    return material.chain;
   }
 
   void watch() {

@@ -22,6 +22,11 @@ final class AccessCommands {
 
   private AccessCommands() {}
 
+  private static String copied(String what, int count, String key) {
+    return "Copied all %s (%d). The file still decides. Delete %s from the configuration, then run: relais ctl config reload"
+        .formatted(what, count, key);
+  }
+
   @Command(
       name = "users",
       mixinStandardHelpOptions = true,
@@ -135,6 +140,29 @@ final class AccessCommands {
                 }
               });
       return code == 0 && refused[0] > 0 ? 1 : code;
+    }
+
+    @Command(
+        name = "copy-to-store",
+        mixinStandardHelpOptions = true,
+        description =
+            "Copies the users of the password file to the store, where you can change them.")
+    int copyToStore(@Mixin ApiOptions asked) throws IOException {
+      return asked.run(
+          api -> {
+            JsonNode said = api.call("POST", "/api/v1/users/copy-to-store", null, JsonNode.class);
+            if (!said.get("refusals").isEmpty()) {
+              asked.print(said.get("refusals"), "username", "reason");
+              throw new IOException(
+                  "these users were not copied, so keep them in the password file");
+            }
+            asked.tell(
+                said,
+                copied(
+                    "users",
+                    said.get("added").intValue() + said.get("replaced").intValue(),
+                    "authentication.password-file"));
+          });
     }
 
     private static String formatOf(Path file) {
@@ -372,6 +400,20 @@ final class AccessCommands {
                   "group",
                   "maxQos",
                   "retain"));
+    }
+
+    @Command(
+        name = "copy-to-store",
+        mixinStandardHelpOptions = true,
+        description =
+            "Copies the rules of the configuration file to the store, where you can change them.")
+    int copyToStore(@Mixin ApiOptions asked) throws IOException {
+      return asked.run(
+          api -> {
+            JsonNode rules =
+                api.call("POST", "/api/v1/authorization/rules/copy-to-store", null, JsonNode.class);
+            asked.tell(rules, copied("rules", rules.size(), "authorization.rules"));
+          });
     }
 
     @Command(

@@ -53,7 +53,8 @@ final class NodeCommands {
           "transport",
           "address",
           "connections",
-          "allowAnonymous");
+          "allowAnonymous",
+          "certificate/expiresAt");
     }
   }
 }

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /// Answers of the API for people: columns as wide as what stands in them.
@@ -21,7 +20,7 @@ public final class Table {
     for (JsonNode item : list) {
       List<String> row = new ArrayList<>();
       for (String column : columns) {
-        row.add(cell(item.get(column), row.size() == columns.size() - 1));
+        row.add(cell(item.at("/" + column), row.size() == columns.size() - 1));
       }
       rows.add(row);
     }
@@ -66,12 +65,12 @@ public final class Table {
 
   /// `queuedMessages` is `queued messages`.
   private static String title(String field) {
-    return field.replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT);
+    return field.replaceAll("([A-Z])", " $1").replace('/', ' ').toLowerCase(Locale.ROOT);
   }
 
   /// @param last of its row, which may be as long as it is
-  private static String cell(@Nullable JsonNode value, boolean last) {
-    String text = value == null ? "" : text(value);
+  private static String cell(JsonNode value, boolean last) {
+    String text = value.isMissingNode() ? "" : text(value);
     return last || text.length() <= WIDTH_MAX ? text : text.substring(0, WIDTH_MAX - 1) + "…";
   }
 

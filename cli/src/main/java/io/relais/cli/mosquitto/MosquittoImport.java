@@ -72,7 +72,6 @@ public final class MosquittoImport {
           Map.entry("log_timestamp", "each line of the log has the time"),
           Map.entry("log_timestamp_format", "each line of the log has the time"),
           Map.entry("log_facility", "the log goes to standard error"),
-          Map.entry("connection_messages", "that is logged at the level debug"),
           Map.entry("set_tcp_nodelay", "it is always set"),
           Map.entry("pid_file", "the process stays in the foreground; what starts it knows its id"),
           Map.entry("user", "the process stays the user that starts it"),
@@ -186,6 +185,7 @@ public final class MosquittoImport {
     Set<String> known =
         Set.of(
             "per_listener_settings",
+            "connection_messages",
             "allow_anonymous",
             "password_file",
             "acl_file",
@@ -458,6 +458,10 @@ public final class MosquittoImport {
     }
     if (rank >= 0) {
       section("log").put("level", levels.get(rank));
+    }
+    Line connections = global.get("connection_messages");
+    if (connections != null && connections.value().equals("true")) {
+      section("log").put("connections", true);
     }
     Line to = global.get("log_dest");
     if (to != null && !to.value().equals("stderr")) {

@@ -52,8 +52,7 @@ public enum Effect {
           Map.entry("telemetry", NOW),
           Map.entry("telemetry.history.memory-bytes", RESTART),
           Map.entry("metrics.slow-subscribers", NOW),
-          Map.entry("log.level", NOW),
-          Map.entry("log.refusals", NOW));
+          Map.entry("log", NOW));
 
   /// @param key without the indexes of lists
   static Effect of(String key) {

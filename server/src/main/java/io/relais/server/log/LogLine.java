@@ -4,21 +4,59 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
+import io.relais.api.Json;
+import io.relais.server.config.LogFormat;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Objects;
+import tools.jackson.databind.node.ObjectNode;
 
 /// One event as one line: time with its offset, level, short logger, message. Control characters of
 /// the message are escaped, so that no client can write lines of its own into the log; only stack
-/// traces take more lines, indented.
+/// traces take more lines, indented. As JSON, they do not.
 ///
 /// Owner: none; the appender calls it under its lock.
 final class LogLine extends LayoutBase<ILoggingEvent> {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX").withZone(ZoneId.systemDefault());
 
+  private volatile LogFormat format = LogFormat.TEXT;
+
+  void setFormat(LogFormat wanted) {
+    format = wanted;
+  }
+
   @Override
   public String doLayout(ILoggingEvent event) {
+    return format == LogFormat.JSON ? json(event) : text(event);
+  }
+
+  private static String json(ILoggingEvent event) {
+    String logger = event.getLoggerName();
+    ObjectNode fields =
+        Json.MAPPER
+            .createObjectNode()
+            .put("time", TIME.format(Instant.ofEpochMilli(event.getTimeStamp())))
+            .put("level", event.getLevel().toString().toLowerCase(Locale.ROOT))
+            .put("component", Component.of(logger))
+            .put("logger", logger.substring(logger.lastIndexOf('.') + 1))
+            .put("message", event.getFormattedMessage());
+    if (event.getKeyValuePairs() != null) {
+      event
+          .getKeyValuePairs()
+          .forEach(pair -> fields.put(pair.key, Objects.toString(pair.value, null)));
+    }
+    if (event.getThrowableProxy() != null) {
+      fields.put("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+    }
+    var line = new StringBuilder();
+    appendEscaped(fields.toString(), line);
+    return line.append('\n').toString();
+  }
+
+  private static String text(ILoggingEvent event) {
     StringBuilder line = new StringBuilder(120);
     TIME.formatTo(Instant.ofEpochMilli(event.getTimeStamp()), line);
     String level = event.getLevel().toString();

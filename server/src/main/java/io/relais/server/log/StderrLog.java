@@ -8,8 +8,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.relais.server.config.LogConfiguration;
 import io.relais.server.config.LogLevel;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
 /// Sets Logback up without files: one line per event on standard error, from [LogLevel#INFO] on.
@@ -23,18 +25,19 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
   private static final java.util.logging.Logger GRPC =
       java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty");
 
+  private static final LogLine LINE = new LogLine();
+
   @Override
   public ExecutionStatus configure(LoggerContext context) {
     if (System.getProperty("logback.configurationFile") != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
-    LogLine line = new LogLine();
-    line.setContext(context);
-    line.start();
+    LINE.setContext(context);
+    LINE.start();
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
     encoder.setContext(context);
     encoder.setCharset(StandardCharsets.UTF_8);
-    encoder.setLayout(line);
+    encoder.setLayout(LINE);
     encoder.start();
     ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
     appender.setContext(context);
@@ -55,19 +58,17 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  /// Sets the least severe level that is logged.
-  public static void setLevel(LogLevel level) {
+  /// Sets the format and the levels.
+  public static void follow(LogConfiguration wanted) {
+    LINE.setFormat(wanted.format());
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       context
           .getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
-          .setLevel(
-              switch (level) {
-                case ERROR -> Level.ERROR;
-                case WARN -> Level.WARN;
-                case INFO -> Level.INFO;
-                case DEBUG -> Level.DEBUG;
-                case TRACE -> Level.TRACE;
-              });
+          .setLevel(Level.valueOf(wanted.level().name()));
+      for (Component one : Component.values()) {
+        LogLevel level = Objects.requireNonNullElse(one.level(wanted.levels()), wanted.level());
+        context.getLogger(one.logger).setLevel(Level.valueOf(level.name()));
+      }
     }
   }
 }

@@ -88,7 +88,14 @@ class ConfigurationLoaderTest {
                 List.of()));
     assertThat(c.threads().loops())
         .isEqualTo(Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
-    assertThat(c.log()).isEqualTo(new LogConfiguration(LogLevel.INFO, false));
+    assertThat(c.log())
+        .isEqualTo(
+            new LogConfiguration(
+                LogLevel.INFO,
+                new LogLevelsConfiguration(null, null, null, null, null, null, null),
+                LogFormat.TEXT,
+                false,
+                false));
     assertThat(loaded.warnings()).isEmpty();
     assertThat(loaded.settings()).allMatch(setting -> setting.origin() instanceof Origin.Standard);
   }

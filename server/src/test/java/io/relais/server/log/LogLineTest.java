@@ -7,10 +7,15 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
-import io.relais.server.config.LogLevel;
+import io.relais.api.Json;
+import io.relais.server.config.ConfigurationLoader;
+import io.relais.server.config.LogFormat;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 class LogLineTest {
   private final Logger logger = new LoggerContext().getLogger("io.relais.broker.Connection");
@@ -40,11 +45,37 @@ class LogLineTest {
     Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     assertThat(root.getAppender("stderr")).isNotNull();
 
-    StderrLog.setLevel(LogLevel.WARN);
+    follow("log.level=warn", "log.levels.mqtt=debug");
+    assertThat(LoggerFactory.getLogger("io.relais.broker.Opening").isDebugEnabled()).isTrue();
+    assertThat(LoggerFactory.getLogger("io.relais.broker.access.Passwords").isInfoEnabled())
+        .isFalse();
 
     assertThat(root.getLevel()).isEqualTo(Level.WARN);
-    StderrLog.setLevel(LogLevel.INFO);
+    follow();
+    assertThat(LoggerFactory.getLogger("io.relais.broker.Opening").isDebugEnabled()).isFalse();
     assertThat(root.getLevel()).isEqualTo(Level.INFO);
+  }
+
+  private static void follow(String... settings) {
+    StderrLog.follow(
+        ConfigurationLoader.load(
+                new ConfigurationLoader.Sources(null, Map.of(), List.of(), List.of(settings)))
+            .configuration()
+            .log());
+  }
+
+  @Test
+  void as_json_a_stack_trace_stays_on_the_line() {
+    var layout = new LogLine();
+    layout.setFormat(LogFormat.JSON);
+
+    String line =
+        layout.doLayout(event("{} failed", new IllegalStateException("why"), "a\"\n\u2028"));
+
+    assertThat(line).hasLineCount(1).doesNotContain("\u2028");
+    JsonNode fields = Json.MAPPER.readTree(line);
+    assertThat(fields.path("message").asString()).isEqualTo("a\"\n\u2028 failed");
+    assertThat(fields.path("exception").asString()).contains("IllegalStateException: why");
   }
 
   private LoggingEvent event(String message, @Nullable Throwable thrown, Object... arguments) {

@@ -65,6 +65,8 @@ class RightsTest {
       GET users | operator | users:read
       POST users | administrator | users:write
       POST users/import | administrator | users:write
+      POST users/copy-to-store | administrator | users:write
+      POST authorization/rules/copy-to-store | administrator | authorization:write
       PUT users/{username} | administrator | users:write
       DELETE users/{username} | administrator | users:write
       GET store/backup | administrator | store:read

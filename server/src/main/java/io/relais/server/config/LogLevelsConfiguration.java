@@ -1,0 +1,14 @@
+package io.relais.server.config;
+
+import org.jspecify.annotations.Nullable;
+
+/// The levels of components. Null: `log.level` applies.
+public record LogLevelsConfiguration(
+    @Key("Connections, sessions and messages. Default: `log.level`.") @Nullable LogLevel mqtt,
+    @Key("Sockets, TLS and WebSocket. Default: `log.level`.") @Nullable LogLevel listeners,
+    @Key("Passwords, tokens and authentication services. Default: `log.level`.")
+        @Nullable LogLevel access,
+    @Key("Webhooks. Default: `log.level`.") @Nullable LogLevel webhooks,
+    @Key("The cluster and the store. Default: `log.level`.") @Nullable LogLevel cluster,
+    @Key("Telemetry rules, history and sinks. Default: `log.level`.") @Nullable LogLevel telemetry,
+    @Key("The API and alarms. Default: `log.level`.") @Nullable LogLevel admin) {}

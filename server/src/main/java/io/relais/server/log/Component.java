@@ -1,0 +1,44 @@
+package io.relais.server.log;
+
+import io.relais.server.config.LogLevel;
+import io.relais.server.config.LogLevelsConfiguration;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of Relais that can have their own level. A package comes before the one around it.
+enum Component {
+  LISTENERS("broker.listener"),
+  ACCESS("broker.access"),
+  WEBHOOKS("broker.webhook"),
+  MQTT("broker"),
+  CLUSTER("cluster"),
+  TELEMETRY("telemetry"),
+  ADMIN("admin");
+
+  final String logger;
+
+  Component(String inPackage) {
+    logger = "io.relais." + inPackage;
+  }
+
+  static String of(String logger) {
+    return Stream.of(values())
+        .filter(one -> logger.startsWith(one.logger + "."))
+        .map(one -> one.name().toLowerCase(Locale.ROOT))
+        .findFirst()
+        .orElse("node");
+  }
+
+  @Nullable LogLevel level(LogLevelsConfiguration levels) {
+    return switch (this) {
+      case LISTENERS -> levels.listeners();
+      case ACCESS -> levels.access();
+      case WEBHOOKS -> levels.webhooks();
+      case MQTT -> levels.mqtt();
+      case CLUSTER -> levels.cluster();
+      case TELEMETRY -> levels.telemetry();
+      case ADMIN -> levels.admin();
+    };
+  }
+}
