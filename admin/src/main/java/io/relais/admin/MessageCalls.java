@@ -275,7 +275,8 @@ final class MessageCalls {
         payload.encoding(),
         Math.min(message.qos(), qosMax),
         retain,
-        Instant.now());
+        Instant.now(),
+        message.publisher());
   }
 
   // ---- retained
