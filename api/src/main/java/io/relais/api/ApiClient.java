@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -63,7 +65,22 @@ public final class ApiClient implements AutoCloseable {
         HttpClient.newBuilder()
             .connectTimeout(Duration.ofSeconds(10))
             .version(HttpClient.Version.HTTP_1_1);
-    this.http = (trust == null ? builder : builder.sslContext(trust)).build();
+    if (trust != null) {
+      builder.sslContext(trust);
+    } else if ("http".equals(base.getScheme())) {
+      builder.sslContext(unusedContext()).sslParameters(new SSLParameters());
+    }
+    this.http = builder.build();
+  }
+
+  /// Java's client would otherwise read all trusted certificates, even for plain HTTP. This context
+  /// is not initialized, so it refuses any use.
+  private static SSLContext unusedContext() {
+    try {
+      return SSLContext.getInstance("TLS");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every JDK has TLS", e);
+    }
   }
 
   /// @param said a session's token, or a key

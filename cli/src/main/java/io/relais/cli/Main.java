@@ -64,9 +64,10 @@ public final class Main implements Callable<Integer> {
   static CommandLine commandLine(String... arguments) {
     CommandLine root = new CommandLine(new Main());
     if (arguments.length > 0 && COMMANDS.contains(arguments[0]) && !needsAll(arguments[0])) {
-      root.addSubcommand(arguments[0], command(arguments[0]));
+      root.addSubcommand(
+          arguments[0], command(arguments[0], arguments.length > 1 ? arguments[1] : ""));
     } else if (arguments.length != 1 || !List.of("--version", "-V").contains(arguments[0])) {
-      COMMANDS.forEach(name -> root.addSubcommand(name, command(name)));
+      COMMANDS.forEach(name -> root.addSubcommand(name, command(name, "")));
     }
     root.setExecutionExceptionHandler(new Failures());
     root.setParameterExceptionHandler(new WrongUsage());
@@ -77,14 +78,14 @@ public final class Main implements Callable<Integer> {
     return command.equals("help") || command.equals("completion");
   }
 
-  private static Object command(String name) {
+  private static Object command(String name, String nextArgument) {
     return switch (name) {
       case "start" -> new StartCommand();
       case "config" -> new ConfigCommand();
       case "passwd" -> new PasswdCommand();
       case "certs" -> new CertsCommand();
       case "store" -> new StoreCommand();
-      case "ctl" -> new CtlCommand();
+      case "ctl" -> CtlCommand.of(nextArgument);
       case "pub" -> new PubCommand();
       case "sub" -> new SubCommand();
       case "rr" -> new RrCommand();

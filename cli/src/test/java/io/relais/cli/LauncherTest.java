@@ -24,9 +24,7 @@ class LauncherTest {
       case "$*" in
         *AOTCacheOutput*)
           for word in "$@"; do case $word in -XX:AOTCacheOutput=*) echo cache > "${word#*=}" ;; esac; done
-          echo "Relais is ready on nothing"
-          trap 'exit 0' TERM
-          while :; do sleep 0.1; done ;;
+          exit 0 ;;
       esac
       echo "java $0"
       echo "locale ${LC_ALL-}${LC_CTYPE-}"
@@ -110,7 +108,7 @@ class LauncherTest {
     assertThat(first.err()).contains("relais: building 2/10: relais-protocol\n");
     assertThat(first.out())
         .startsWith("java ")
-        .contains("argument -XX:AOTCache=" + repository.resolve("cli/target/relais.aot"));
+        .contains("argument -XX:AOTCache=" + repository.resolve("cli/target/node.aot"));
     assertThat(second.err()).isEmpty();
     assertThat(Files.readAllLines(repository.resolve("built"))).hasSize(1);
     assertThat(repository.resolve("target/build.lock")).doesNotExist();
@@ -211,11 +209,23 @@ class LauncherTest {
   }
 
   @Test
+  void the_manager_has_the_jvm_options_that_its_local_nodes_need()
+      throws IOException, InterruptedException {
+    jdk("new", "25.0.1");
+
+    Ran ran = launch(repository, "./relais", "manager");
+
+    assertThat(ran.out())
+        .contains("-XX:AOTCache=" + repository.resolve("cli/target/cluster.aot"))
+        .doesNotContain("TieredStopAtLevel");
+  }
+
+  @Test
   void warnings_of_the_jvm_are_no_answers_of_the_program()
       throws IOException, InterruptedException {
     String jdk = "RELAIS_JAVA_HOME=" + System.getProperty("java.home");
     launch(repository, "env", jdk, "./relais", "x");
-    Files.writeString(repository.resolve("cli/target/relais.aot"), "damaged");
+    Files.writeString(repository.resolve("cli/target/node.aot"), "damaged");
 
     Ran ran = launch(repository, "env", jdk, "./relais", "x");
 

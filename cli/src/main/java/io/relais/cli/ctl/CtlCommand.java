@@ -1,6 +1,8 @@
 package io.relais.cli.ctl;
 
+import java.util.List;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
@@ -13,48 +15,70 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = "Manages a running node through its API.",
-    subcommands = {
-      NodeCommands.Nodes.class,
-      ClusterCommands.class,
-      NodeCommands.Listeners.class,
-      ClientCommands.Clients.class,
-      ClientCommands.Subscriptions.class,
-      MessageCommands.Publish.class,
-      MessageCommands.Subscribe.class,
-      MessageCommands.RetainedMessages.class,
-      AccessCommands.Authentication.class,
-      AccessCommands.Users.class,
-      AccessCommands.Accounts.class,
-      AccessCommands.Keys.class,
-      AccessCommands.RuleList.class,
-      BanCommands.class,
-      DropCommands.class,
-      RewriteCommands.class,
-      WebhookCommands.class,
-      TelemetryCommands.class,
-      SinkCommands.class,
-      HistoryCommands.class,
-      TraceCommands.class,
-      ConfigurationCommands.class,
-      AccessCommands.AuditLog.class,
-      AccessCommands.ChangePassword.class,
-      ExplainCommands.Explain.class,
-      InsightCommands.Metrics.class,
-      InsightCommands.Alarms.class,
-      InsightCommands.SlowSubscribers.class,
-      InsightCommands.Counts.class,
-      InsightCommands.Topics.class,
-      InsightCommands.Sessions.class,
-      InsightCommands.Delayed.class,
-      HelpCommand.class
-    },
     footer = {
       "",
       "To sign in, set RELAIS_PASSWORD for the account in -u, or set RELAIS_KEY to an API key.",
       "Run 'relais ctl help COMMAND' for more about a command."
     })
 public final class CtlCommand implements Callable<Integer> {
+  /// In the order of the help.
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          NodeCommands.Nodes.class,
+          ClusterCommands.class,
+          NodeCommands.Listeners.class,
+          ClientCommands.Clients.class,
+          ClientCommands.Subscriptions.class,
+          MessageCommands.Publish.class,
+          MessageCommands.Subscribe.class,
+          MessageCommands.RetainedMessages.class,
+          AccessCommands.Authentication.class,
+          AccessCommands.Users.class,
+          AccessCommands.Accounts.class,
+          AccessCommands.Keys.class,
+          AccessCommands.RuleList.class,
+          BanCommands.class,
+          DropCommands.class,
+          RewriteCommands.class,
+          WebhookCommands.class,
+          TelemetryCommands.class,
+          SinkCommands.class,
+          HistoryCommands.class,
+          TraceCommands.class,
+          ConfigurationCommands.class,
+          AccessCommands.AuditLog.class,
+          AccessCommands.ChangePassword.class,
+          ExplainCommands.Explain.class,
+          InsightCommands.Metrics.class,
+          InsightCommands.Alarms.class,
+          InsightCommands.SlowSubscribers.class,
+          InsightCommands.Counts.class,
+          InsightCommands.Topics.class,
+          InsightCommands.Sessions.class,
+          InsightCommands.Delayed.class,
+          HelpCommand.class);
+
   @Spec CommandSpec spec = CommandSpec.create();
+
+  private CtlCommand() {}
+
+  /// Reading the options of all subcommands takes longer than most of them run.
+  ///
+  /// @param word the argument after `ctl`. If it names a subcommand, the others are left out
+  public static CommandLine of(String word) {
+    List<Class<?>> needed =
+        COMMANDS.stream()
+            .filter(
+                type ->
+                    type != HelpCommand.class
+                        && type.getAnnotation(Command.class).name().equals(word))
+            .findFirst()
+            .<List<Class<?>>>map(List::of)
+            .orElse(COMMANDS);
+    var ctl = new CommandLine(new CtlCommand());
+    needed.forEach(ctl::addSubcommand);
+    return ctl;
+  }
 
   @Override
   public Integer call() {
