@@ -112,6 +112,15 @@ public final class RelaisProcess implements BrokerUnderTest {
   /// @param jvmOptions after those of the tests, so that they win
   /// @param arguments of `relais`
   public static List<String> command(List<String> jvmOptions, String... arguments) {
+    List<String> command = new ArrayList<>(java());
+    command.addAll(StartupCache.options());
+    command.addAll(jvmOptions);
+    command.addAll(List.of("-cp", classPath(), "io.relais.cli.Main"));
+    command.addAll(Arrays.asList(arguments));
+    return command;
+  }
+
+  static List<String> java() {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -120,17 +129,14 @@ public final class RelaisProcess implements BrokerUnderTest {
                 "-ea"));
     command.addAll(launcherOptions());
     command.addAll(NativeLibrary.options());
-    command.addAll(jvmOptions);
-    command.addAll(List.of("-cp", classPath(), "io.relais.cli.Main"));
-    command.addAll(Arrays.asList(arguments));
     return command;
   }
 
-  /// Without the system properties, which would turn off the checks of Netty.
+  /// Without those that would turn off the checks of Netty.
   private static List<String> launcherOptions() {
     try {
       return Files.readAllLines(Commands.inRepository("packaging/jvm.options")).stream()
-          .filter(line -> line.startsWith("-") && !line.startsWith("-D"))
+          .filter(line -> line.startsWith("-") && !line.startsWith("-Dio.netty."))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -143,7 +149,8 @@ public final class RelaisProcess implements BrokerUnderTest {
     String path = told != null ? told : System.getProperty("java.class.path");
     // Test classes and their resources are no part of the program.
     List<String> entries = new ArrayList<>(Arrays.asList(path.split(File.pathSeparator)));
-    entries.removeIf(entry -> entry.endsWith("test-classes"));
+    entries.removeIf(
+        entry -> entry.endsWith("test-classes") || entry.endsWith("system-tests/target/classes"));
     return String.join(File.pathSeparator, entries);
   }
 

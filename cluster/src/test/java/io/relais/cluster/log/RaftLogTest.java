@@ -133,8 +133,16 @@ class RaftLogTest {
 
   @AfterEach
   void close() {
-    logs.values().forEach(RaftLog::close);
+    closeAll();
     assertThat(failures).isEmpty();
+  }
+
+  /// Side by side, because each log waits for its connections to end.
+  private void closeAll() {
+    logs.values().stream()
+        .map(log -> CompletableFuture.runAsync(log::close, task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   private static void await(BooleanSupplier condition) {
@@ -195,7 +203,7 @@ class RaftLogTest {
 
   @Test
   void a_leader_without_a_majority_steps_down_although_entries_keep_arriving() {
-    logs.values().forEach(RaftLog::close);
+    closeAll();
     logs.clear();
     election = Duration.ofSeconds(1); // longer than the pauses of a busy machine
     ALL.forEach(node -> open(node, ALL));
@@ -220,7 +228,7 @@ class RaftLogTest {
 
   @Test
   void all_nodes_learn_of_a_commit_long_before_the_next_heartbeat() {
-    logs.values().forEach(RaftLog::close);
+    closeAll();
     logs.clear();
     election = Duration.ofMinutes(2); // a heartbeat each minute
     ALL.forEach(node -> open(node, ALL));

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `relais start --lan`, moved to loopback. A third listener treats the test like a device.
 class LanTest {
-  private static ServerProcess start(Path data) throws IOException {
+  @TempDir private Path workingDirectory;
+
+  private ServerProcess start(Path data) {
     List<String> command = new ArrayList<>(RelaisProcess.command(List.of(), "start", "--lan"));
     command.addAll(List.of("--set=admin.bind=127.0.0.1:0", "--set=data=" + data));
     for (int i = 0; i < 3; i++) {
@@ -34,7 +36,7 @@ class LanTest {
     return ServerProcess.start(
         "relais",
         command,
-        Files.createTempDirectory("relais-lan"),
+        workingDirectory,
         Map.of("RELAIS_ADMIN_PASSWORD", "secret-admin"),
         line -> line.contains("Relais is ready"));
   }

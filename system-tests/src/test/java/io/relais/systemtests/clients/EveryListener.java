@@ -34,13 +34,7 @@ final class EveryListener implements AutoCloseable {
     this.certificates = certificates;
   }
 
-  static EveryListener start() {
-    Path directory;
-    try {
-      directory = Files.createTempDirectory("relais-clients");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  static EveryListener start(Path directory) {
     Certificates certificates = Certificates.make(directory);
     Map<Transport, InetSocketAddress> addresses = new EnumMap<>(Transport.class);
     for (Transport transport : Transport.values()) {

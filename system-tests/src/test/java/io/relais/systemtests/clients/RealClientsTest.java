@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.relais.protocol.ProtocolVersion;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,8 +76,8 @@ class RealClientsTest {
   }
 
   @BeforeAll
-  static void start() {
-    broker = EveryListener.start();
+  static void start(@TempDir Path folder) {
+    broker = EveryListener.start(folder);
     // Paho gives a handshake one second, which the first ones of a young JVM may exceed.
     for (Transport transport : Transport.values()) {
       if (broker.serves(transport)) {

@@ -58,6 +58,7 @@ final class Chaos implements AutoCloseable {
   private final List<Consumer> consumers = new ArrayList<>();
   private final List<Consumer> newcomers = new ArrayList<>();
   private @Nullable RelaisProcess broker;
+  private long lastStartNanos;
   private int round;
   private String lastCut = "";
 
@@ -133,12 +134,14 @@ final class Chaos implements AutoCloseable {
   }
 
   private void start() {
+    long begun = System.nanoTime();
     RelaisProcess launched =
         RelaisProcess.launch(
             disk.environment(), "store=disk", "data=" + disk.watched().resolve("data"));
     broker = launched;
     try {
       launched.process().awaitReady();
+      lastStartNanos = System.nanoTime() - begun;
       history.note("the broker is ready, process " + launched.process().pid());
       fates.up();
     } catch (AssertionError e) {
@@ -231,7 +234,7 @@ final class Chaos implements AutoCloseable {
       RelaisProcess second =
           RelaisProcess.launch(
               disk.environment(), "store=disk", "data=" + disk.watched().resolve("data"));
-      pause(random, 1_500);
+      LockSupport.parkNanos(lastStartNanos * random.nextInt(1_000) / 1_000);
       end(second);
       history.note("killed while it started; it said: " + second.output());
     }

@@ -12,11 +12,26 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Installs the packages on a bare Debian. The commands for the service come from docs/install.md.
 class InstallTest {
+  /// Installing Debian for the first host leaves a processor free for the packages.
+  @BeforeAll
+  static void prepare() {
+    try (var threads = Executors.newSingleThreadExecutor()) {
+      var packages =
+          CompletableFuture.supplyAsync(() -> List.of(Packages.deb(), Packages.image()), threads);
+      Hosts.start(1).close();
+      packages.join();
+    }
+  }
+
   @Test
   void the_debian_package_is_installed_upgraded_removed_and_purged(@TempDir Path folder)
       throws IOException {
