@@ -188,8 +188,12 @@ public final class ApiClient implements AutoCloseable {
           e);
     } catch (IOException e) {
       throw new IOException(
-          "%s did not answer like a web server (%s); is this the port of the API, which is 18083 by default? If the API has TLS, use a URL with https"
-              .formatted(base, e.getMessage()),
+          "%s did not answer like a web server; is this the port of the API, which is 18083 by default? %s"
+              .formatted(
+                  base,
+                  base.getScheme().equals("https")
+                      ? "If the API has no TLS, use a URL with http"
+                      : "If the API has TLS, use a URL with https"),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

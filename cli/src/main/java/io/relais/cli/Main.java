@@ -69,6 +69,7 @@ public final class Main implements Callable<Integer> {
     } else if (arguments.length != 1 || !List.of("--version", "-V").contains(arguments[0])) {
       COMMANDS.forEach(name -> root.addSubcommand(name, command(name, "")));
     }
+    root.setExecutionStrategy(new PathArguments());
     root.setExecutionExceptionHandler(new Failures());
     root.setParameterExceptionHandler(new WrongUsage());
     return root;

@@ -7,6 +7,7 @@ import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +101,7 @@ final class PasswdCommand implements Runnable {
     if (!create && !Files.exists(file)) {
       throw new CommandFailure(file + " does not exist; use -c to create it");
     }
-    List<String> lines = new ArrayList<>(create ? List.of() : Files.readAllLines(file));
+    List<String> lines = new ArrayList<>(create ? List.of() : lines(file));
     int at = -1;
     for (int i = 0; i < lines.size(); i++) {
       if (lines.get(i).startsWith(user + ":")) {
@@ -148,5 +149,13 @@ final class PasswdCommand implements Runnable {
 
   private ParameterException wrong(String message) {
     return new ParameterException(spec.commandLine(), message);
+  }
+
+  private static List<String> lines(Path file) throws IOException {
+    try {
+      return Files.readAllLines(file);
+    } catch (CharacterCodingException e) {
+      throw new IOException(file + " is not UTF-8 text", e);
+    }
   }
 }

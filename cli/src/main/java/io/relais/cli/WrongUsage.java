@@ -1,8 +1,12 @@
 package io.relais.cli;
 
+import io.relais.server.config.Spelling;
 import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -15,16 +19,40 @@ final class WrongUsage implements IParameterExceptionHandler {
   public int handleParseException(ParameterException wrong, String[] arguments) {
     CommandLine command = wrong.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println("relais: " + plain(String.valueOf(wrong.getMessage())));
-    UnmatchedArgumentException.printSuggestions(wrong, err);
+    if (wrong instanceof UnmatchedArgumentException extra
+        && !extra.isUnknownOption()
+        && !extra.getUnmatched().isEmpty()) {
+      err.println(
+          "relais: " + unexpected(extra.getUnmatched().getFirst(), command.getCommandSpec()));
+    } else {
+      err.println("relais: " + plain(String.valueOf(wrong.getMessage())));
+      UnmatchedArgumentException.printSuggestions(wrong, err);
+    }
     err.println("See " + command.getCommandSpec().qualifiedName() + " --help");
     err.flush();
     return CODE;
   }
 
-  /// Without Java's names of numbers.
+  private static String unexpected(String word, CommandSpec command) {
+    if (!command.subcommands().isEmpty()) {
+      return "'%s' is not a command%s"
+          .formatted(
+              word,
+              Spelling.nearest(word, command.subcommands().keySet())
+                  .map(meant -> "; did you mean '" + meant + "'?")
+                  .orElse(""));
+    }
+    return "did not expect '%s' here%s"
+        .formatted(
+            word,
+            command.findOption("--config") == null ? "" : "; name a configuration file with -c");
+  }
+
+  /// Without Java's names of numbers and constants.
   private static String plain(String message) {
-    return message
+    return Pattern.compile("expected one of \\[([\\w, -]*)] \\(case-insensitive\\) but was")
+        .matcher(message)
+        .replaceFirst(found -> "use one of " + found.group(1).toLowerCase(Locale.ROOT) + ", not")
         .replaceFirst(" is not an? (int|long)$", " is not a whole number")
         .replaceFirst(" is not a (double|float)$", " is not a number");
   }

@@ -136,4 +136,35 @@ class MainTest {
     assertThat(ran.code()).isEqualTo(2);
     assertThat(ran.err()).contains("cluster.members is empty");
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          strat                                          | did you mean 'start'?
+          config check ~/bytes                           | name a configuration file with -c
+          config import ~/bytes                          | ~/bytes is not UTF-8 text
+          config check --set authentication.password-file=~ | ~, which is a directory
+          passwd -b ~ ann secret                         | ~: is a directory
+          passwd -b ~/bytes ann secret                   | ~/bytes is not UTF-8 text
+          passwd -c -b ~/no/file ann secret              | ~/no/file: its directory does not exist
+          certs --dir ~/bytes                            | ~/bytes: is a file
+          store restore ~ ~/new                          | ~: is a directory
+          store import -i ~ ~/new                        | ~: is a directory
+          manager create --group a --provider aws        | use one of local, ssh, scaleway, terraform, not 'aws'
+          ctl clients --url 127.0.0.1:18083              | expected http://HOST:PORT
+          ctl --json --url http://a:99999 users remove -- x | with a port up to 65535
+          """)
+  void a_mistake_is_named_without_the_words_of_java(String line, String answer) throws IOException {
+    Files.write(folder.resolve("bytes"), new byte[] {-1, -2});
+
+    Ran ran = Ran.relais(line.replace("~", folder.toString()).split(" "));
+
+    assertThat(ran.code()).isNotZero();
+    assertThat(ran.err())
+        .contains(answer.replace("~", folder.toString()))
+        .doesNotContain("Exception");
+  }
 }

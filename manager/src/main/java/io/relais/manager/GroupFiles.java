@@ -172,7 +172,9 @@ public record GroupFiles(Home home, String name) {
       case DatabindException _ ->
           key.isEmpty() ? "this does not describe a group" : key + " has the wrong kind of value";
       default ->
-          "this is not valid YAML (" + e.getOriginalMessage().lines().findFirst().orElse("") + ")";
+          "this is not valid YAML ("
+              + e.getOriginalMessage().replaceAll("^java\\S+ |(?s)\n.*", "")
+              + ")";
     };
   }
 

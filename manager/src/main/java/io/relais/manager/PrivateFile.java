@@ -6,6 +6,7 @@ import java.io.Writer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,6 +31,15 @@ public final class PrivateFile {
     // Through a symbolic link, so that the link stays and its target is replaced.
     Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     Path folder = target.getParent();
+    if (Files.isDirectory(target)
+        || !Files.isWritable(folder)) { // Java would name the temporary file
+      throw new FileSystemException(
+          file.toString(),
+          null,
+          Files.isDirectory(target)
+              ? "is a directory; name a file"
+              : Files.exists(folder) ? "permission denied" : "its directory does not exist");
+    }
     Path fresh =
         Files.createTempFile(
             folder,

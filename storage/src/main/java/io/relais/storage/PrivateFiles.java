@@ -36,7 +36,7 @@ public final class PrivateFiles {
       }
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(folder)) {
-        throw e;
+        throw new IOException(folder + " is a file, but must be a directory", e);
       }
     }
   }

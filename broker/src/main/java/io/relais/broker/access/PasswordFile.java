@@ -1,13 +1,14 @@
 package io.relais.broker.access;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -39,7 +40,7 @@ public final class PasswordFile implements AutoCloseable {
   private static Map<String, String> read(Path file) throws IOException {
     Map<String, String> users = new HashMap<>();
     int number = 0;
-    for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
+    for (String line : lines(file)) {
       number++;
       if (line.isBlank() || line.startsWith("#")) {
         continue;
@@ -115,6 +116,14 @@ public final class PasswordFile implements AutoCloseable {
   public void close() {
     if (watcher != null) {
       watcher.interrupt();
+    }
+  }
+
+  private static List<String> lines(Path file) throws IOException {
+    try {
+      return Files.readAllLines(file);
+    } catch (CharacterCodingException e) {
+      throw new IOException(file + " is not UTF-8 text", e);
     }
   }
 }

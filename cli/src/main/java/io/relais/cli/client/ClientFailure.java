@@ -1,5 +1,8 @@
 package io.relais.cli.client;
 
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+
 /// A client command ends unsuccessfully: one sentence for the user, and the exit code.
 ///
 /// Exit codes are those of mosquitto's clients: 1 for a failure before or beside MQTT, the code of
@@ -21,5 +24,14 @@ final class ClientFailure extends RuntimeException {
 
   int exitCode() {
     return exitCode;
+  }
+
+  /// Why a file cannot be used. Some of Java's exceptions have only its name as their message.
+  static String why(Exception failure) {
+    return switch (failure) {
+      case NoSuchFileException _ -> "no such file";
+      case AccessDeniedException _ -> "permission denied";
+      default -> String.valueOf(failure.getMessage());
+    };
   }
 }

@@ -71,7 +71,11 @@ record Explanation(String host, int port, boolean tls) {
         }
         case UnknownHostException _ -> {
           return ClientFailure.general(
-              "There is no host '" + host + "': is the name right (-h), and does it resolve?");
+              "There is no host '"
+                  + host
+                  + (host.contains("://")
+                      ? "': give only the name with -h, and the port with -p."
+                      : "': is the name right (-h), and does it resolve?"));
         }
         case NoRouteToHostException _ -> {
           return ClientFailure.general("There is no route to " + address() + ".");

@@ -51,7 +51,10 @@ final class PayloadOptions {
       return input ? System.in.readAllBytes() : new byte[0];
     } catch (IOException e) {
       throw ClientFailure.general(
-          "Cannot read the payload from " + (file == null ? "standard input" : file) + ": " + e);
+          "Cannot read the payload from "
+              + (file == null ? "standard input" : file)
+              + ": "
+              + ClientFailure.why(e));
     }
   }
 }

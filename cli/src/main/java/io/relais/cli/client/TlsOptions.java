@@ -180,8 +180,8 @@ final class TlsOptions {
   }
 
   private static ClientFailure unusable(String what, Path file, Exception cause) {
-    var reason =
-        cause instanceof java.nio.file.NoSuchFileException ? "no such file" : cause.getMessage();
-    return ClientFailure.general("Cannot use " + what + " " + file + ": " + reason);
+
+    return ClientFailure.general(
+        "Cannot use " + what + " " + file + ": " + ClientFailure.why(cause));
   }
 }

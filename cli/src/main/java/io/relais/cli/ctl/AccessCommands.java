@@ -2,6 +2,7 @@ package io.relais.cli.ctl;
 
 import io.relais.api.ApiClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -122,7 +123,7 @@ final class AccessCommands {
                     api.send(
                         "POST",
                         ApiClient.path("/api/v1/users/import", query),
-                        InputFile.read(file));
+                        Files.readAllBytes(file));
                 refused[0] = said.get("refused").intValue();
                 if (asked.json) {
                   asked.print(said);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class ApiOptions {
       paramLabel = "URL",
       defaultValue = "${env:RELAIS_URL:-http://127.0.0.1:18083}",
       description = "Address of the node's API, or set RELAIS_URL. Default: ${DEFAULT-VALUE}.")
-  URI url = URI.create("http://127.0.0.1:18083");
+  String url = "http://127.0.0.1:18083";
 
   @Option(
       names = {"-u", "--user"},
@@ -83,9 +84,7 @@ final class ApiOptions {
 
   /// @param mayStopNode whether the work can stop the node, which then cannot end the session
   int run(Work work, boolean mayStopNode) throws IOException {
-    if (url.getHost() == null || !List.of("http", "https").contains(url.getScheme())) {
-      throw wrong("--url is '" + url + "'; expected http://HOST:PORT or https://HOST:PORT");
-    }
+
     String key = System.getenv("RELAIS_KEY");
     try (var api = client()) {
       if (key != null && user == null) {
@@ -188,12 +187,30 @@ final class ApiOptions {
     return new ParameterException(command.commandLine(), why);
   }
 
+  private URI parsedUrl() {
+    String advice = "--url is '" + url + "'; expected http://HOST:PORT or https://HOST:PORT";
+    URI parsed;
+    try {
+      parsed = new URI(url);
+    } catch (URISyntaxException _) {
+      throw wrong(advice);
+    }
+    if (parsed.getHost() == null || !url.matches("https?:.*")) {
+      throw wrong(advice);
+    }
+    if (parsed.getPort() > 65_535) {
+      throw wrong(advice + ", with a port up to 65535");
+    }
+    return parsed;
+  }
+
   private ApiClient client() throws IOException {
+    URI parsed = parsedUrl();
     boolean own = cafile != null || insecure;
-    if (own && !url.getScheme().equals("https")) {
+    if (own && !parsed.getScheme().equals("https")) {
       throw wrong("--cafile and --insecure work only with https, but the URL is " + url);
     }
-    return new ApiClient(url, own ? Trust.of(cafile, insecure) : null);
+    return new ApiClient(parsed, own ? Trust.of(cafile, insecure) : null);
   }
 
   /// Of who signs in; asked for once.

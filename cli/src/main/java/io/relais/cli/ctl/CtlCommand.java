@@ -1,5 +1,6 @@
 package io.relais.cli.ctl;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -77,7 +78,29 @@ public final class CtlCommand implements Callable<Integer> {
             .orElse(COMMANDS);
     var ctl = new CommandLine(new CtlCommand());
     needed.forEach(ctl::addSubcommand);
+    ctl.getCommandSpec()
+        .preprocessor(
+            (words, _, _, _) -> {
+              moveOptionsToTheEnd(words.reversed());
+              return false;
+            });
     return ctl;
+  }
+
+  /// People write `ctl --url URL clients`, but the options belong to the subcommand.
+  private static void moveOptionsToTheEnd(List<String> words) {
+    CommandSpec shared = CommandSpec.forAnnotatedObject(new ApiOptions());
+    int count = 0;
+    while (count < words.size()) {
+      String[] parts = words.get(count).split("=", 2);
+      var option = shared.optionsMap().get(parts[0]);
+      if (option == null) {
+        int end = words.indexOf("--");
+        Collections.rotate(words.subList(0, end < count ? words.size() : end), -count);
+        return;
+      }
+      count += parts.length == 2 ? 1 : 1 + option.arity().min();
+    }
   }
 
   @Override

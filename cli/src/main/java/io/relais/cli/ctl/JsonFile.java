@@ -2,6 +2,7 @@ package io.relais.cli.ctl;
 
 import io.relais.api.Json;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -30,7 +31,7 @@ final class JsonFile {
 
   private static JsonNode read(Path file) throws IOException {
     try {
-      return Json.MAPPER.readTree(InputFile.read(file));
+      return Json.MAPPER.readTree(Files.readAllBytes(file));
     } catch (JacksonException e) {
       throw new IOException(
           "%s:%d:%d is not valid JSON: %s"
@@ -38,7 +39,9 @@ final class JsonFile {
                   file,
                   e.getLocation().getLineNr(),
                   e.getLocation().getColumnNr(),
-                  e.getOriginalMessage().lines().findFirst().orElse("no reason given")),
+                  file.toString().matches(".*\\.ya?ml")
+                      ? "this command does not read YAML; write the file as --json prints it"
+                      : e.getOriginalMessage().replaceFirst("(?s)(: | \\(|\n).*", "")),
           e);
     }
   }

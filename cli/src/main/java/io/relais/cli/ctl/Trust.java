@@ -54,7 +54,7 @@ final class Trust {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     int count = 0;
-    try (InputStream in = Files.newInputStream(InputFile.check(file))) {
+    try (InputStream in = Files.newInputStream(file)) {
       for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
         store.setCertificateEntry("ca" + count++, one);
       }

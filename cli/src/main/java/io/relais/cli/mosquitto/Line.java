@@ -1,6 +1,7 @@
 package io.relais.cli.mosquitto;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ record Line(Path file, int number, String key, String value) {
     }
     List<Line> lines = new ArrayList<>();
     int number = 0;
-    for (String text : Files.readAllLines(file)) {
+    for (String text : lines(file)) {
       number++;
       String bare = text.strip();
       if (!bare.isEmpty() && !bare.startsWith("#")) {
@@ -62,5 +63,13 @@ record Line(Path file, int number, String key, String value) {
       }
     }
     return lines;
+  }
+
+  private static List<String> lines(Path file) throws IOException {
+    try {
+      return Files.readAllLines(file);
+    } catch (CharacterCodingException e) {
+      throw new IOException(file + " is not UTF-8 text", e);
+    }
   }
 }

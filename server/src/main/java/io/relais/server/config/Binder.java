@@ -176,12 +176,18 @@ final class Binder {
           yield refuse(value, key, "a single value");
         }
         Object parsed = parse(one, text, key);
-        if (parsed instanceof Path file && described.existing() && !Files.isReadable(file)) {
+        if (parsed instanceof Path file
+            && described.existing()
+            && (!Files.isReadable(file) || Files.isDirectory(file))) {
           String why = Files.exists(file) ? "may not be read by this user" : "does not exist";
           problems.add(
               new Problem(
                   text.origin(),
-                  "%s is %s, which %s".formatted(key, file.toAbsolutePath().normalize(), why)));
+                  "%s is %s, which %s"
+                      .formatted(
+                          key,
+                          file.toAbsolutePath().normalize(),
+                          Files.isDirectory(file) ? "is a directory" : why)));
           yield null;
         }
         if (parsed != null) {

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /// How keys are written, and which one was probably meant.
-final class Spelling {
+public final class Spelling {
   private Spelling() {}
 
   /// `payloadBytes` as `payload-bytes`.
@@ -20,7 +20,7 @@ final class Spelling {
   }
 
   /// The candidate that is fewest edits away, if few enough that it is likely meant.
-  static Optional<String> nearest(String written, Collection<String> candidates) {
+  public static Optional<String> nearest(String written, Collection<String> candidates) {
     int tolerance = Math.max(2, written.length() / 3);
     return candidates.stream()
         .filter(candidate -> distance(written, candidate) <= tolerance)

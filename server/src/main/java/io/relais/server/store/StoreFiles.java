@@ -147,7 +147,7 @@ public final class StoreFiles {
       } catch (InvalidItem e) {
         throw nothing(name + " line " + number, String.valueOf(e.getMessage()));
       } catch (CharacterCodingException e) {
-        throw nothing(name + " behind line " + number, "it is not UTF-8");
+        throw nothing(number == 0 ? name : name + " after line " + number, "it is not UTF-8");
       }
       try {
         return contents(to.finish());

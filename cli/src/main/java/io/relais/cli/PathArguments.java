@@ -1,0 +1,36 @@
+package io.relais.cli;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine;
+import picocli.CommandLine.ExecutionException;
+import picocli.CommandLine.IExecutionStrategy;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.ParseResult;
+
+/// Runs a command unless it got a directory for a file, or a file for a directory. Java's own
+/// errors do not say which argument is wrong.
+final class PathArguments implements IExecutionStrategy {
+  @Override
+  public int execute(ParseResult parsed) {
+    CommandLine command = parsed.asCommandLineList().getLast();
+    for (ArgSpec argument : command.getParseResult().matchedArgs()) {
+      Object value = argument.getValue();
+      // Mistakes in the configuration have their own exit code.
+      if (value instanceof Path path
+          && !argument.equals(command.getCommandSpec().findOption("--config"))) {
+        String problem =
+            switch (argument.paramLabel()) {
+              case "FILE" -> Files.isDirectory(path) ? "is a directory; name a file" : null;
+              case "DIR", "DIRECTORY" ->
+                  Files.isRegularFile(path) ? "is a file; name a directory" : null;
+              default -> null;
+            };
+        if (problem != null) {
+          throw new ExecutionException(command, problem, new CommandFailure(path + ": " + problem));
+        }
+      }
+    }
+    return new CommandLine.RunLast().execute(parsed);
+  }
+}
