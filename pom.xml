@@ -59,6 +59,8 @@
     <archunit.version>1.5.0</archunit.version>
     <micrometer.version>1.17.2</micrometer.version>
     <playwright.version>1.62.0</playwright.version>
+    <helm-java.version>0.0.21</helm-java.version>
+    <fabric8.version>7.8.0</fabric8.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -253,6 +255,26 @@
         <groupId>com.microsoft.playwright</groupId>
         <artifactId>playwright</artifactId>
         <version>${playwright.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.marcnuri.helm-java</groupId>
+        <artifactId>helm-java</artifactId>
+        <version>${helm-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-model-apps</artifactId>
+        <version>${fabric8.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-model-policy</artifactId>
+        <version>${fabric8.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>openshift-model-monitoring</artifactId>
+        <version>${fabric8.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

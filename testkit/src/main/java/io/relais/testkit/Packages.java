@@ -19,6 +19,7 @@ public final class Packages {
   private static final Pattern ONLY_FOR_TESTS =
       Pattern.compile(
           "/(junit|opentest4j|apiguardian|assertj|bytebuddy|archunit|awaitility|hamcrest|paho"
+              + "|marcnuri|jna|fabric8|fasterxml/jackson/core/jackson-(core|databind)"
               + "|playwright|gson|errorprone|surefire|(relais-)?testkit|system-tests)/|-tests.jar");
 
   private static final Path FOLDER = Commands.inRepository("target/test-packages");

@@ -133,13 +133,7 @@ class InstallTest {
   void the_image_runs_under_podman_without_root_and_writes_only_to_its_volume() {
     try (Hosts hosts = Hosts.start(1)) {
       Host host = hosts.host(0);
-      host.put(Packages.image(), "/image.tar");
-      host.run("apt-get update && apt-get install -y podman runc");
-      // The default folder is on an overlay, which Podman cannot use.
-      String podman =
-          "podman --root /var/lib/docker --runroot /run/test "
-              + "--runtime runc --cgroup-manager cgroupfs ";
-      host.run(podman + "load -i image.tar");
+      String podman = podmanWithImage(host);
 
       host.run(
           podman
@@ -172,6 +166,18 @@ class InstallTest {
       host.run(podman + "stop -t 120 relais");
       assertThat(host.run(podman + "wait relais")).isEqualTo("0");
     }
+  }
+
+  /// Installs Podman and loads the image. Returns the start of a command line.
+  static String podmanWithImage(Host host) {
+    host.put(Packages.image(), "/image.tar");
+    host.run("apt-get update && apt-get install -y podman runc catatonit");
+    // The default folder is on an overlay, which Podman cannot use.
+    String podman =
+        "podman --root /var/lib/docker --runroot /run/test "
+            + "--runtime runc --cgroup-manager cgroupfs ";
+    host.run(podman + "load -i image.tar");
+    return podman;
   }
 
   private static void awaitOutput(Host host, String script, String expected) {

@@ -1,0 +1,77 @@
+# docs/kubernetes.md explains how to use these values.
+
+image:
+  # Required, because there is no public image. For example: registry.example.com/relais
+  repository: ""
+  # Empty: the appVersion of the chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of secrets.
+  pullSecrets: []
+
+# Use 1, 3 or 5. To change this later, you must also add or remove the nodes with `relais ctl cluster`.
+replicas: 3
+
+# Request and limit of each pod, in Mi or Gi. At least 1Gi. The chart calculates the heap from it.
+memory: 2Gi
+cpu:
+  request: 500m
+  # Empty: no limit.
+  limit: ""
+
+# The volume of each pod. Kubernetes does not let you change these two values later.
+storage:
+  size: 10Gi
+  # Empty: the default storage class.
+  className: ""
+
+mqtt:
+  # A secret with tls.crt and tls.key. It opens the ports 8883 and 8084, and closes 1883 and 8083.
+  tlsSecret: ""
+  # Allows the unencrypted ports beside TLS, or on a NodePort or LoadBalancer.
+  allowPlain: false
+  service:
+    type: ClusterIP
+    annotations: {}
+    # For NodePort and LoadBalancer. Local keeps the addresses of clients, which bans and login limits use.
+    externalTrafficPolicy: Local
+
+admin:
+  # A secret whose key `password` has the first password of admin. Empty: the chart generates one.
+  passwordSecret: ""
+  # A secret with tls.crt and tls.key. The dashboard and the API then use HTTPS.
+  tlsSecret: ""
+
+cluster:
+  # A secret with tls.crt, tls.key and ca.crt for the traffic between nodes. Empty: the chart generates one.
+  tlsSecret: ""
+  # The DNS domain of your Kubernetes.
+  domain: cluster.local
+
+# Keys of docs/configuration.md. They go into a ConfigMap, so keep passwords out of them.
+config: {}
+# Names of secrets whose keys become environment variables, like RELAIS_METRICS_OTLP_HEADERS.
+envSecrets: []
+# Names of secrets whose keys become files in /etc/relais-secrets/NAME.
+fileSecrets: []
+
+# Needs the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  # A secret whose key `key` has an API key that may read metrics.
+  keySecret: ""
+  labels: {}
+  # How Prometheus checks the certificate of admin.tlsSecret.
+  tlsConfig: {}
+
+# preferred: pods share a machine only if they must. required: they never do.
+antiAffinity: preferred
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+
+# If your platform assigns user IDs, set these three to null.
+podSecurityContext:
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
