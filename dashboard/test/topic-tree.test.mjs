@@ -120,9 +120,52 @@ test("a long payload is cut, and many of them take a bounded place", () => {
 test("a search shows topics with the text and what is above them", () => {
   const tree = treeOf("plant/lyon/Press-1", "plant/turin/oven", "building/press");
 
-  assert.deepEqual(names(tree.rows("press")), ["building", "building/press", "plant", "plant/lyon", "plant/lyon/Press-1"]);
-  assert.deepEqual(names(tree.rows("lyon/p")), ["plant", "plant/lyon", "plant/lyon/Press-1"]);
+  assert.deepEqual(names(tree.rows("press")), ["building/press", "plant", "plant/lyon/Press-1"]);
+  assert.deepEqual(names(tree.rows("lyon/p")), ["plant", "plant/lyon/Press-1"]);
   assert.deepEqual(names(tree.rows("nowhere")), []);
+});
+
+test("levels with a single child share a row until they get another child or a message", () => {
+  const tree = treeOf("a/b/c/d");
+  const drawn = () => tree.rows("").map((node) => " ".repeat(node.indent()) + node.prefix() + node.name);
+  assert.deepEqual(drawn(), ["a/b/c/d"]);
+
+  tree.take(told("a/b//e"), clock++);
+  assert.deepEqual(drawn(), ["a/b", " /e", " c/d"]);
+
+  tree.take(told("a"), clock++);
+  assert.deepEqual(drawn(), ["a", " b", "  /e", "  c/d"]);
+});
+
+test("a search finds the current value and publisher, but no base64", () => {
+  const tree = new TopicTree();
+  tree.take(told("door", "OPEN (1.5)", { clientId: "esp-7" }), clock++);
+  tree.take(told("image", "open", { encoding: "base64" }), clock++);
+
+  assert.deepEqual(names(tree.rows("esp-7")), ["door"]);
+  assert.deepEqual(names(tree.rows("(1.")), ["door"]);
+  assert.deepEqual(names(tree.rows("o.en")), []);
+  assert.deepEqual(names(tree.rows("open")), ["door"]);
+  tree.take(told("door", "closed"), clock++);
+  assert.deepEqual(names(tree.rows("open")), []);
+});
+
+test("a search does not read a value again that has not changed", () => {
+  const tree = treeOf("a", "b");
+  tree.rows("open");
+  Object.defineProperty(tree.find("a").last, "payload", { get: () => assert.fail("read again") });
+
+  tree.take(told("b", "open"), clock++);
+
+  assert.deepEqual(names(tree.rows("open")), ["b"]);
+});
+
+test("a long client ID is cut", () => {
+  const tree = new TopicTree();
+
+  tree.take(told("a", "1", { clientId: "x".repeat(60_000) }), clock++);
+
+  assert.equal(tree.find("a").last.clientId.length, 257);
 });
 
 test("numbers are found in payloads of any shape", () => {

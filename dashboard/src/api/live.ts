@@ -4,14 +4,8 @@ import { session } from "./session";
 import { follow, type StreamState } from "./stream";
 import type { Overview } from "./types";
 
-/** How many seconds the page remembers: enough for the charts' shortest range. */
-const SECONDS = 300;
-
-/** What the node counts and measures, each second. */
-export const live = signal<readonly Overview[]>([]);
-
-/** The last of it. */
-export const now = computed<Overview | undefined>(() => live.value.at(-1));
+/** What the node counts and measures. It changes each second. */
+export const now = signal<Overview | undefined>(undefined);
 
 /** Whether what is shown is the present. */
 export const liveState = signal<StreamState>("connecting");
@@ -44,7 +38,7 @@ export function followWhileSignedIn(): void {
         onEvent(event, data) {
           if (event === "metrics") {
             noteMissing(data);
-            live.value = [...live.value.slice(-SECONDS + 1), data as Overview];
+            now.value = data as Overview;
           }
         },
         onState(state) {
@@ -55,7 +49,7 @@ export function followWhileSignedIn(): void {
         },
       });
     } else {
-      live.value = [];
+      now.value = undefined;
     }
   });
 }

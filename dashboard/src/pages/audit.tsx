@@ -6,6 +6,7 @@ import { usePaged } from "../api/use";
 import { t } from "../text";
 import { num } from "../text/format";
 import { Ago, Badge, Button, Card, type Column, cut, Dialog, Empty, Facts, List, Name, Page, Time, type Tone, visible } from "../ui";
+import { describe } from "./audit-words";
 import { lineDifferences } from "./line-differences";
 import "./access.css";
 
@@ -19,20 +20,20 @@ export default function Audit() {
   const [open, setOpen] = useState<AuditEntry | null>(null);
   const keys = useMemo(() => keysOf(entries.items), [entries.items]);
   const columns: Column<AuditEntry>[] = [
-    { key: "when", title: words.when, width: "10rem", cell: (one) => <Ago of={one.at} /> },
+    { key: "when", title: words.when, width: "9.5rem", cell: (one) => <Ago of={one.at} /> },
     { key: "at", title: t().common.time, width: "13rem", wide: true, cell: (one) => <Time of={one.at} /> },
     { key: "who", title: words.who, width: "12%", wide: true, cell: (one) => <Name of={one.who} /> },
-    { key: "from", title: words.from, width: "14%", wide: true, cell: (one) => <Name of={one.address} /> },
+    { key: "from", title: words.from, width: "12%", wide: true, cell: (one) => <Name of={one.address} /> },
     {
       key: "action",
-      title: words.action,
+      title: words.what,
       cell: (one) => (
-        <button type="button" class="cell-open" onClick={() => setOpen(one)}>
-          <Action of={one.action} />
+        <button type="button" class="cell-open two-lines" onClick={() => setOpen(one)}>
+          <Name of={describe(one).deed} />
         </button>
       ),
     },
-    { key: "subject", title: words.subject, width: "20%", wide: true, cell: (one) => <Name of={subject(one)} /> },
+    { key: "subject", title: words.subject, width: "20%", wide: true, cell: (one) => <Name of={describe(one).subject} /> },
   ];
   return (
     <Page title={t().frame.pages.audit} about={words.about}>
@@ -52,18 +53,6 @@ export default function Audit() {
       {open && <Entry of={open} onClose={() => setOpen(null)} />}
     </Page>
   );
-}
-
-/** The name of what was changed, where that has one. */
-function subject(entry: AuditEntry): string | null {
-  const what = (entry.after ?? entry.before) as Record<string, unknown> | null | undefined;
-  for (const key of ["username", "name", "value", "clientId", "topic", "filter"]) {
-    const name = what?.[key];
-    if (typeof name === "string") {
-      return name;
-    }
-  }
-  return null;
 }
 
 /** Several may be of the same moment. */
@@ -112,13 +101,14 @@ function Entry({ of, onClose }: { of: AuditEntry; onClose(): void }) {
         ? words.removed
         : words.changed;
   return (
-    <Dialog title={cut(decoded(of.action.replace(" /api/v1/", " /")), 60)} wide onClose={onClose}>
+    <Dialog title={cut(describe(of).deed, 60)} wide onClose={onClose}>
       <div class="stack">
         <Facts
           of={[
             [t().common.time, <Time of={of.at} />],
             [words.who, <Name of={of.who} />],
             [words.from, <Name of={of.address} />],
+            [words.subject, <Name of={describe(of).subject} />],
             [words.action, <Action of={of.action} />],
           ]}
         />

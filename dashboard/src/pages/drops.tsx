@@ -115,7 +115,7 @@ function Records({ reasons }: { reasons: readonly DropReason[] }) {
     5_000,
   );
   const columns: Column<Drop>[] = [
-    { key: "time", title: common.time, width: "132px", cell: (one) => <Time of={one.time} exact /> },
+    { key: "time", title: common.time, width: "8.75rem", cell: (one) => <Time of={one.time} exact /> },
     {
       key: "reason",
       title: common.reason,

@@ -344,7 +344,7 @@ function Messages() {
             {
               key: "time",
               title: t().common.time,
-              width: "132px",
+              width: "8.75rem",
               cell: (one) => (
                 <A href={here("message", one.id)}>
                   <Time of={one.time} exact />

@@ -5,7 +5,8 @@ import { useAsked } from "../api/use";
 import { t } from "../text";
 import { duration, rate } from "../text/format";
 import { Badge, Card, Command, Facts, Name, Page, Problem, Unanswered } from "../ui";
-import { Chart } from "../ui/Chart";
+import { Chart, ZoomNote } from "../ui/Chart";
+import { useMetricHistory, zoomed, zoomTo } from "./metric-history";
 import { NodeTable } from "./node-table";
 
 export default function Nodes() {
@@ -20,6 +21,7 @@ export default function Nodes() {
         <Unanswered of={nodes} known={nodes.data !== undefined} />
         {nodes.data && <NodeTable nodes={all} />}
       </Card>
+      <ZoomNote zoom={zoomed()} onReset={() => zoomTo(null)} />
       <div class="grid-2">
         {all.map((one) => (
           <One key={one.id} of={one} />
@@ -51,22 +53,21 @@ function One({ of }: { of: Node }) {
 
 function Messages({ node }: { node: string }) {
   const words = t().overview;
-  const query = { node, name: "messagesReceived,messagesSent", from: "-15m" };
-  const history = useAsked((signal) => call("GET /metrics/history", { query, signal }), [node], 5_000);
+  const history = useMetricHistory(["messagesReceived", "messagesSent"], 900, node);
   if (history.failure) {
     return <Problem of={history.failure} onRetry={history.refresh} />;
   }
-  const points = (index: number) => (history.data?.series[index]?.points ?? []) as [number, number][];
   return (
-    <Chart
-      label={`${words.messages}, ${node}`}
-      times={points(0).map(([at]) => at / 1_000)}
-      format={rate}
-      lines={[words.messagesIn, words.messagesOut].map((label, index) => ({
-        label,
-        values: points(index).map(([, value]) => value),
-      }))}
-    />
+    <div class="stack-s">
+      <h3>{words.messages}</h3>
+      <Chart
+        label={`${words.messages}, ${node}`}
+        times={history.times}
+        onZoom={history.onZoom}
+        format={rate}
+        lines={[history.line(words.messagesIn, "messagesReceived"), history.line(words.messagesOut, "messagesSent")]}
+      />
+    </div>
   );
 }
 

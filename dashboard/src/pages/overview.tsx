@@ -1,18 +1,20 @@
-import { useMemo, useState } from "preact/hooks";
 import { Radio } from "lucide";
 import { call } from "../api/call";
 import { ownNode } from "../api/cluster";
 import { useMosquitto } from "../api/listeners";
-import { live, now } from "../api/live";
+import { now } from "../api/live";
 import type { Overview as Figures } from "../api/types";
 import { useAsked } from "../api/use";
+import { query, setQuery } from "../route";
 import { t } from "../text";
 import { bytes, compact, duration, millis, num, percent, rate } from "../text/format";
 import { Button, Card, Command, Empty, Loading, Page, Problem, Select, Stat } from "../ui";
-import { Chart } from "../ui/Chart";
+import { Chart, ZoomNote } from "../ui/Chart";
+import { useMetricHistory, zoomed, zoomTo } from "./metric-history";
 import { NodeTable } from "./node-table";
 
-const RANGES = { m5: "-5m", h1: "-1h", h6: "-6h", h24: "-24h" } as const;
+/** In seconds. */
+const RANGES = { m5: 300, h1: 3_600, h6: 21_600, h24: 86_400 } as const;
 type Range = keyof typeof RANGES;
 
 /** What the charts are of. */
@@ -146,49 +148,19 @@ function First() {
 
 function Charts() {
   const words = t().overview;
-  const [range, setRange] = useState<Range>("m5");
-  const history = useAsked(
-    (signal) => call("GET /metrics/history", { query: { name: CHARTED.join(","), from: RANGES[range] }, signal }),
-    [range],
-    range === "m5" ? undefined : range === "h1" ? 5_000 : 60_000,
-  );
-  const seconds = live.value;
-  const { times, values } = useMemo(() => {
-    const series = history.data?.series ?? [];
-    const points = (name: string) => (series.find((one) => one.name === name)?.points ?? []) as [number, number][];
-    const times = points(CHARTED[0]).map(([at]) => at / 1_000);
-    const values = Object.fromEntries(CHARTED.map((name) => [name, points(name).map(([, value]) => value)]));
-    if (range === "m5") {
-      // What came since the page is open is finer than what the node remembers.
-      const known = times.at(-1) ?? 0;
-      for (const one of seconds) {
-        const at = Date.parse(one.time) / 1_000;
-        if (at > known) {
-          times.push(at);
-          for (const name of CHARTED) {
-            values[name]!.push(one.rates[name] ?? one.gauges[name] ?? 0);
-          }
-        }
-      }
-      const from = (times.at(-1) ?? 0) - 300;
-      const first = Math.max(0, times.findIndex((at) => at >= from));
-      return {
-        times: times.slice(first),
-        values: Object.fromEntries(CHARTED.map((name) => [name, values[name]!.slice(first)])),
-      };
-    }
-    return { times, values };
-  }, [history.data, range, range === "m5" ? seconds : null]);
+  const range = Object.hasOwn(RANGES, query("range")) ? (query("range") as Range) : "m5";
+  const history = useMetricHistory(CHARTED, RANGES[range]);
+  const { times, line, onZoom } = history;
   const cpu = ownNode.value === null ? words.cpuOf : t().nodes.busiest;
-  const line = (label: string, name: (typeof CHARTED)[number]) => ({ label, values: values[name] ?? [] });
   return (
     <>
       <div class="row">
+        <ZoomNote zoom={zoomed()} onReset={() => zoomTo(null)} />
         <div class="row row-end">
           <Select
             label={words.range}
             value={range}
-            onChange={setRange}
+            onChange={(chosen) => setQuery({ range: chosen, zoom: "" })}
             options={(Object.keys(RANGES) as Range[]).map((key) => [key, words.ranges[key]] as const)}
           />
         </div>
@@ -199,6 +171,7 @@ function Charts() {
           <Chart
             label={words.messages}
             times={times}
+            onZoom={onZoom}
             format={rate}
             lines={[
               line(words.messagesIn, "messagesReceived"),
@@ -211,6 +184,7 @@ function Charts() {
           <Chart
             label={words.connections}
             times={times}
+            onZoom={onZoom}
             format={compact}
             lines={[line(words.clients, "clientsConnected"), line(words.newConnections, "connectsAccepted")]}
           />
@@ -219,6 +193,7 @@ function Charts() {
           <Chart
             label={words.memory}
             times={times}
+            onZoom={onZoom}
             format={bytes}
             lines={[
               line(words.heapUsed, "heapUsedBytes"),
@@ -228,7 +203,7 @@ function Charts() {
           />
         </Card>
         <Card title={words.cpu}>
-          <Chart label={words.cpu} times={times} format={percent} lines={[line(cpu, "cpuPercent")]} />
+          <Chart label={words.cpu} times={times} onZoom={onZoom} format={percent} lines={[line(cpu, "cpuPercent")]} />
         </Card>
       </div>
     </>

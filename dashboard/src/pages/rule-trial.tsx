@@ -98,12 +98,14 @@ export function TrialFailure({ of }: { of: Failure }) {
 export function summary(result: RulesTried): string {
   const words = t().access.authorization;
   const { checkedSubscriptions, checkedPublishes, changes } = result;
+  const subscriptions = words.subscriptions(checkedSubscriptions, num(checkedSubscriptions));
+  const publishes = words.recentMessages(checkedPublishes, num(checkedPublishes));
   if (changes.length > 0) {
-    return words.trySome(changes.length, num(changes.length), num(checkedSubscriptions), num(checkedPublishes));
+    return words.trySome(changes.length, num(changes.length), subscriptions, publishes);
   }
   return checkedSubscriptions + checkedPublishes === 0
     ? words.tryNoTraffic
-    : words.tryNone(num(checkedSubscriptions), num(checkedPublishes));
+    : words.tryNone(subscriptions, publishes);
 }
 
 export function Counted({ of, after }: { of: RulesTried; after: "allow" | "deny" }) {
@@ -151,12 +153,8 @@ function columns(): Column<RulesTriedAccessChange>[] {
       key: "by",
       title: words.decidedBy,
       wide: true,
-      width: "11rem",
-      cell: (one) => (
-        <span class="quiet num">
-          {by(one.ruleBefore)} → {by(one.rule)}
-        </span>
-      ),
+      width: "13rem",
+      cell: (one) => <span class="quiet num">{by(one.rule)}</span>,
     },
   ];
 }

@@ -6,6 +6,8 @@ export type Recorded = {
   length: number;
   qos: number;
   retain: boolean;
+  /** Who published it; null: no client did, or the node does not know. */
+  clientId: string | null;
   /** Milliseconds since 1970. */
   at: number;
 };

@@ -1,17 +1,17 @@
 import { signal } from "@preact/signals";
 import { useMemo, useState } from "preact/hooks";
 import { CircleGauge, CornerDownRight, Pin, PinOff, Send, Waypoints, X } from "lucide";
-import { go } from "../route";
+import { at, go } from "../route";
 import { t } from "../text";
 import { num, rate, value as written } from "../text/format";
-import { Badge, Button, Card, CheckField, CopyButton, cut, Empty, Facts, Icon, Name, Time, toast } from "../ui";
-import { Chart } from "../ui/Chart";
+import { A, Badge, Button, Card, CheckField, CopyButton, cut, Empty, Facts, Icon, Name, Time, toast } from "../ui";
+import { Chart, type Zoom, ZoomNote } from "../ui/Chart";
 import { Payload } from "../ui/Payload";
 import { PublishDialog } from "./publish";
 import { StoredTopic } from "./telemetry/topic";
 import type { Recorded, TopicHistory } from "./topic-history";
 import { ShortValue } from "./topic-rows";
-import type { TopicTree } from "./topic-tree";
+import { CLIENT_ID_MAX, type TopicTree } from "./topic-tree";
 
 const KEY = "relais.topics.pinned";
 const PINNED_MAX = 10;
@@ -123,6 +123,7 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
             <Facts
               of={[
                 [past ? words.pastMessage : words.lastMessage, <Time of={new Date(shown.at).toISOString()} exact />],
+                [t().messages.publisher, <Publisher of={shown} />],
                 [
                   t().common.qos,
                   <span class="row">
@@ -182,6 +183,14 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
   );
 }
 
+function Publisher({ of: { clientId } }: { of: Recorded }) {
+  if (!clientId) {
+    return <span class="quiet">{t().topics.noPublisher}</span>;
+  }
+  const name = <Name of={clientId} />;
+  return clientId.length > CLIENT_ID_MAX ? name : <A href={at("/clients/:clientId", { clientId })}>{name}</A>;
+}
+
 /** The numbers of a topic's payloads over time. */
 function Values({ history, version }: { history: TopicHistory; version: number }) {
   const words = t().topics;
@@ -189,13 +198,23 @@ function Values({ history, version }: { history: TopicHistory; version: number }
   // As long as nobody has chosen: what was drawn first stays, whatever comes.
   const [first] = useState(() => history.alike(LINES_FIRST));
   const fields = chosen ?? first;
+  const [zoom, setZoom] = useState<Zoom | null>(null);
   const { times, values } = useMemo(() => history.series(fields), [history, version, fields.join("\n")]);
   const name = (field: string) => (field === "" ? words.fieldPlain : cut(field, 40));
   const lines = useMemo(() => fields.map((field, index) => ({ label: name(field), values: values[index]! })), [values]);
   return (
     <Card title={words.chart}>
       <div class="stack-s">
-        <Chart label={words.chart} times={times} lines={lines} format={written} min={null} />
+        <Chart
+          label={words.chart}
+          times={times}
+          lines={lines}
+          format={written}
+          min={null}
+          range={zoom ?? undefined}
+          onZoom={(from, to) => setZoom([from, to])}
+        />
+        <ZoomNote zoom={zoom} onReset={() => setZoom(null)} />
         {history.fields.length > 1 && (
           <fieldset class="topic-fields">
             <legend class="hidden-text">{words.chartFields}</legend>

@@ -5,22 +5,38 @@ import { t } from "../text";
 import { ago, bytes, num, rate } from "../text/format";
 import { Icon, Name, useSeen, visible } from "../ui";
 import type { Recorded } from "./topic-history";
-import type { TopicNode, TopicTree } from "./topic-tree";
+import { patternOf, type TopicNode, type TopicTree } from "./topic-tree";
 
 const ROW = 32;
 const AROUND = 10;
 /** Levels that are moved in; those below stand under each other. */
 const INDENTED_MAX = 12;
 
-/** A value in one line. */
-export function ShortValue({ of }: { of: Pick<Recorded, "payload" | "encoding" | "length"> }) {
+/** Characters of a value that a row shows, and how many of them come before a match. */
+const SHOWN_MAX = 160;
+const BEFORE_MATCH = 8;
+
+/** A value in one line. If it contains `search`, the line shows that part. */
+export function ShortValue({ of, search }: { of: Pick<Recorded, "payload" | "encoding" | "length">; search?: string }) {
   if (of.length === 0) {
     return <span class="quiet">{t().common.emptyText}</span>;
   }
   if (of.encoding === "base64") {
     return <span class="quiet">{t().topics.binary(bytes(base64Bytes(of.payload, of.length)))}</span>;
   }
-  return <bdi class="mono">{visible(of.payload.slice(0, 160))}</bdi>;
+  const match = search ? patternOf(search).exec(of.payload) : null;
+  if (!match) {
+    return <bdi class="mono">{visible(of.payload.slice(0, SHOWN_MAX))}</bdi>;
+  }
+  const start = Math.max(0, match.index - BEFORE_MATCH);
+  return (
+    <bdi class="mono">
+      {start > 0 && "…"}
+      {visible(of.payload.slice(start, match.index))}
+      <mark>{visible(match[0])}</mark>
+      {visible(of.payload.slice(match.index + match[0].length, start + SHOWN_MAX))}
+    </bdi>
+  );
 }
 
 function base64Bytes(payload: string, length: number): number {
@@ -51,7 +67,7 @@ export function TopicRows({
   const { top, height } = useSeen(wrap);
   const [active, setActive] = useState<TopicNode | null>(null);
   const [, setTurn] = useState(0);
-  const rows = useMemo(() => tree.rows(search), [tree, tree.shape, search]);
+  const rows = useMemo(() => tree.rows(search), [tree, tree.shape, search, search && tree.version]);
   const chosenNode = chosen ? tree.find(chosen) : null;
   useEffect(() => {
     if (chosenNode) {
@@ -110,8 +126,8 @@ export function TopicRows({
       ArrowLeft: () => {
         if (active && search === "" && tree.isOpen(active)) {
           toggle(active, false);
-        } else if (active?.parent?.parent) {
-          goTo(rows.indexOf(active.parent));
+        } else if (active?.parentRow()) {
+          goTo(rows.indexOf(active.parentRow()!));
         }
       },
       Enter: () => active && choose(active),
@@ -144,6 +160,9 @@ export function TopicRows({
       <div class="topic-row topic-head" role="row" aria-rowindex={1}>
         <span role="columnheader">{words.columns.topic}</span>
         <span role="columnheader">{words.columns.value}</span>
+        <span role="columnheader" class="topic-more">
+          {t().messages.publisher}
+        </span>
         <span role="columnheader" class="end">
           {words.columns.rate}
         </span>
@@ -168,7 +187,7 @@ export function TopicRows({
                 id={`${id}-${node.id}`}
                 class={node === active ? "topic-row is-active" : "topic-row"}
                 role="row"
-                aria-level={node.depth + 1}
+                aria-level={node.indent() + 1}
                 aria-rowindex={first + index + 2}
                 aria-expanded={node.children.length > 0 ? isOpen : undefined}
                 aria-selected={node === chosenNode}
@@ -178,7 +197,7 @@ export function TopicRows({
                 <span
                   role="gridcell"
                   class="topic-name"
-                  style={{ paddingInlineStart: `${Math.min(node.depth, INDENTED_MAX)}rem` }}
+                  style={{ paddingInlineStart: `${Math.min(node.indent(), INDENTED_MAX)}rem` }}
                 >
                   <span
                     class={node.children.length === 0 ? "topic-arrow" : isOpen ? "topic-arrow is-open" : "topic-arrow is-closed"}
@@ -193,14 +212,22 @@ export function TopicRows({
                   >
                     {node.children.length > 0 && <Icon of={ChevronRight} />}
                   </span>
+                  {node.parent?.isFolded && (
+                    <span class="topic-prefix">
+                      <Name of={node.prefix()} />
+                    </span>
+                  )}
                   <Name of={node.name} />
                 </span>
                 <span role="gridcell" class="topic-value">
                   {node.last ? (
-                    <ShortValue of={node.last} />
+                    <ShortValue of={node.last} search={search} />
                   ) : (
                     <span class="quiet num">{words.topicsBelow(node.topics, num(node.topics))}</span>
                   )}
+                </span>
+                <span role="gridcell" class="topic-more">
+                  {node.last && <Name of={node.last.clientId} />}
                 </span>
                 <span role="gridcell" class="end num">
                   {node.rate > 0 ? rate(node.rate) : <span class="quiet">–</span>}

@@ -8,6 +8,7 @@ export type Told = {
   qos: number;
   retain: boolean;
   time: string;
+  clientId?: string | null;
 };
 
 /** The last message of a topic. */
@@ -19,6 +20,8 @@ export type Last = Recorded & {
 export const TOPICS_MAX = 20_000;
 /** Names longer than this are passed over; MQTT allows 65,535 bytes. */
 export const NAME_MAX = 60_000;
+/** A longer client ID is cut. It keeps one character more, which shows that it was cut. */
+export const CLIENT_ID_MAX = 256;
 /** Levels, with and without messages of their own. */
 const NODES_MAX = 60_000;
 /** Levels below this one are one name: a topic may have 30,000 of them. */
@@ -31,6 +34,8 @@ const VALUE_MAX = 64 << 10;
 const VALUE_SHORT = 256;
 /** So many rows are opened by themselves, as long as nobody has opened or closed one. */
 const OPENED_MAX = 60;
+/** Browsers refuse very long patterns. */
+const SEARCH_MAX = 1_000;
 /** The weight of the last second in a rate. */
 const RATE_WEIGHT = 0.2;
 
@@ -59,12 +64,38 @@ export class TopicNode {
   at = 0;
   /** Opened or closed by somebody; null: nobody cared. */
   open: boolean | null = null;
+  /** The search that `found` answers. A search reads each message only once. */
+  searched = "";
+  found = false;
 
   constructor(id: number, name: string, parent: TopicNode | null) {
     this.id = id;
     this.name = name;
     this.parent = parent;
     this.depth = parent ? parent.depth + 1 : -1;
+  }
+
+  /** A level with a single child and no messages shares the row of its child. */
+  get isFolded(): boolean {
+    return this.parent !== null && !this.isTopic && this.children.length === 1;
+  }
+
+  /** The levels that share its row, like `plant/lyon/`. */
+  prefix(): string {
+    return this.parent?.isFolded ? `${this.parent.prefix()}${this.parent.name}/` : "";
+  }
+
+  /** The row that contains its row; null at the top. */
+  parentRow(): TopicNode | null {
+    if (!this.parent?.parent) {
+      return null;
+    }
+    return this.parent.isFolded ? this.parent.parentRow() : this.parent;
+  }
+
+  /** How many rows contain its row. */
+  indent(): number {
+    return (this.parentRow()?.indent() ?? -1) + 1;
   }
 
   /** The whole topic. */
@@ -84,6 +115,8 @@ export class TopicTree {
   readonly root = new TopicNode(0, "", null);
   /** Grows when rows come or go, not when a value changes. */
   shape = 0;
+  /** Grows when a value changes. */
+  version = 0;
   /** Messages of topics that have no place here. */
   passedOver = 0;
   /** What the node dropped, because this page took it too slowly. */
@@ -114,12 +147,14 @@ export class TopicTree {
     }
     const isCut = told.payload.length > VALUE_MAX;
     const payload = isCut ? copied(told.payload.slice(0, VALUE_MAX - (VALUE_MAX % 4))) : told.payload;
+    const clientId = told.clientId ?? null;
     const recorded: Recorded = {
       payload,
       encoding: told.encoding,
       length: told.payload.length,
       qos: told.qos,
       retain: told.retain,
+      clientId: clientId && clientId.length > CLIENT_ID_MAX ? copied(clientId.slice(0, CLIENT_ID_MAX + 1)) : clientId,
       at,
     };
     this.#keep(node, { ...recorded, cut: isCut });
@@ -215,40 +250,26 @@ export class TopicTree {
     this.shape++;
   }
 
-  /** What there is to see, from top to bottom. With something to search for: the topics with it, and what is above. */
+  /** The rows from top to bottom. A search gives the topics whose name, value or publisher match, and their parents. */
   rows(search: string): TopicNode[] {
     const rows: TopicNode[] = [];
-    if (search !== "") {
-      const wanted = search.toLowerCase();
-      this.#search(this.root, "", wanted, rows);
-      return rows;
-    }
+    const pattern = patternOf(search);
     const add = (node: TopicNode) => {
-      for (const child of node.children) {
-        rows.push(child);
-        if (this.isOpen(child)) {
+      for (let child of node.children) {
+        while (child.isFolded) {
+          child = child.children[0]!;
+        }
+        const length = rows.push(child);
+        if (search !== "" || this.isOpen(child)) {
           add(child);
+        }
+        if (search !== "" && rows.length === length && !matches(child, search, pattern)) {
+          rows.pop();
         }
       }
     };
     add(this.root);
     return rows;
-  }
-
-  #search(node: TopicNode, above: string, wanted: string, rows: TopicNode[]): boolean {
-    let found = false;
-    for (const child of node.children) {
-      const path = child.depth === 0 ? child.name : `${above}/${child.name}`;
-      const place = rows.length;
-      rows.push(child);
-      const below = this.#search(child, path, wanted, rows);
-      if (below || (child.isTopic && path.toLowerCase().includes(wanted))) {
-        found = true;
-      } else {
-        rows.length = place;
-      }
-    }
-    return found;
   }
 
   /** @returns null: there is no room for it */
@@ -327,7 +348,26 @@ export class TopicTree {
     }
     this.#values += last.payload.length;
     node.last = last;
+    node.searched = "";
+    this.version++;
   }
+}
+
+/** Finds exactly this text, in upper or lower case. */
+export function patternOf(search: string): RegExp {
+  return new RegExp(search.slice(0, SEARCH_MAX).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "i");
+}
+
+function matches(node: TopicNode, search: string, pattern: RegExp): boolean {
+  const { last } = node;
+  if (last && node.searched !== search) {
+    node.searched = search;
+    node.found =
+      pattern.test(node.topic()) ||
+      pattern.test(last.clientId ?? "") ||
+      (last.encoding === "text" && pattern.test(last.payload));
+  }
+  return node.found;
 }
 
 function levels(topic: string): string[] {

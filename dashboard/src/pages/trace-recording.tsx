@@ -201,7 +201,7 @@ export function Recording({ name }: { name: string }) {
                   {
                     key: "time",
                     title: t().common.time,
-                    width: "8rem",
+                    width: "8.75rem",
                     cell: (line) => (
                       <A href={here("line", line.at)}>
                         <Time of={line.time} exact />

@@ -67,7 +67,7 @@ export function remove(of: Trace): Promise<boolean> {
     title: words.removeTitle,
     text: (
       <>
-        <p>{words.removeText(cut(of.name), num(of.entries), bytes(of.bytes))}</p>
+        <p>{words.removeText(cut(of.name), words.entryCount(of.entries, num(of.entries)), bytes(of.bytes))}</p>
         {isRunning(of) && <p>{words.removeRunning}</p>}
       </>
     ),

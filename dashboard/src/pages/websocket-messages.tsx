@@ -101,26 +101,23 @@ export function WebsocketMessages({ of }: { of: Connection }) {
             rowKey={(row) => row.number}
             columns={[
               {
-                key: "topic",
-                title: t().common.topic,
-                width: "42%",
+                key: "message",
+                title: words.message,
                 cell: (row) => (
-                  <span class="ws-topic">
+                  <span class="ws-message">
                     <span class={row.colour ? `ws-mark c${row.colour}` : "ws-mark"} aria-hidden="true" />
                     <span class={row.direction === "sent" ? "ws-sent" : "ws-received"}>
                       <Icon of={row.direction === "sent" ? ArrowUp : ArrowDown} label={words[row.direction]} />
                     </span>
-                    <Name of={row.topic} />
+                    <button type="button" class="ws-open" title={words.openMessage} onClick={() => setOpen(row)}>
+                      <span class="ws-topic">
+                        <Name of={row.topic} />
+                      </span>
+                      <span class="ws-payload">
+                        <ShortValue of={{ ...row, length: row.payload.length }} search={search.trim()} />
+                      </span>
+                    </button>
                   </span>
-                ),
-              },
-              {
-                key: "payload",
-                title: t().common.payload,
-                cell: (row) => (
-                  <button type="button" class="ws-open" title={words.openMessage} onClick={() => setOpen(row)}>
-                    <ShortValue of={{ ...row, length: row.payload.length }} />
-                  </button>
                 ),
               },
               {
@@ -142,7 +139,7 @@ export function WebsocketMessages({ of }: { of: Connection }) {
               {
                 key: "time",
                 title: t().common.time,
-                width: "7.5rem",
+                width: "8.5rem",
                 wide: true,
                 end: true,
                 cell: (row) =>

@@ -80,6 +80,11 @@ export function dateTime(iso: string | number): string {
   );
 }
 
+export function period(fromMillis: number, toMillis: number): string {
+  const sameDay = new Date(fromMillis).toDateString() === new Date(toMillis).toDateString();
+  return `${dateTime(fromMillis)} – ${sameDay ? time(toMillis) : dateTime(toMillis)}`;
+}
+
 export function time(iso: string | number): string {
   return once("time", (l) => new Intl.DateTimeFormat(l, { timeStyle: "medium" })).format(new Date(iso));
 }

@@ -1,9 +1,10 @@
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
-import { useEffect, useRef, useState } from "preact/hooks";
-import { axisTime, bytes, compact, dateTime } from "../text/format";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { axisTime, bytes, compact, dateTime, period } from "../text/format";
 import { language, t } from "../text";
 import { theme } from "../theme";
+import { Button } from "./Button";
 import { cut } from "./Told";
 
 /** One for each time. Null breaks the line. Undefined does not: the time belongs to another line. */
@@ -15,6 +16,9 @@ export type Line = {
   /** What to compare it with: a dashed line of the same colour. */
   earlier?: Values | undefined;
 };
+
+/** Seconds since 1970. */
+export type Zoom = [from: number, to: number];
 
 /** A line with more values has dots only where a value stands alone. */
 const DOTS_MAX = 40;
@@ -44,7 +48,7 @@ export function Chart({
   /** Where the scale begins; null: at what is there. */
   min?: number | null;
   /** The seconds that it shows, also where there are no values. */
-  range?: [from: number, to: number];
+  range?: Zoom | undefined;
   /** The values number states. Each lasts until the next. */
   stepped?: boolean;
   /** Somebody has dragged over these seconds. Charts that zoom share their crosshair. */
@@ -186,7 +190,13 @@ export function Chart({
 
   useEffect(() => {
     plot.current?.setData(data(times, lines));
-  }, [times, lines]);
+  }, [times, lines, range?.[0], range?.[1]]);
+
+  // Each value has the room of the longest one. Otherwise the legend would wrap differently under the pointer.
+  const widths = useMemo(
+    () => lines.map((line) => [longest(line.values, format), longest(line.earlier ?? [], format) + 1]),
+    [lines, language.value],
+  );
 
   const at = pointed !== null && pointed < times.length ? pointed : times.length - 1;
   const valueAt = (values: Values) => {
@@ -200,8 +210,8 @@ export function Chart({
           <span class="chart-key">
             <span class="chart-swatch" style={{ color: `var(--chart-${index + 1})` }} />
             <bdi>{line.label}</bdi>
-            <strong>{valueAt(line.values)}</strong>
-            {line.earlier && <span>({valueAt(line.earlier)})</span>}
+            <strong style={{ width: `${widths[index]![0]}ch` }}>{valueAt(line.values)}</strong>
+            {line.earlier && <span style={{ width: `${widths[index]![1]}ch` }}>({valueAt(line.earlier)})</span>}
           </span>
         ))}
       </div>
@@ -213,6 +223,25 @@ export function Chart({
       </div>
     </div>
   );
+}
+
+/** Says how to zoom, or which period the charts show. */
+export function ZoomNote({ zoom, onReset }: { zoom: Zoom | null; onReset(): void }) {
+  const words = t().common;
+  return zoom ? (
+    <div class="row zoom-note">
+      <span class="num">{period(zoom[0] * 1_000, zoom[1] * 1_000)}</span>
+      <Button small onClick={onReset}>
+        {words.zoomReset}
+      </Button>
+    </div>
+  ) : (
+    <p class="row zoom-note zoom-hint">{words.zoomHint}</p>
+  );
+}
+
+function longest(values: Values, format: (value: number) => string): number {
+  return [...new Set(values)].reduce<number>((most, one) => Math.max(most, format(one ?? 0).length), 3);
 }
 
 function data(times: readonly number[], lines: readonly Line[]): uPlot.AlignedData {

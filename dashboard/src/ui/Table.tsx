@@ -83,7 +83,7 @@ export function Table<T>({ label, columns: given, rows, rowKey, href, onOpen, on
             ))}
           </tr>
         </thead>
-        <tbody>
+        <tbody onMouseOver={showIfCut}>
           {first > 0 && <Spacer rows={first} columns={columns.length} />}
           {rows.slice(first, last).map((row, index) => (
             <tr
@@ -127,6 +127,15 @@ function withNode<T>(columns: readonly Column<T>[], rows: readonly T[]): readonl
   const at = numbers > 0 ? numbers : columns.length;
   const node = { key: "node", title: t().common.node, width: "88px", wide: true, cell };
   return [...columns.slice(0, at), node, ...columns.slice(at)];
+}
+
+/** A cell that is too narrow shows its whole text as a tooltip. */
+function showIfCut(event: MouseEvent): void {
+  const cell = (event.target as Element).closest("td");
+  if (cell) {
+    const isCut = [cell, ...cell.querySelectorAll("*")].some((one) => one.scrollWidth > one.clientWidth);
+    cell.title = isCut ? cell.innerText : "";
+  }
 }
 
 function named<T>(column: Column<T>): string | undefined {

@@ -32,6 +32,8 @@ export const common = {
   rows: (count: number, shown: string) => (count === 1 ? "1 row" : `${shown} rows`),
   rowsOfMore: (shown: string) => `${shown} rows so far`,
   perSecond: "/s",
+  zoomHint: "Drag across a chart to zoom.",
+  zoomReset: "Reset zoom",
   noAnswer: "The node does not answer. Is it running, and can this machine reach it?",
   signedOut: "Your session has expired. Sign in again.",
   forbidden: (why: string) => `Your role does not allow this: ${why}`,

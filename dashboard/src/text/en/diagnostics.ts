@@ -119,6 +119,7 @@ export const diagnostics = {
     disk: "disk full",
   },
   entries: "Entries",
+  entryCount: (count: number, shown: string) => `${shown} ${count === 1 ? "entry" : "entries"}`,
   lost: "Lost",
   ends: "Ends",
   ended: "Ended",
@@ -132,7 +133,7 @@ export const diagnostics = {
   removeRunning: "This trace is still running. To keep the recording, stop it instead.",
   removeTitle: "Remove this trace?",
   removeText: (name: string, entries: string, size: string) =>
-    `This deletes the recording ${name} with ${entries} entries (${size}).`,
+    `This deletes the recording ${name} with ${entries} (${size}).`,
   removed: "The trace was removed.",
   downloadOf: (name: string) => `Download ${name}`,
   removeOf: (name: string) => `Remove ${name}`,

@@ -175,7 +175,7 @@ export const system = {
   rewriteYaml: "Rewrite rules in the configuration file",
   unsaved: "You have not saved these rules yet.",
   tryTitle: "Try it",
-  tryVerb: "Ask the node",
+  tryVerb: "Test",
   trySaved: "The node knows only saved rules. Save your changes before you test them.",
   trySame: "No rule matches. The topic stays the same.",
 

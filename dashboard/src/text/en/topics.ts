@@ -11,7 +11,7 @@ export const topics = {
   pause: "Pause",
   goOn: "Resume",
   everything: "Everything",
-  system: "Broker status ($SYS)",
+  system: "Broker status",
   states: {
     connecting: "Connecting",
     live: "Listening",
@@ -19,7 +19,7 @@ export const topics = {
     refused: "Refused",
     paused: "Paused",
   },
-  search: "Search topics",
+  search: "Search topics, values and clients",
   openAll: "Expand all levels",
   closeAll: "Collapse all levels",
   publish: "Publish",
@@ -33,7 +33,8 @@ export const topics = {
     updated: "Updated",
   },
   topicsBelow: (count: number, shown: string) => (count === 1 ? "1 topic" : `${shown} topics`),
-  messagesSeen: (count: number, shown: string) => (count === 1 ? "1 message" : `${shown} messages`),
+  messagesSeen: (count: number, shown: string) =>
+    `${shown} ${count === 1 ? "message" : "messages"} since you opened this page`,
   retained: "retained",
   binary: (size: string) => `binary, ${size}`,
   ownMessages: (rate: string) => `${rate}/s`,
@@ -43,13 +44,13 @@ export const topics = {
   pausedTitle: "Not listening",
   pausedText: "Resume to see retained messages and new ones.",
   searchNothing: "No matching topics",
-  searchNothingText: "The search covers only topics that had a message since you opened this page.",
+  searchNothingText: "The search covers the name, last value and publisher of each topic that this page has received.",
   dropped: (count: number, shown: string) =>
     count === 1
       ? "1 message is missing because this page was too slow. The numbers and charts do not include it. Try a narrower filter."
       : `${shown} messages are missing because this page was too slow. The numbers and charts do not include them. Try a narrower filter.`,
   passedOver: (shown: string, topics: string) =>
-    `This page shows ${topics} topics, which is its limit. It skipped ${shown} messages on other topics. Try a narrower filter.`,
+    `This page shows ${topics} topics, which is its limit. Messages skipped on other topics: ${shown}. Try a narrower filter.`,
   panelOf: "Selected topic",
   pin: "Pin",
   unpin: "Unpin",
@@ -58,6 +59,7 @@ export const topics = {
   pinsFull: (most: number) => `You can pin up to ${most} topics.`,
   lastMessage: "Last message",
   pastMessage: "Message",
+  noPublisher: "no known client",
   toLast: "Back to the last message",
   valueCut: "This payload is long. The page keeps only the beginning.",
   nothingOn: "No messages on this topic since you opened this page.",
@@ -77,8 +79,8 @@ export const topics = {
   whoReceives: "Who receives it?",
   whatIsRetained: "Retained message",
   countIt: "Count its messages",
-  subscribers: "Sessions",
-  kept: "Stored",
+  subscribers: "Subscribers",
+  kept: "Persistent",
   keptAbout: "Subscriptions of sessions that are stored while the client is offline",
   searchFilters: "Search filters",
   noFilters: "There are no subscriptions",

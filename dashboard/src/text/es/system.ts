@@ -88,7 +88,7 @@ export const system: typeof English = {
   kind: "Tipo",
   changes: "Cambios",
   revertOf: (number) => (number === 0 ? "valores predeterminados restablecidos" : `vuelta a la revisión ${number}`),
-  revert: "Volver",
+  revert: "Restaurar",
   revertTo: "Volver a esta revisión…",
   revertTitle: (number) => `Volver a la revisión ${number}`,
   revertAbout: (number) => `Se restablecen los valores de la revisión ${number}. Esto cambiará:`,
@@ -167,7 +167,7 @@ export const system: typeof English = {
   ruleExample: "Empezar con un ejemplo",
   rewriteAction: "Se aplica a",
   rewriteActions: { all: "publicar y suscribirse", publish: "publicar", subscribe: "suscribirse" },
-  rewriteMatches: "si coincide",
+  rewriteMatches: "si coincide con",
   rewriteBecomes: "pasa a ser",
   rewriteSource: "Filtro de los topics de origen",
   rewriteSourceHint:
@@ -182,7 +182,7 @@ export const system: typeof English = {
   rewriteYaml: "Reglas de reescritura en el archivo de configuración",
   unsaved: "Todavía no ha guardado estas reglas.",
   tryTitle: "Probar",
-  tryVerb: "Preguntar al nodo",
+  tryVerb: "Probar",
   trySaved: "El nodo solo conoce las reglas guardadas. Guarde sus cambios antes de probarlos.",
   trySame: "Ninguna regla coincide. El topic no cambia.",
 

@@ -12,7 +12,7 @@ export const topics: typeof English = {
   pause: "Pausar",
   goOn: "Reanudar",
   everything: "Todo",
-  system: "Estado del broker ($SYS)",
+  system: "Estado del broker",
   states: {
     connecting: "Conectando",
     live: "Escuchando",
@@ -20,7 +20,7 @@ export const topics: typeof English = {
     refused: "Rechazado",
     paused: "En pausa",
   },
-  search: "Buscar topics",
+  search: "Buscar topics, valores y clientes",
   openAll: "Desplegar todos los niveles",
   closeAll: "Plegar todos los niveles",
   publish: "Publicar",
@@ -34,7 +34,7 @@ export const topics: typeof English = {
     updated: "Actualizado",
   },
   topicsBelow: (count, shown) => (count === 1 ? "1 topic" : `${shown} topics`),
-  messagesSeen: (count, shown) => (count === 1 ? "1 mensaje" : `${shown} mensajes`),
+  messagesSeen: (count, shown) => `${shown} ${count === 1 ? "mensaje" : "mensajes"} desde que abrió la página`,
   retained: "retenido",
   binary: (size) => `binario, ${size}`,
   ownMessages: (rate) => `${rate}/s`,
@@ -44,13 +44,13 @@ export const topics: typeof English = {
   pausedTitle: "Escucha en pausa",
   pausedText: "Reanude para ver los mensajes retenidos y los nuevos.",
   searchNothing: "Ningún topic coincide",
-  searchNothingText: "La búsqueda solo incluye los topics que han tenido mensajes desde que abrió esta página.",
+  searchNothingText: "La búsqueda incluye el nombre, el último valor y el emisor de cada topic que ha recibido esta página.",
   dropped: (count, shown) =>
     count === 1
       ? "Falta 1 mensaje porque esta página era demasiado lenta. Las cifras y las gráficas no lo incluyen. Pruebe con un filtro más concreto."
       : `Faltan ${shown} mensajes porque esta página era demasiado lenta. Las cifras y las gráficas no los incluyen. Pruebe con un filtro más concreto.`,
   passedOver: (shown, topics) =>
-    `Esta página muestra ${topics} topics, que es su límite. Ha omitido ${shown} mensajes de otros topics. Pruebe con un filtro más concreto.`,
+    `Esta página muestra ${topics} topics, que es su límite. Mensajes omitidos de otros topics: ${shown}. Pruebe con un filtro más concreto.`,
   panelOf: "Topic seleccionado",
   pin: "Fijar",
   unpin: "Dejar de fijar",
@@ -59,6 +59,7 @@ export const topics: typeof English = {
   pinsFull: (most) => `Puede fijar hasta ${most} topics.`,
   lastMessage: "Último mensaje",
   pastMessage: "Mensaje",
+  noPublisher: "ningún cliente conocido",
   toLast: "Volver al último mensaje",
   valueCut: "Este contenido es largo. La página solo conserva el principio.",
   nothingOn: "No ha habido mensajes en este topic desde que abrió esta página.",
@@ -78,8 +79,8 @@ export const topics: typeof English = {
   whoReceives: "¿Quién lo recibe?",
   whatIsRetained: "Mensaje retenido",
   countIt: "Contar sus mensajes",
-  subscribers: "Sesiones",
-  kept: "Conservadas",
+  subscribers: "Suscriptores",
+  kept: "Persistentes",
   keptAbout: "Suscripciones de sesiones que se conservan cuando el cliente está desconectado",
   searchFilters: "Buscar filtros",
   noFilters: "No hay suscripciones",
@@ -92,8 +93,8 @@ export const topics: typeof English = {
     count === 0
       ? "Publicado. Nadie está suscrito a este topic."
       : count === 1
-        ? "Publicado a 1 suscriptor"
-        : `Publicado a ${shown} suscriptores`,
+        ? "Enviado a 1 suscriptor"
+        : `Enviado a ${shown} suscriptores`,
   payloadKind: "Contenido como",
   kinds: { text: "Texto", json: "JSON", hex: "Hex", base64: "Base64" },
   payloadWrong: {
@@ -110,7 +111,7 @@ export const topics: typeof English = {
   contentType: "Tipo de contenido",
   responseTopic: "Topic de respuesta",
   correlationData: "Datos de correlación",
-  expiry: "Caduca a los (segundos)",
+  expiry: "Caducidad (segundos)",
   expiryWrong: "Escriba un número entero de 1 a 4 294 967 295.",
   userProperties: "Propiedades de usuario",
   userName: "Nombre",

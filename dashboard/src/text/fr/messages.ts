@@ -27,13 +27,13 @@ export const messages: typeof English = {
   removeAllRetained: "Tout supprimer…",
   removeAllRetainedTitle: "Supprimer tous ces messages retenus ?",
   removeAllRetainedText: (filter, count, more) =>
-    `Cela supprime ${more ? "plus de " : ""}${count} messages retenus qui correspondent à ${filter}, ainsi que ceux qui arrivent entre-temps. Les abonnés actuels reçoivent un message vide pour chacun.`,
+    `Cela supprime ${more ? "plus de " : ""}${count} ${count === "1" ? "message retenu qui correspond" : "messages retenus qui correspondent"} à ${filter}, ainsi que ceux qui arrivent entre-temps. Les abonnés actuels reçoivent un message vide pour chacun.`,
   removedAllRetained: "Les messages retenus ont été supprimés",
 
   delayedAbout: "Les messages publiés sur $delayed/SECONDES/TOPIC attendent ici leur échéance.",
   delayedTitle: "Message différé",
   due: "Échéance",
-  dueAt: "Publié le",
+  dueAt: "Publication prévue",
   noDelayed: "Il n’y a aucun message différé",
   noDelayedText: "Cette commande publie sur plant/valve dans deux minutes :",
   cancelDelayed: "Annuler le message",
@@ -44,7 +44,7 @@ export const messages: typeof English = {
   slowAbout: "Les abonnés qui ont tardé à acquitter ces dernières minutes, ou dont la file d’attente a grandi.",
   slowViews: { latency: "Par latence", growth: "Par croissance" },
   latency: "Latence",
-  times: "Fois",
+  times: "Messages en retard",
   timesAbout: "Combien de fois un message a dépassé le seuil",
   queued: "En attente",
   inFlight: "En cours d’envoi",
@@ -59,11 +59,11 @@ export const messages: typeof English = {
   forgetTitle: "Effacer cette liste ?",
   forgetText: (count, shown) =>
     count === 1
-      ? "Cela supprime les mesures de 1 abonné. S’il est encore lent, il réapparaît."
+      ? "Cela supprime les mesures d’un abonné. S’il est encore lent, il réapparaît."
       : `Cela supprime les mesures de ${shown} abonnés. Ceux qui sont encore lents réapparaissent.`,
   forgotten: "La liste a été effacée",
 
-  dropsAbout: (total) => `${total} depuis le démarrage`,
+  dropsAbout: (total) => `Messages perdus depuis le démarrage : ${total}`,
   reasons: "Motifs",
   count: "Messages",
   recorded: "Relevés",
@@ -125,14 +125,14 @@ export const messages: typeof English = {
   messagesIn: "Reçus",
   messagesOut: "Envoyés",
   messagesDropped: "Perdus",
-  inEach: "Reçus /s",
-  outEach: "Envoyés /s",
+  inEach: "Reçus/s",
+  outEach: "Envoyés/s",
   bytesIn: "Octets reçus",
   bytesOut: "Octets envoyés",
   bytesEach: (rate) => `${rate}/s`,
   total: "Total",
   each: "Par seconde",
-  addFilter: "Compter un filtre",
+  addFilter: "Ajouter un filtre",
   addFilterAbout: "Un topic, ou un filtre avec + et #. Vous pouvez en ajouter jusqu’à 512.",
   addedFilter: "Relais compte désormais les messages de ce filtre",
   since: "Compté depuis",
@@ -142,7 +142,7 @@ export const messages: typeof English = {
   removeFilter: "Ne plus compter",
   removeFilterTitle: "Ne plus compter ce filtre ?",
   removeFilterText: (filter, messagesIn, messagesOut) =>
-    `Cela supprime les compteurs de ${filter} : ${messagesIn} reçus, ${messagesOut} envoyés. Les messages ne sont pas touchés.`,
+    `Cela supprime les compteurs de ${filter} : ${messagesIn} en entrée, ${messagesOut} en sortie. Les messages ne sont pas touchés.`,
   removedFilter: "Relais ne compte plus ce filtre",
   noListener:
     "Ce nœud n’a pas de port d’écoute TCP non chiffré. La page des ports d’écoute indique où les clients peuvent se connecter.",

@@ -87,7 +87,7 @@ export const system: typeof English = {
   kind: "Type",
   changes: "Modifications",
   revertOf: (number) => (number === 0 ? "valeurs par défaut rétablies" : `retour à la révision ${number}`),
-  revert: "Revenir",
+  revert: "Rétablir",
   revertTo: "Revenir à cette révision…",
   revertTitle: (number) => `Revenir à la révision ${number}`,
   revertAbout: (number) => `Cela rétablit les valeurs de la révision ${number}. Voici ce qui va changer :`,
@@ -167,7 +167,7 @@ export const system: typeof English = {
   ruleExample: "Commencer par un exemple",
   rewriteAction: "S’applique à",
   rewriteActions: { all: "publication et abonnement", publish: "publication", subscribe: "abonnement" },
-  rewriteMatches: "si correspond",
+  rewriteMatches: "s’il correspond à",
   rewriteBecomes: "devient",
   rewriteSource: "Filtre des topics d’origine",
   rewriteSourceHint:
@@ -182,7 +182,7 @@ export const system: typeof English = {
   rewriteYaml: "Règles de réécriture dans le fichier de configuration",
   unsaved: "Vous n’avez pas encore enregistré ces règles.",
   tryTitle: "Essayer",
-  tryVerb: "Demander au nœud",
+  tryVerb: "Tester",
   trySaved: "Le nœud ne connaît que les règles enregistrées. Enregistrez vos modifications avant de les tester.",
   trySame: "Aucune règle ne correspond. Le topic reste le même.",
 

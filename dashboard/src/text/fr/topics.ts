@@ -12,7 +12,7 @@ export const topics: typeof English = {
   pause: "Pause",
   goOn: "Reprendre",
   everything: "Tout",
-  system: "État du broker ($SYS)",
+  system: "État du broker",
   states: {
     connecting: "Connexion",
     live: "À l’écoute",
@@ -20,7 +20,7 @@ export const topics: typeof English = {
     refused: "Refusé",
     paused: "En pause",
   },
-  search: "Rechercher un topic",
+  search: "Rechercher un topic, une valeur, un client",
   openAll: "Déplier tous les niveaux",
   closeAll: "Replier tous les niveaux",
   publish: "Publier",
@@ -34,7 +34,7 @@ export const topics: typeof English = {
     updated: "Mis à jour",
   },
   topicsBelow: (count, shown) => (count === 1 ? "1 topic" : `${shown} topics`),
-  messagesSeen: (count, shown) => (count === 1 ? "1 message" : `${shown} messages`),
+  messagesSeen: (count, shown) => `${shown} ${count < 2 ? "message" : "messages"} depuis l’ouverture de la page`,
   retained: "retenu",
   binary: (size) => `binaire, ${size}`,
   ownMessages: (rate) => `${rate}/s`,
@@ -44,14 +44,13 @@ export const topics: typeof English = {
   pausedTitle: "Écoute en pause",
   pausedText: "Reprenez pour voir les messages retenus et les nouveaux messages.",
   searchNothing: "Aucun topic trouvé",
-  searchNothingText:
-    "La recherche porte seulement sur les topics qui ont reçu un message depuis l’ouverture de cette page.",
+  searchNothingText: "La recherche porte sur le nom, la dernière valeur et l’émetteur de chaque topic reçu par cette page.",
   dropped: (count, shown) =>
     count === 1
       ? "Il manque 1 message, car cette page était trop lente. Les chiffres et les courbes ne le comptent pas. Essayez un filtre plus précis."
       : `Il manque ${shown} messages, car cette page était trop lente. Les chiffres et les courbes ne les comptent pas. Essayez un filtre plus précis.`,
   passedOver: (shown, topics) =>
-    `Cette page affiche ${topics} topics, ce qui est sa limite. Elle a ignoré ${shown} messages sur d’autres topics. Essayez un filtre plus précis.`,
+    `Cette page affiche ${topics} topics, ce qui est sa limite. Messages ignorés sur d’autres topics : ${shown}. Essayez un filtre plus précis.`,
   panelOf: "Topic sélectionné",
   pin: "Épingler",
   unpin: "Désépingler",
@@ -61,6 +60,7 @@ export const topics: typeof English = {
   pinsFull: (most) => `Vous pouvez épingler jusqu’à ${most} topics.`,
   lastMessage: "Dernier message",
   pastMessage: "Message",
+  noPublisher: "aucun client connu",
   toLast: "Revenir au dernier message",
   valueCut: "Ce contenu est long. La page n’en garde que le début.",
   nothingOn: "Aucun message sur ce topic depuis l’ouverture de cette page.",
@@ -80,8 +80,8 @@ export const topics: typeof English = {
   whoReceives: "Qui le reçoit ?",
   whatIsRetained: "Message retenu",
   countIt: "Compter ses messages",
-  subscribers: "Sessions",
-  kept: "Conservées",
+  subscribers: "Abonnés",
+  kept: "Persistants",
   keptAbout: "Abonnements des sessions conservées quand le client est hors ligne",
   searchFilters: "Rechercher un filtre",
   noFilters: "Il n’y a aucun abonnement",
@@ -94,8 +94,8 @@ export const topics: typeof English = {
     count === 0
       ? "Publié. Personne n’est abonné à ce topic."
       : count === 1
-        ? "Publié à 1 abonné"
-        : `Publié à ${shown} abonnés`,
+        ? "Envoyé à 1 abonné"
+        : `Envoyé à ${shown} abonnés`,
   payloadKind: "Contenu en",
   kinds: { text: "Texte", json: "JSON", hex: "Hex", base64: "Base64" },
   payloadWrong: {

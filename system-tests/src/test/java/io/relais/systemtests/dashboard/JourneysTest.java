@@ -179,6 +179,9 @@ class JourneysTest {
       org.assertj.core.api.Assertions.assertThat(MqttSocket.text(received))
           .isEqualTo("{\"v\": 21.5}");
       assertThat(page.locator(".ws-topic").first()).containsText("plant/boiler");
+      org.assertj.core.api.Assertions.assertThat(
+              page.locator(".ws-payload").first().boundingBox().width)
+          .isGreaterThan(400);
       visitor.turn("/");
       visitor.turn("/websocket"); // nothing is lost by looking at another page
       assertThat(page.locator(".ws-title")).containsText("Connected");

@@ -1,0 +1,22 @@
+import type { AuditEntry } from "../api/types";
+import { match } from "../route";
+import { t } from "../text";
+
+/** What somebody did, and to what. A call without a text, such as one of a newer node, is shown as it is. */
+export function describe(entry: AuditEntry): { deed: string; subject: string | null } {
+  const action = entry.action.replace(" /api/v1/", " /");
+  const values = (entry.after ?? entry.before ?? {}) as Record<string, unknown>;
+  const name = ["username", "name", "value", "clientId", "topic", "filter", "id"]
+    .map((key) => values[key])
+    .find((one) => typeof one === "string");
+  const keys = action.includes(" /configuration") ? Object.keys(values).join(", ") : "";
+  for (const [call, deed] of Object.entries(t().access.audit.deeds)) {
+    const parts = match(call.replace(/\{(\w+)}/g, ":$1"), action);
+    if (parts) {
+      // The name of a key or a ban says more than its ID.
+      const { id, ...named } = parts;
+      return { deed, subject: Object.values(named)[0] ?? (keys || name) ?? id ?? null };
+    }
+  }
+  return { deed: action, subject: name ?? null };
+}

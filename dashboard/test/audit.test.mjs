@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { after, test } from "node:test";
+import { close, load, root } from "./load.mjs";
+
+after(close);
+const { describe } = await load("/src/pages/audit-words.ts");
+const { loadLanguage, t } = await load("/src/text/index.ts");
+globalThis.document = { documentElement: {} };
+await loadLanguage();
+
+test("an entry says what was done, and to what", () => {
+  for (const [action, before, deed, subject] of [
+    ["PUT /api/v1/session/password", null, "Changed their own password", null],
+    ["DELETE /api/v1/clients/a%2Fb", { username: "ann" }, "Disconnected a client", "a/b"],
+    ["DELETE /api/v1/keys/17", { id: "17", name: "grafana" }, "Removed an API key", "grafana"],
+    ["DELETE /api/v1/nodes/n2/drain", null, "Reopened a node", "n2"],
+    ["PATCH /api/v1/configuration", { "a.b": 1, c: 2 }, "Changed the configuration", "a.b, c"],
+    ["POST /api/v1/future", null, "POST /future", null],
+  ]) {
+    assert.deepEqual(describe({ action, before }), { deed, subject });
+  }
+});
+
+test("each text belongs to a call of the API", () => {
+  const { paths } = JSON.parse(readFileSync(new URL("openapi.json", root), "utf8"));
+
+  for (const call of Object.keys(t().access.audit.deeds)) {
+    const [method, path] = call.split(" ");
+    assert.ok(paths[`/api/v1${path}`]?.[method.toLowerCase()], call);
+  }
+});
