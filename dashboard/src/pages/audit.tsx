@@ -5,7 +5,7 @@ import type { AuditEntry } from "../api/types";
 import { usePaged } from "../api/use";
 import { t } from "../text";
 import { num } from "../text/format";
-import { Ago, Badge, Button, Card, type Column, cut, Dialog, Empty, Facts, List, Name, Page, Time, type Tone, visible } from "../ui";
+import { Badge, Button, Card, type Column, cut, Dialog, Empty, Facts, List, Name, Page, Time, type Tone, visible } from "../ui";
 import { describe } from "./audit-words";
 import { lineDifferences } from "./line-differences";
 import "./access.css";
@@ -20,8 +20,16 @@ export default function Audit() {
   const [open, setOpen] = useState<AuditEntry | null>(null);
   const keys = useMemo(() => keysOf(entries.items), [entries.items]);
   const columns: Column<AuditEntry>[] = [
-    { key: "when", title: words.when, width: "9.5rem", cell: (one) => <Ago of={one.at} /> },
-    { key: "at", title: t().common.time, width: "13rem", wide: true, cell: (one) => <Time of={one.at} /> },
+    {
+      key: "when",
+      title: words.when,
+      width: "8.5rem",
+      cell: (one) => (
+        <span class="two-lines small">
+          <Time of={one.at} />
+        </span>
+      ),
+    },
     { key: "who", title: words.who, width: "12%", wide: true, cell: (one) => <Name of={one.who} /> },
     { key: "from", title: words.from, width: "12%", wide: true, cell: (one) => <Name of={one.address} /> },
     {

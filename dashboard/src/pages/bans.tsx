@@ -44,7 +44,7 @@ export default function Bans() {
     {
       key: "kind",
       title: words.kind,
-      width: "13rem",
+      width: "14rem",
       wide: true,
       cell: (ban) => words.kinds[ban.kind ?? "client"],
     },

@@ -80,7 +80,7 @@ function Reasons({ of, total }: { of: readonly DropReason[]; total: number }) {
                 <span class="drop-name">{name}</span> <span class="quiet mono">{one.reason}</span>
               </span>
               <span class="drop-count num">
-                {num(one.count)} <span class="quiet">{one.count > 0 && percent((one.count / total) * 100)}</span>
+                {num(one.count)} <span class="quiet">{one.count > 0 && `(${percent((one.count / total) * 100)})`}</span>
               </span>
               {one.count > 0 && (
                 <span class="drop-share" aria-hidden="true">
@@ -115,7 +115,7 @@ function Records({ reasons }: { reasons: readonly DropReason[] }) {
     5_000,
   );
   const columns: Column<Drop>[] = [
-    { key: "time", title: common.time, width: "8.75rem", cell: (one) => <Time of={one.time} exact /> },
+    { key: "time", title: common.time, width: "8.75rem", wide: true, cell: (one) => <Time of={one.time} exact /> },
     {
       key: "reason",
       title: common.reason,
@@ -124,10 +124,11 @@ function Records({ reasons }: { reasons: readonly DropReason[] }) {
       cell: (one) => <Badge tone={one.reason === "expired" ? undefined : "warn"}>{said(one.reason)[0]}</Badge>,
     },
     { key: "topic", title: common.topic, cell: (one) => <Name of={one.topic} mono /> },
-    { key: "receiver", title: words.receiver, cell: (one) => <Receiver of={one} /> },
+    { key: "receiver", title: words.receiver, width: "10rem", cell: (one) => <Receiver of={one} /> },
     {
       key: "publisher",
       title: words.publisher,
+      width: "10rem",
       wide: true,
       cell: (one) =>
         one.publisher ? <ClientLink of={one.publisher} /> : <span class="quiet">{words.broker}</span>,

@@ -341,34 +341,33 @@ function Messages() {
           rowKey={(one) => one.id}
           href={(one) => here("message", one.id)}
           columns={[
+            { key: "time", title: t().common.time, width: "8.75rem", wide: true, cell: (one) => <Time of={one.time} exact /> },
+            { key: "outcome", title: words.outcome, width: "8rem", cell: (one) => <Outcome of={one.outcome} /> },
             {
-              key: "time",
-              title: t().common.time,
-              width: "8.75rem",
+              key: "topic",
+              title: t().common.topic,
               cell: (one) => (
                 <A href={here("message", one.id)}>
-                  <Time of={one.time} exact />
+                  <Name of={one.topic} mono />
                 </A>
               ),
             },
-            { key: "outcome", title: words.outcome, width: "8rem", cell: (one) => <Outcome of={one.outcome} /> },
-            { key: "topic", title: t().common.topic, cell: (one) => <Name of={one.topic} mono /> },
             {
               key: "client",
               title: words.publisher,
-              width: "16rem",
+              width: "18%",
               wide: true,
               cell: (one) => <Publisher of={one.clientId} />,
             },
-            { key: "qos", title: t().common.qos, width: "5rem", end: true, wide: true, cell: (one) => one.qos },
+            { key: "qos", title: t().common.qos, width: "3.5rem", end: true, wide: true, cell: (one) => one.qos },
             {
               key: "retain",
               title: t().common.retain,
-              width: "6rem",
+              width: "5rem",
               wide: true,
               cell: (one) => (one.retain ? t().common.yes : t().common.no),
             },
-            { key: "size", title: t().common.size, width: "8rem", end: true, wide: true, cell: (one) => bytes(one.payloadBytes) },
+            { key: "size", title: t().common.size, width: "6.5rem", end: true, wide: true, cell: (one) => bytes(one.payloadBytes) },
           ]}
           empty={
             <Empty icon={ListEnd} title={clientId || topic ? words.noMessagesLike : words.noMessages}>

@@ -85,7 +85,7 @@ function Slow({ of, by }: { of: Paged<SlowSubscriber>; by: "latency" | "growth" 
       key: "times",
       title: words.times,
       head: <span title={words.timesAbout}>{words.times}</span>,
-      width: "88px",
+      width: "104px",
       end: true,
       wide: true,
       cell: (one) => num(one.times),

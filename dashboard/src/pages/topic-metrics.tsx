@@ -56,14 +56,14 @@ export default function TopicMetrics() {
         </Button>
       ),
     },
-    { key: "inEach", title: words.inEach, width: "96px", end: true, cell: (one) => rate(one.messagesInPerSecond) },
-    { key: "outEach", title: words.outEach, width: "108px", end: true, cell: (one) => rate(one.messagesOutPerSecond) },
+    { key: "inEach", title: words.inEach, width: "104px", end: true, cell: (one) => rate(one.messagesInPerSecond) },
+    { key: "outEach", title: words.outEach, width: "108px", end: true, wide: true, cell: (one) => rate(one.messagesOutPerSecond) },
     { key: "in", title: words.messagesIn, width: "100px", end: true, wide: true, cell: (one) => num(one.messagesIn) },
     { key: "out", title: words.messagesOut, width: "100px", end: true, wide: true, cell: (one) => num(one.messagesOut) },
     {
       key: "dropped",
       title: words.messagesDropped,
-      width: "100px",
+      width: "112px",
       end: true,
       wide: true,
       cell: (one) => num(one.messagesDropped),

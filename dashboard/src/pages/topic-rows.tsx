@@ -14,7 +14,7 @@ const INDENTED_MAX = 12;
 
 /** Characters of a value that a row shows, and how many of them come before a match. */
 const SHOWN_MAX = 160;
-const BEFORE_MATCH = 8;
+const BEFORE_MATCH = 12;
 
 /** A value in one line. If it contains `search`, the line shows that part. */
 export function ShortValue({ of, search }: { of: Pick<Recorded, "payload" | "encoding" | "length">; search?: string }) {
@@ -163,7 +163,7 @@ export function TopicRows({
         <span role="columnheader" class="topic-more">
           {t().messages.publisher}
         </span>
-        <span role="columnheader" class="end">
+        <span role="columnheader" class="end topic-rate">
           {words.columns.rate}
         </span>
         <span role="columnheader" class="end topic-more">
@@ -229,7 +229,7 @@ export function TopicRows({
                 <span role="gridcell" class="topic-more">
                   {node.last && <Name of={node.last.clientId} />}
                 </span>
-                <span role="gridcell" class="end num">
+                <span role="gridcell" class="end num topic-rate">
                   {node.rate > 0 ? rate(node.rate) : <span class="quiet">–</span>}
                 </span>
                 <span role="gridcell" class="end num topic-more">

@@ -57,7 +57,7 @@ export default function Websocket() {
       {isFull && <Notice>{words.most(CONNECTIONS_MAX)}</Notice>}
       {shown ? (
         <div class="ws">
-          <nav class="ws-rail" aria-label={words.connections}>
+          <nav class="ws-rail" aria-label={words.connections} hidden={all.length === 1}>
             <ul>
               {all.map((one) => (
                 <li key={one.id}>

@@ -157,10 +157,10 @@ export function millis(of: number): string {
   ).format(of);
 }
 
-/** 5 minutes ago, in 3 hours. */
+/** 5 min ago, in 3 hr. */
 export function ago(iso: string | number, nowMillis: number = Date.now()): string {
   const seconds = (new Date(iso).getTime() - nowMillis) / 1_000;
-  const format = once("ago", (l) => new Intl.RelativeTimeFormat(l, { numeric: "auto" }));
+  const format = once("ago", (l) => new Intl.RelativeTimeFormat(l, { numeric: "auto", style: "short" }));
   if (Math.abs(seconds) < 5) {
     return t().common.justNow;
   }

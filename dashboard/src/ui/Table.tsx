@@ -68,7 +68,7 @@ export function Table<T>({ label, columns: given, rows, rowKey, href, onOpen, on
       aria-label={label}
       style={virtual || onEnd ? { "--table-height": "max(22rem, calc(100dvh - 15rem))" } : undefined}
     >
-      <table class="table" aria-rowcount={rows.length + 1}>
+      <table class="table" aria-rowcount={rows.length + 1} style={{ "--table-width": widthMin(columns) }}>
         <colgroup>
           {columns.map((column) => (
             <col class={column.wide ? "wide" : undefined} style={column.width ? { width: column.width } : undefined} />
@@ -127,6 +127,11 @@ function withNode<T>(columns: readonly Column<T>[], rows: readonly T[]): readonl
   const at = numbers > 0 ? numbers : columns.length;
   const node = { key: "node", title: t().common.node, width: "88px", wide: true, cell };
   return [...columns.slice(0, at), node, ...columns.slice(at)];
+}
+
+/** In a narrow window the table scrolls. Otherwise the fixed columns would leave no room for the names. */
+function widthMin<T>(columns: readonly Column<T>[]): string {
+  return `calc(${columns.map(({ width }) => (width && /(px|rem)$/.test(width) ? width : "8rem")).join(" + ")})`;
 }
 
 /** A cell that is too narrow shows its whole text as a tooltip. */

@@ -84,7 +84,7 @@ export const clients = {
   tabs: { subscriptions: "Subscriptions", queue: "Queue", inFlight: "In flight", timeline: "Timeline" },
 
   subscriptionsAbout: (connected: string, kept: string) =>
-    `${connected} of connected clients, ${kept} of stored sessions`,
+    `Subscriptions of connected clients: ${connected}. In stored sessions, connected or not: ${kept}.`,
   noSubscriptions: "No subscriptions",
   noSubscriptionsOf: "This client has not subscribed to anything.",
   noSubscriptionsAtAll: "This command subscribes to a topic:",

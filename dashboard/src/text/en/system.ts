@@ -251,7 +251,7 @@ export const system = {
   version: "Version",
   upFor: "Running for",
   licence: "Licence",
-  libraries: "Licences of the libraries in this dashboard",
+  libraries: "Third-party licences",
   apiDocument: "API",
   stored: "Stored in this browser",
   storedAbout:

@@ -82,7 +82,8 @@ export const clients: typeof English = {
   views: "Vistas del cliente",
   tabs: { subscriptions: "Suscripciones", queue: "Cola", inFlight: "En curso", timeline: "Cronología" },
 
-  subscriptionsAbout: (connected, kept) => `${connected} de clientes conectados, ${kept} de sesiones conservadas`,
+  subscriptionsAbout: (connected, kept) =>
+    `Suscripciones de clientes conectados: ${connected}. En sesiones conservadas, conectadas o no: ${kept}.`,
   noSubscriptions: "Sin suscripciones",
   noSubscriptionsOf: "Este cliente no se ha suscrito a nada.",
   noSubscriptionsAtAll: "Este comando se suscribe a un topic:",

@@ -258,7 +258,7 @@ export const system: typeof English = {
   version: "Versión",
   upFor: "En marcha desde hace",
   licence: "Licencia",
-  libraries: "Licencias de las bibliotecas de este panel",
+  libraries: "Licencias de terceros",
   apiDocument: "API",
   stored: "Guardado en este navegador",
   storedAbout:

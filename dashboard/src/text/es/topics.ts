@@ -105,7 +105,7 @@ export const topics: typeof English = {
   },
   topicNeeded: "Escriba un topic.",
   topicWild: "No se puede publicar en un topic que contenga # o +.",
-  qos: { q0: "0, como mucho una vez", q1: "1, al menos una vez", q2: "2, exactamente una vez" },
+  qos: { q0: "0, máximo una vez", q1: "1, al menos una vez", q2: "2, exactamente una vez" },
   retain: "Retain: conservar el mensaje para futuros suscriptores",
   properties: "Propiedades de MQTT 5",
   contentType: "Tipo de contenido",

@@ -88,7 +88,7 @@ export const clients: typeof English = {
   },
 
   subscriptionsAbout: (connected, kept) =>
-    `${connected} pour les clients connectés, ${kept} pour les sessions conservées`,
+    `Abonnements des clients connectés : ${connected}. Dans les sessions conservées, connectées ou non : ${kept}.`,
   noSubscriptions: "Aucun abonnement",
   noSubscriptionsOf: "Ce client ne s’est abonné à rien.",
   noSubscriptionsAtAll: "Cette commande s’abonne à un topic :",

@@ -259,7 +259,7 @@ export const system: typeof English = {
   version: "Version",
   upFor: "En marche depuis",
   licence: "Licence",
-  libraries: "Licences des bibliothèques de ce tableau de bord",
+  libraries: "Licences tierces",
   apiDocument: "API",
   stored: "Conservé dans ce navigateur",
   storedAbout:
