@@ -309,6 +309,8 @@ export const access = {
       "POST /keys": "Created an API key",
       "DELETE /keys/{id}": "Removed an API key",
       "PUT /authorization/rules": "Changed the access rules",
+      "POST /authorization/rules/copy-to-store": "Copied the access rules to the store",
+      "POST /users/copy-to-store": "Copied users to the store",
       "POST /users": "Added a user",
       "POST /users/import": "Imported users",
       "PUT /users/{username}": "Changed a user",

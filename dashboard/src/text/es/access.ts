@@ -310,6 +310,8 @@ export const access: typeof English = {
       "POST /keys": "Creó una clave de API",
       "DELETE /keys/{id}": "Eliminó una clave de API",
       "PUT /authorization/rules": "Cambió las reglas de acceso",
+      "POST /authorization/rules/copy-to-store": "Copió las reglas de acceso al almacén",
+      "POST /users/copy-to-store": "Copió usuarios al almacén",
       "POST /users": "Añadió un usuario",
       "POST /users/import": "Importó usuarios",
       "PUT /users/{username}": "Modificó un usuario",

@@ -315,6 +315,8 @@ export const access: typeof English = {
       "POST /keys": "A créé une clé d’API",
       "DELETE /keys/{id}": "A supprimé une clé d’API",
       "PUT /authorization/rules": "A modifié les règles d’accès",
+      "POST /authorization/rules/copy-to-store": "A copié les règles d’accès dans le stockage",
+      "POST /users/copy-to-store": "A copié des utilisateurs dans le stockage",
       "POST /users": "A ajouté un utilisateur",
       "POST /users/import": "A importé des utilisateurs",
       "PUT /users/{username}": "A modifié un utilisateur",

@@ -58,8 +58,13 @@ class ReadingTest {
       Page page = visitor.page();
       Locator chart = page.locator(".chart").first();
       assertThat(chart).hasAttribute("aria-label", Pattern.compile("now \\d"));
+      // Everything above the charts has its final size.
+      assertThat(page.locator(".page-title")).containsText("version");
+      Locator last = page.locator(".chart").last();
+      Object height = last.evaluate("chart => chart.offsetHeight");
       chart.locator(".u-over").hover();
       assertThat(page.locator(".chart-time")).hasCount(4);
+      assertThat(last.evaluate("chart => chart.offsetHeight")).isEqualTo(height);
       BoundingBox plot = chart.locator(".u-over").boundingBox();
 
       page.mouse().down();
@@ -77,11 +82,6 @@ class ReadingTest {
       assertThat(page.locator(".zoom-hint")).isVisible();
       page.goBack();
       assertThat(visitor.button("Reset zoom")).isVisible();
-      Locator last = page.locator(".chart").last();
-      double height = last.boundingBox().height;
-      last.locator(".u-over").hover();
-      assertThat(page.locator(".chart-time")).hasCount(4);
-      assertThat(last.boundingBox().height).isEqualTo(height);
     }
   }
 
