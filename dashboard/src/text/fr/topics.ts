@@ -20,7 +20,7 @@ export const topics: typeof English = {
     refused: "Refusé",
     paused: "En pause",
   },
-  search: "Rechercher un topic, une valeur, un client",
+  search: "Chercher topic, valeur ou client",
   openAll: "Déplier tous les niveaux",
   closeAll: "Replier tous les niveaux",
   publish: "Publier",
