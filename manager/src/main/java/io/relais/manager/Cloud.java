@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -36,7 +37,9 @@ final class Cloud {
   private final Steps steps;
   private final Path folder;
   private final JsonNode known;
-  private boolean hasChanges;
+  private List<String> names = List.of(); // this and the following belong to the plan
+  private List<String> changes = List.of();
+  private final Set<String> lost = new TreeSet<>();
 
   Cloud(GroupFiles files, Group group, Steps steps) throws IOException {
     this.files = files;
@@ -55,8 +58,10 @@ final class Cloud {
   }
 
   /// Whether Terraform may have created anything for this group.
-  static boolean wasUsed(GroupFiles files) {
-    return Files.exists(notes(files))
+  static boolean wasUsed(GroupFiles files, Group group) {
+    return (group.provider().isCloud()
+            && group.instances().stream().anyMatch(one -> one.host() != null))
+        || Files.exists(notes(files))
         || Files.exists(files.folder().resolve("terraform/terraform.tfstate"));
   }
 
@@ -107,85 +112,159 @@ final class Cloud {
     return known.has(name);
   }
 
-  /// Whether [#apply] has created the machine of this instance.
-  boolean isNew(String name) throws IOException {
-    return !id(known(files).path(name)).equals(id(known.path(name)));
+  /// Plans for a machine for each instance.
+  ///
+  /// @param leaving an instance whose machine is deleted; null: none
+  /// @param force also if Terraform has lost track of that machine
+  /// @return the instances whose machines no longer exist, or are tainted
+  Set<String> plan(@Nullable String leaving, boolean force) throws IOException {
+    names = allNames().stream().filter(name -> !name.equals(leaving)).toList();
+    makePlan(names, false, name -> name.equals(leaving), force);
+    return lost;
   }
 
-  /// Plans for exactly these machines, and lets the user approve.
-  ///
-  /// @param names empty: everything is destroyed
-  /// @param mayDelete says which instances the command is meant to delete
-  /// @param force also if Terraform has lost track of one of those
-  /// @return the instances whose machines no longer exist
-  Set<String> plan(List<String> names, Predicate<String> mayDelete, boolean force)
+  void destroy(boolean force) throws IOException {
+    makePlan(allNames(), true, _ -> true, force);
+    approve();
+    applyPlan();
+  }
+
+  private List<String> allNames() {
+    return group.instances().stream().map(Instance::name).toList();
+  }
+
+  private void makePlan(
+      List<String> machines, boolean destroys, Predicate<String> mayDelete, boolean force)
       throws IOException {
+    for (Instance one : group.instances()) {
+      if (one.host() != null && !had(one.name())) {
+        giveUp(
+            one.name(),
+            one.address(),
+            "is not in " + notes(files) + ". Restore that folder",
+            mayDelete,
+            force);
+      }
+    }
     var terraform = new TerraformProgram(folder);
-    writeConfiguration(
-        names.isEmpty() ? group.instances().stream().map(Instance::name).toList() : names);
+    String before = Files.exists(configuration()) ? Files.readString(configuration()) : null;
+    writeConfiguration(machines);
     if (Files.exists(folder.resolve(".terraform.tfstate.lock.info"))) {
       steps.dialog.tell(
           "An earlier run of Terraform has not finished. If it is still working, this one waits for it.");
     }
-    steps.look("terraform init", () -> terraform.run(_ -> {}, "init"));
-    steps.look(
-        "terraform plan",
-        () ->
-            terraform.run(
-                _ -> {}, "plan", WAIT_FOR_LOCK, "-out=" + PLAN, "-destroy=" + names.isEmpty()));
-    var plan = new TerraformPlan(terraform.json("show", PLAN));
-    Set<String> gone = check(plan, mayDelete, force);
-    List<String> lines = new ArrayList<>(plan.changes());
-    hasChanges = !lines.isEmpty();
-    if (hasChanges) {
-      lines.addFirst("Terraform will:");
-      gone.stream()
-          .filter(names::contains)
-          .forEach(
-              name ->
-                  lines.add(
-                      "The machine of %s no longer exists. %s"
-                          .formatted(
-                              name,
-                              2 * gone.size() < known.size()
-                                  ? "The new one copies the data from the others."
-                                  : "The new one has no data; restore a backup afterwards.")));
-      if (names.stream().anyMatch(name -> !had(name))) {
-        lines.add("Your cloud charges for machines until you remove them or destroy the group.");
+    try {
+      steps.look("terraform init", () -> terraform.run(_ -> {}, "init"));
+      steps.look(
+          "terraform plan",
+          () ->
+              terraform.run(
+                  _ -> {}, "plan", WAIT_FOR_LOCK, "-out=" + PLAN, "-destroy=" + destroys));
+      var plan = new TerraformPlan(terraform.json("show", PLAN));
+      for (String name : known.propertyNames()) {
+        check(name, plan, mayDelete, force);
       }
-      if (steps.isDry) {
-        lines.forEach(steps.dialog::tell);
-      } else {
-        lines.add("The whole plan is in " + terraform.output("plan"));
-        lines.forEach(steps::log);
-        if (!steps.dialog.approves(lines)) {
-          throw new Declined();
-        }
+      changes = plan.changes();
+    } finally {
+      if (before != null
+          && !known.isEmpty()) { // people run Terraform here too, and have not agreed to this yet
+        PrivateFile.replace(configuration(), before);
       }
     }
-    return gone;
   }
 
-  private Set<String> check(TerraformPlan plan, Predicate<String> mayDelete, boolean force)
+  private void check(String name, TerraformPlan plan, Predicate<String> mayDelete, boolean force)
       throws IOException {
-    Set<String> gone = new TreeSet<>();
-    for (String name : known.propertyNames()) {
-      TerraformPlan.Fate fate = plan.fate(id(known.path(name)));
-      if (fate == TerraformPlan.Fate.DELETED && !mayDelete.test(name)) {
-        throw new IOException(
-            "Terraform would delete the machine of %s with its data, so nothing was changed. Undo the change in %s or in the module. To replace a machine, add an instance and remove the old one"
-                .formatted(name, files.file()));
-      }
-      if (fate == TerraformPlan.Fate.MISSING) {
-        if (!(force && mayDelete.test(name)) && answers(name)) {
+    String address = known.path(name).path("address").asString("");
+    switch (plan.fate(name, id(known.path(name)))) {
+      case KEPT -> {}
+      case TAINTED -> lost.add(name);
+      case DELETED -> {
+        if (!mayDelete.test(name)) {
           throw new IOException(
-              "The machine of %s is running, but Terraform does not find it. Check that your credentials are for the same project as before, and that the state is still in %s. To give up the machine, use `remove` or `destroy` with --force, and delete it in the cloud's console"
-                  .formatted(name, folder));
+              "Terraform would delete the machine of %s with its data, or its disk or address, so nothing was changed. Undo the change in %s or in the module. To replace a machine, add an instance and remove the old one"
+                  .formatted(name, files.file()));
         }
-        gone.add(name);
+      }
+      case MISSING -> {
+        // The second file says where a remote state is.
+        if (Stream.of("terraform.tfstate", ".terraform/terraform.tfstate")
+            .allMatch(file -> folder.resolve(file).toFile().length() == 0)) {
+          giveUp(
+              name,
+              address,
+              "may be running, but Terraform's state is missing. Restore it in " + folder,
+              mayDelete,
+              force);
+        } else if (answers(name)) {
+          giveUp(
+              name,
+              address,
+              "is running, but Terraform does not find it. Check that your credentials are for the same project as before",
+              mayDelete,
+              force);
+        }
+        lost.add(name);
       }
     }
-    return gone;
+  }
+
+  /// Only `--force` lets the manager forget a machine that may still cost money.
+  private void giveUp(
+      String name, String address, String why, Predicate<String> mayDelete, boolean force)
+      throws IOException {
+    if (!force || !mayDelete.test(name)) {
+      throw new IOException(
+          "The machine of %s (%s) %s%s"
+              .formatted(
+                  name,
+                  address,
+                  why,
+                  mayDelete.test(name)
+                      ? ". Or delete the machine in the cloud's console, and add --force"
+                      : ""));
+    }
+    steps.dialog.tell(
+        "warning: if the machine of %s (%s) still exists, delete it in the cloud's console"
+            .formatted(name, address));
+  }
+
+  /// Shows the plan.
+  ///
+  /// @throws Declined unless the user agrees
+  void approve() throws IOException {
+    if (changes.isEmpty()) {
+      return;
+    }
+    List<String> lines = new ArrayList<>(changes);
+    lines.addFirst("Terraform will:");
+    lost.stream()
+        .filter(names::contains)
+        .forEach(
+            name ->
+                lines.add(
+                    "%s gets a new machine. %s"
+                        .formatted(
+                            name,
+                            lost.size() < known.size()
+                                ? "It copies the data from the others."
+                                : "The data of the old one is lost, unless you have a backup.")));
+    if (names.stream().anyMatch(name -> !had(name))) {
+      lines.add("Your cloud charges for machines until you remove them or destroy the group.");
+    }
+    if (steps.isDry) {
+      lines.forEach(steps.dialog::tell);
+      return;
+    }
+    lines.add("The whole plan is in " + folder.resolve("plan.txt"));
+    lines.forEach(steps::log);
+    if (!steps.dialog.approves(lines)) {
+      throw new Declined();
+    }
+  }
+
+  private Path configuration() {
+    return folder.resolve("main.tf.json");
   }
 
   private boolean answers(String name) {
@@ -197,7 +276,7 @@ final class Cloud {
     }
   }
 
-  private void writeConfiguration(List<String> names) throws IOException {
+  private void writeConfiguration(List<String> machines) throws IOException {
     Group.Terraform wanted =
         Objects.requireNonNullElse(group.terraform(), new Group.Terraform(null, null));
     Home.createPrivate(folder);
@@ -214,9 +293,9 @@ final class Cloud {
     call.put("source", source.startsWith("../") ? source : "./" + source)
         .put("group", files.name())
         .put("ssh_public_key", publicKey());
-    names.forEach(call.putArray("names")::add);
+    machines.forEach(call.putArray("names")::add);
     PrivateFile.replace(
-        folder.resolve("main.tf.json"),
+        configuration(),
         """
         {"//": "Written by relais manager. Put your own additions into other files.",
         "module": {"machines": %s},
@@ -251,6 +330,11 @@ final class Cloud {
   private String publicKey() throws IOException {
     String key = key(files).toString();
     if (!Files.exists(key(files))) {
+      if (!known.isEmpty()) {
+        throw new IOException(
+            "The SSH key of the machines is missing. Restore %s. Or create it with ssh-keygen, run this command again, and restart the machines in the cloud's console"
+                .formatted(key));
+      }
       Programs.run(
               Installation.SHORT,
               "ssh-keygen",
@@ -287,7 +371,7 @@ final class Cloud {
                     "apply",
                     WAIT_FOR_LOCK,
                     PLAN);
-    if (hasChanges) {
+    if (!changes.isEmpty()) {
       try {
         steps.step("terraform apply", apply);
       } catch (IOException e) {
@@ -303,15 +387,16 @@ final class Cloud {
 
   /// Applies the plan.
   ///
-  /// @param names as for [#plan]
   /// @return the group with the addresses of its machines
-  Group apply(List<String> names) throws IOException {
+  Group apply() throws IOException {
+    if (!steps.isDry) {
+      writeConfiguration(names);
+    }
     applyPlan();
     if (steps.isDry) {
       return group;
     }
-    JsonNode output =
-        names.isEmpty() ? known : new TerraformProgram(folder).json("output", "instances");
+    JsonNode output = new TerraformProgram(folder).json("output", "instances");
     ObjectNode machines = Json.MAPPER.createObjectNode();
     names.forEach(name -> machines.set(name, output.path(name)));
     try {
@@ -343,6 +428,11 @@ final class Cloud {
 
   /// Waits until a new machine answers SSH and has finished its setup.
   void awaitBoot(Installation one, Duration patience) throws IOException {
+    Path booted =
+        files.folder().resolve("booted-" + PackageCache.hash(id(known(files).path(one.name()))));
+    if (Files.exists(booted)) {
+      return;
+    }
     steps.step(
         one,
         "wait for the machine",
@@ -351,6 +441,7 @@ final class Cloud {
           var _ = Steps.await(patience, () -> answers(one.name()));
           one.callLong(
               null, "await_boot", Objects.requireNonNullElse(one.instance.clusterAddress(), ""));
+          Home.touch(booted);
         });
   }
 }

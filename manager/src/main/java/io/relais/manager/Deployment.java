@@ -133,7 +133,7 @@ final class Deployment {
     }
     if (Fleet.firstUp(old) != null) {
       fleet.ensureKey();
-      fleet.backUp(folder);
+      fleet.backUp(fleet.anyUp(), folder);
     } else if (group.provider() != Group.Provider.LOCAL
         && old.stream().allMatch(one -> one.seen().process().equals("stopped"))) {
       throw new IOException(

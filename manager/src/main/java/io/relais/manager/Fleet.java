@@ -267,12 +267,11 @@ final class Fleet {
   }
 
   /// Every node has all the data, so one backup is enough.
-  void backUp(Path folder) throws IOException {
+  void backUp(Installation from, Path folder) throws IOException {
     steps.step(
         "back up the data to " + folder,
         () -> {
-          anyUp()
-              .api()
+          from.api()
               .download(
                   "/api/v1/store/backup",
                   Home.createPrivate(folder)

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -63,7 +64,7 @@ public final class ManagedGroup implements AutoCloseable {
       lock = files.lock();
       group = files.read();
     }
-    if (!group().provider().isCloud() && Cloud.wasUsed(files)) {
+    if (!group().provider().isCloud() && Cloud.wasUsed(files, group())) {
       throw new IOException(
           "Terraform has created the machines of this group; put its provider back in "
               + files.file());
@@ -85,6 +86,13 @@ public final class ManagedGroup implements AutoCloseable {
   /// @param hosts on which to add one each
   public void create(Group first, int count, List<String> hosts) throws IOException {
     Group made = new NewInstances(files, steps.dialog).addTo(first, count, hosts);
+    if (made.provider().isCloud()) { // a copied file names the machines of another group
+      made =
+          made.withInstances(
+              made.instances().stream()
+                  .map(one -> new Instance(one.name(), null, "", null, one.ports(), one.settings()))
+                  .toList());
+    }
     isDraft = options.isDry && !files.exists() && !Files.exists(files.folder());
     lock = files.lock();
     if (files.exists()) {
@@ -152,29 +160,47 @@ public final class ManagedGroup implements AutoCloseable {
     }
     requireKnownNames();
     var cloud = new Cloud(files, group(), steps);
-    List<String> names = group().instances().stream().map(Instance::name).toList();
-    boolean allExist;
+    Set<String> lost = cloud.plan(null, false);
+    List<Installation> left =
+        chosen(List.of()).stream()
+            .filter(one -> cloud.had(one.name()) && !lost.contains(one.name()))
+            .toList();
+    if (!left.isEmpty() && left.size() <= lost.size() && files.installed().isPresent()) {
+      throw rescue(left, lost);
+    }
     try {
-      allExist =
-          cloud.plan(names, _ -> false, false).isEmpty() && names.stream().allMatch(cloud::had);
+      cloud.approve();
     } catch (Declined e) {
       save(Objects.requireNonNullElse(beforeAdd, group()));
       throw e;
     }
-    save(cloud.apply(names));
-    if (options.isDry && !allExist) {
+    save(cloud.apply());
+    if (options.isDry && left.size() < group().instances().size()) {
       steps.dialog.tell("Then the manager installs the broker on the new machines.");
       return false;
     }
     disconnect(); // a new machine can have the address of the old one
-    steps.each(
-        chosen(List.of()),
-        one -> {
-          if (cloud.isNew(one.name())) {
-            cloud.awaitBoot(one, options.patience);
-          }
-        });
+    steps.each(chosen(List.of()), one -> cloud.awaitBoot(one, options.patience));
     return true;
+  }
+
+  /// Without a majority, new machines could not join. So this saves what the others have.
+  private IOException rescue(List<Installation> left, Set<String> lost) throws IOException {
+    String saved =
+        "The other instances have the last copies of the data; start one, and run this again to get a backup.";
+    for (Installation one : left) {
+      if (!one.health().equals(Installation.SILENT)) {
+        fleet(left).backUp(one, files.folder().resolve("backups"));
+        saved =
+            options.isDry
+                ? ""
+                : "Copy the backup above to a safe place, and restore it into a new group before you destroy this one.";
+        break;
+      }
+    }
+    return new IOException(
+        "Without the machines of %s, the cluster has no majority, so new machines could not join. %s See docs/cloud.md"
+            .formatted(String.join(", ", lost), saved));
   }
 
   private PackageCache packages() throws IOException {
@@ -289,26 +315,42 @@ public final class ManagedGroup implements AutoCloseable {
         force && rest.equals(group().instances()) ? List.of() : chosen(List.of(name));
     if (!group().provider().isCloud()) {
       steps.each(leaveCluster(name, leaving, force), one -> uninstall(one, false));
-    } else if (Cloud.wasUsed(files)) {
-      var cloud = new Cloud(files, group(), steps);
-      List<String> staying = rest.stream().map(Instance::name).filter(cloud::had).toList();
-      Group.require(
-          !staying.isEmpty() || !cloud.had(name),
-          "only " + name + " has a machine; run `relais manager apply` first");
-      boolean isGone = cloud.plan(staying, name::equals, force).contains(name);
-      if (cloud.had(name) && group().packageId() != null) {
-        var _ = leaveCluster(name, leaving, force || isGone);
-      }
-      rest =
-          cloud.apply(staying).instances().stream()
-              .filter(one -> !one.name().equals(name))
-              .toList();
+    } else if (Cloud.wasUsed(files, group())) {
+      removeMachine(name, leaving, force);
     }
+    forget(name);
+  }
+
+  private void removeMachine(String name, List<Installation> leaving, boolean force)
+      throws IOException {
+    var cloud = new Cloud(files, group(), steps);
+    Set<String> lost = cloud.plan(name, force);
+    for (Instance one : group().instances()) {
+      if (!one.name().equals(name)
+          && (lost.contains(one.name()) || (cloud.had(name) && !cloud.had(one.name())))) {
+        throw new IOException(
+            one.name() + " needs a new machine; run `relais manager apply` first");
+      }
+    }
+    cloud.approve();
+    if (!cloud.had(name)) {
+      forget(name); // even if the quota is still too small for the others
+    } else if (group().packageId() != null) {
+      var _ = leaveCluster(name, leaving, force || lost.contains(name));
+    }
+    group = cloud.apply();
+  }
+
+  private void forget(String name) throws IOException {
+    Group rest =
+        group()
+            .withInstances(
+                group().instances().stream().filter(one -> !one.name().equals(name)).toList());
     if (!options.isDry) {
       secrets.forget(name);
-      files.keepCopy(group().withInstances(rest));
+      files.keepCopy(rest);
     }
-    save(group().withInstances(rest));
+    save(rest);
   }
 
   /// @return the leaving instance, if its host answers
@@ -352,10 +394,8 @@ public final class ManagedGroup implements AutoCloseable {
       requireKnownNames();
     }
     if (group().provider().isCloud() && !keepData) {
-      if (Cloud.wasUsed(files)) {
-        var cloud = new Cloud(files, group(), steps);
-        var _ = cloud.plan(List.of(), _ -> true, force);
-        var _ = cloud.apply(List.of());
+      if (Cloud.wasUsed(files, group())) {
+        new Cloud(files, group(), steps).destroy(force);
       }
     } else if (group().packageId() != null
         || files.installed().isPresent()) { // else no host was touched

@@ -24,11 +24,12 @@ public enum OtherBroker {
       "EMQX_LOG__CONSOLE_HANDLER__LEVEL: info",
       """
       EMQX_NODE_NAME=emqx@127.0.0.1
-      EMQX_AUTHENTICATION=[{mechanism = password_based, backend = built_in_database, user_id_type = username}]
+      EMQX_AUTHENTICATION__1__MECHANISM=password_based
+      EMQX_AUTHENTICATION__1__BACKEND=built_in_database
       """),
   MOSQUITTO(
       " ",
-      "[a-z_]+",
+      "(?!(listener|protocol|port)$)[a-z_]+",
       "max_queued_messages: 10000",
       """
       allow_anonymous false
@@ -100,6 +101,8 @@ public enum OtherBroker {
     if (hasDashboard()) {
       published.add("127.0.0.1:" + ports.dashboard() + ":18083");
       used.add(ports.dashboard());
+      // With the well-known default, other users of the host could run code in EMQX.
+      settings.putIfAbsent("EMQX_NODE__COOKIE", settings.stringNode(secrets.firstPassword()));
     } else {
       files.put("users.txt", "admin:" + secrets.firstPassword() + "\n");
     }
@@ -117,7 +120,7 @@ public enum OtherBroker {
         (key, value) -> {
           Group.require(
               key.matches(keys) && value.isValueNode() && value.asString("").matches("\\P{Cc}*"),
-              "'%s' is not a setting of %s; write each on one line, like %s"
+              "'%s' cannot be set for %s. The manager sets the ports; write other settings on one line each, like %s"
                   .formatted(key, word(), example));
           lines.add(key + separator + value.asString(""));
         });

@@ -13,6 +13,7 @@ record TerraformPlan(JsonNode json) {
   /// What happens to a machine.
   enum Fate {
     KEPT,
+    /// The machine is, or another resource with its name as the key.
     DELETED,
     /// The user has asked for a new one with `terraform taint`.
     TAINTED,
@@ -29,17 +30,27 @@ record TerraformPlan(JsonNode json) {
     return actions.size() > 1 ? "replace" : actions.path(0).asString("");
   }
 
-  Fate fate(String id) {
-    List<JsonNode> found =
+  Fate fate(String name, String id) {
+    List<JsonNode> machine =
         resources().filter(one -> one.at("/change/before/id").asString("").equals(id)).toList();
-    for (JsonNode one : found) {
-      if (action(one).matches("delete|replace")) {
-        return one.path("action_reason").asString("").equals("replace_because_tainted")
-            ? Fate.TAINTED
-            : Fate.DELETED;
-      }
+    if (machine.isEmpty()) {
+      return Fate.MISSING;
     }
-    return found.isEmpty() ? Fate.MISSING : Fate.KEPT;
+    if (machine.stream().anyMatch(TerraformPlan::isTainted)) {
+      return Fate.TAINTED;
+    }
+    return resources()
+            .filter(
+                one ->
+                    machine.contains(one)
+                        || one.path("address").asString("").contains("[\"" + name + "\"]"))
+            .anyMatch(one -> action(one).matches("delete|replace") && !isTainted(one))
+        ? Fate.DELETED
+        : Fate.KEPT;
+  }
+
+  private static boolean isTainted(JsonNode resource) {
+    return resource.path("action_reason").asString("").equals("replace_because_tainted");
   }
 
   /// One line for each resource that changes.

@@ -47,7 +47,7 @@ share() { chgrp "$user" "$@" && chmod g+rX "$@"; }
 
 unregister() {
   [ "$(docker_state)" != stopped ] || fail "Docker is not running, so the container cannot be removed; start Docker first"
-  ! has_container || docker rm relais
+  ! has_container || docker rm --volumes relais
 }
 
 packages() { ! has_docker || docker images "$images" --format '{{.Tag}}'; }

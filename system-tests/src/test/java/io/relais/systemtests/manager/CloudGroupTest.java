@@ -60,7 +60,7 @@ class CloudGroupTest {
       Files.writeString(home.resolve("before"), "true");
       shell.edit(text -> text.replaceFirst("software: .*", "software: package")); // faster
       assertThat(shell.works("apply", "--yes", "--package", Packages.archive()))
-          .contains("The machine of lyon-1 no longer exists. The new one has no data")
+          .contains("lyon-1 gets a new machine. The data of the old one is lost")
           .containsPattern("lyon-1 +running");
       assertThat(Commands.run("find", shell.state.toString(), "-perm", "/077")).isEmpty();
 
@@ -68,6 +68,34 @@ class CloudGroupTest {
           .contains("delete  terraform_data.host[\"lyon-1\"]", "Destruction complete");
       assertThat(hosts.folder().resolve("host-0")).doesNotExist();
       assertThat(shell.state).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void removing_one_instance_never_costs_another_machine() throws IOException {
+    try (Hosts hosts = Hosts.start(0)) {
+      shell.fails(
+          "create",
+          "--module",
+          Path.of("terraform").toAbsolutePath(),
+          "--var",
+          "folder=" + hosts.folder(),
+          "--var",
+          "before=test $NUMBER != 2",
+          "--instances",
+          3,
+          "--install",
+          "--yes");
+      assertThat(shell.works("remove", "lyon-3", "--yes")).containsOnlyOnce("Destruction complete");
+
+      Shell.terraform(terraform, "taint 'module.machines.terraform_data.host[\"lyon-1\"]'");
+      assertThat(shell.fails("remove", "lyon-2", "--yes")).contains("lyon-1 needs a new machine");
+      assertThat(terraform.resolve("main.tf.json")).content().contains("lyon-2");
+
+      Files.move(shell.state.resolve("lyon.d"), home.resolve("elsewhere"));
+      assertThat(shell.fails("destroy", "--yes")).contains("Restore that folder");
+      assertThat(hosts.folder().resolve("host-0")).exists();
+      assertThat(hosts.folder().resolve("host-1")).exists();
     }
   }
 
@@ -111,8 +139,11 @@ class CloudGroupTest {
 
     Path state = terraform.resolve("terraform.tfstate");
     Files.move(state, home.resolve("state"));
-    assertThat(shell.fails("destroy", "--yes"))
-        .contains("lyon-1 is running, but Terraform does not find it");
+    assertThat(shell.fails("destroy", "--yes")).contains("Terraform's state is missing");
+    Files.copy(home.resolve("state"), state, StandardCopyOption.REPLACE_EXISTING);
+    Shell.terraform(terraform, "state rm module.machines.terraform_data.host");
+    assertThat(shell.fails("apply", "--yes"))
+        .contains("is running, but Terraform does not find it");
     Files.move(home.resolve("state"), state, StandardCopyOption.REPLACE_EXISTING);
   }
 }
