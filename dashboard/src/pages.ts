@@ -8,6 +8,7 @@ import {
   ChartLine,
   CircleGauge,
   ClockFading,
+  Cpu,
   Database,
   FileClock,
   Filter,
@@ -53,6 +54,8 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
     pages: [
       { path: "/", name: "overview", icon: LayoutDashboard, load: () => import("./pages/overview") },
       { path: "/nodes", name: "nodes", icon: Server, load: () => import("./pages/nodes") },
+      { path: "/devices", name: "devices", icon: Cpu, load: () => import("./pages/devices") },
+      { path: "/devices/:clientId", load: () => import("./pages/device") },
       { path: "/clients", name: "clients", icon: Cable, load: () => import("./pages/clients") },
       { path: "/clients/:clientId", load: () => import("./pages/client") },
       { path: "/subscriptions", name: "subscriptions", icon: Filter, load: () => import("./pages/subscriptions") },

@@ -194,6 +194,8 @@ export function ClientTimeline({ clientId, onEntry }: { clientId: string; onEntr
       cell: (one) =>
         one.packet ? (
           <Badge tone={one.packet === "PUBLISH" ? "accent" : undefined}>{one.packet}</Badge>
+        ) : one.text.startsWith("refused: ") ? (
+          <Badge tone="bad">{words.entryRefused}</Badge>
         ) : (
           <span class="quiet">{words.entryNote}</span>
         ),

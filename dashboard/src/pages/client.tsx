@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import { Activity, CircleSlash, Inbox, Send, ShieldBan, Trash2, Unplug, Waypoints } from "lucide";
+import { Activity, CircleSlash, Cpu, Inbox, Send, ShieldBan, Trash2, Unplug, Waypoints } from "lucide";
 import { call } from "../api/call";
 import { may } from "../api/session";
 import type { Client as ClientOf, InFlightMessage, KeptSession, QueuedMessage } from "../api/types";
 import { useAsked, usePaged } from "../api/use";
-import { setQuery } from "../route";
+import { at, setQuery } from "../route";
 import { t } from "../text";
-import { bytes, duration, num } from "../text/format";
+import { bytes, duration, num, rate } from "../text/format";
 import {
   Ago,
   Button,
@@ -65,7 +65,14 @@ export default function Client({ clientId }: Record<string, string>) {
         ))
       }
       back={{ href: "/clients", text: words.back }}
-      actions={<Actions id={id} client={client} onDone={refresh} />}
+      actions={
+        <>
+          <Button icon={Cpu} href={at("/devices/:clientId", { clientId: id })}>
+            {t().devices.show}
+          </Button>
+          <Actions id={id} client={client} onDone={refresh} />
+        </>
+      }
     >
       {asked.failure && !gone && <Problem of={asked.failure} onRetry={asked.refresh} />}
       {!client && !asked.failure && <Loading />}
@@ -223,6 +230,10 @@ function Connection({ of }: { of: ClientOf }) {
             ),
           ],
           of.connected && [words.keepAlive, of.keepAliveSeconds > 0 ? duration(of.keepAliveSeconds) : words.noKeepAlive],
+          of.connected && [
+            words.publishes,
+            `${rate(of.messagesPerSecond)}${common.perSecond} (${bytes(of.bytesPerSecond)}${common.perSecond})`,
+          ],
           !!of.node && [words.onNode, <Name of={of.node} />],
         ]}
       />

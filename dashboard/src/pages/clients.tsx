@@ -8,7 +8,7 @@ import type { Client } from "../api/types";
 import { usePaged } from "../api/use";
 import { at, go, query, setQuery } from "../route";
 import { t } from "../text";
-import { duration, num } from "../text/format";
+import { bytes, duration, num, rate } from "../text/format";
 import {
   A,
   Ago,
@@ -38,10 +38,11 @@ export default function Clients() {
   const username = query("username");
   const address = query("address");
   const state: StateOf = query("state") in STATES ? (query("state") as StateOf) : "all";
+  const sort = state === "away" ? "" : (["messages", "bytes"].find((one) => one === query("sort")) ?? "");
   const clients = usePaged(
     (page, signal) =>
-      call("GET /clients", { query: { ...page, filter, username, address, connected: STATES[state] }, signal }),
-    [filter, username, address, state],
+      call("GET /clients", { query: { ...page, filter, username, address, sort, connected: STATES[state] }, signal }),
+    [filter, username, address, state, sort],
     5_000,
   );
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
@@ -110,6 +111,7 @@ export default function Clients() {
       key: "state",
       title: words.connectedSince,
       width: "160px",
+      wide: sort !== "",
       cell: (one) =>
         one.connected ? (
           <State tone="good">
@@ -121,7 +123,7 @@ export default function Clients() {
           </State>
         ),
     },
-    { key: "username", title: common.username, width: "152px", wide: true, cell: (one) => <Name of={one.username} /> },
+    { key: "username", title: common.username, width: "120px", wide: true, cell: (one) => <Name of={one.username} /> },
     { key: "address", title: common.address, width: "158px", wide: true, cell: (one) => <Name of={one.address} /> },
     { key: "protocol", title: words.protocol, width: "112px", wide: true, cell: (one) => protocolOf(one) },
     { key: "listener", title: words.listener, width: "180px", wide: true, cell: (one) => <Name of={one.listener} /> },
@@ -132,6 +134,22 @@ export default function Clients() {
       end: true,
       wide: true,
       cell: (one) => (one.connected && one.keepAliveSeconds > 0 ? duration(one.keepAliveSeconds) : "–"),
+    },
+    {
+      key: "messages",
+      title: words.messageRate,
+      width: "80px",
+      end: true,
+      wide: sort !== "messages",
+      cell: (one) => (one.connected ? rate(one.messagesPerSecond) : "–"),
+    },
+    {
+      key: "bytes",
+      title: words.byteRate,
+      width: "96px",
+      end: true,
+      wide: sort !== "bytes",
+      cell: (one) => (one.connected ? bytes(one.bytesPerSecond) : "–"),
     },
     {
       key: "subscriptions",
@@ -172,14 +190,16 @@ export default function Clients() {
   const { shown, menu } = useColumns(
     "clients",
     operator ? columns : columns.filter((column) => column.key !== "actions"),
-    ["listener", "keepAlive", "protocol", "inFlight"],
-    ["choice", "clientId", "actions"],
+    ["listener", "keepAlive", "protocol", "inFlight", "bytes", "subscriptions"],
+    ["choice", "clientId", "actions", sort],
   );
   const figures = now.value?.gauges;
+  const connected = figures?.["clientsConnected"] ?? 0;
+  const kept = figures?.["sessionsKept"] ?? 0;
   return (
     <Page
       title={t().frame.pages.clients}
-      about={figures && words.about(num(figures["clientsConnected"] ?? 0), num(figures["sessionsKept"] ?? 0))}
+      about={figures && words.about(connected, num(connected), t().overview.clientsNote(kept, num(kept)))}
     >
       <Card flush>
         <div class="card-head">
@@ -199,6 +219,20 @@ export default function Clients() {
               options={(Object.keys(STATES) as StateOf[]).map((key) => [key, words.states[key]] as const)}
             />
           </div>
+          {state !== "away" && (
+            <div>
+              <Select
+                label={words.sort}
+                value={sort}
+                onChange={(value) => setQuery({ sort: value })}
+                options={[
+                  ["", words.byId],
+                  ["messages", words.byMessages],
+                  ["bytes", words.byBytes],
+                ]}
+              />
+            </div>
+          )}
           <div class="row row-end">
             {meant.length > 0 && (
               <>
@@ -224,6 +258,7 @@ export default function Clients() {
           href={hrefOf}
           empty={filter || username || address || state !== "all" ? <NobodyLike /> : <Nobody />}
         />
+        {sort && <div class="table-foot">{words.busiest}</div>}
       </Card>
     </Page>
   );

@@ -2,6 +2,7 @@ import "./drops.css";
 import { useState } from "preact/hooks";
 import { CircleCheck, Trash2 } from "lucide";
 import { call } from "../api/call";
+import { now } from "../api/live";
 import type { Drop, DropReason } from "../api/types";
 import { useAsked, usePaged } from "../api/use";
 import { at, query, setQuery } from "../route";
@@ -17,6 +18,7 @@ import {
   List,
   Loading,
   Name,
+  Notice,
   Page,
   Problem,
   SearchField,
@@ -31,6 +33,7 @@ export default function Drops() {
   const total = all.reduce((sum, one) => sum + one.count, 0);
   return (
     <Page title={t().frame.pages.drops} about={reasons.data && words.dropsAbout(num(total))}>
+      <Refused />
       {reasons.failure && <Problem of={reasons.failure} onRetry={reasons.refresh} />}
       {!reasons.data && !reasons.failure && <Loading />}
       {reasons.data && (
@@ -47,6 +50,16 @@ export default function Drops() {
         </>
       )}
     </Page>
+  );
+}
+
+/** Somebody who misses a message looks here first, also if it was never accepted. */
+function Refused() {
+  const count = now.value?.counters["messagesRefused"] ?? 0;
+  return count === 0 ? null : (
+    <Notice tone="warn" actions={<Button small href="/devices?only=refused">{t().common.details}</Button>}>
+      {t().messages.refusedToo(num(count))}
+    </Notice>
   );
 }
 

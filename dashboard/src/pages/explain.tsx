@@ -24,6 +24,7 @@ import {
   Page,
   Problem,
   SearchField,
+  Select,
   SelectField,
   Tabs,
   TextField,
@@ -316,13 +317,16 @@ function Connect() {
 
 // ---- messages of late
 
+const OUTCOMES = ["delivered", "queued", "no-subscriber", "denied", "dropped"] as const;
+
 function Messages() {
   const words = t().diagnostics;
   const clientId = query("clientId");
   const topic = query("topic");
+  const outcome = OUTCOMES.find((one) => one === query("outcome")) ?? "";
   const messages = usePaged(
-    (page, signal) => call("GET /explain/messages", { query: { ...page, clientId, topic }, signal }),
-    [clientId, topic],
+    (page, signal) => call("GET /explain/messages", { query: { ...page, clientId, topic, outcome }, signal }),
+    [clientId, topic, outcome],
     5_000,
   );
   const mosquitto = useMosquitto();
@@ -333,6 +337,14 @@ function Messages() {
       <div class="row">
         <SearchField label={words.publisher} value={clientId} onSearch={(next) => setQuery({ clientId: next })} />
         <SearchField label={t().common.filter} value={topic} onSearch={(next) => setQuery({ topic: next })} />
+        <div>
+          <Select
+            label={words.outcome}
+            value={outcome}
+            onChange={(next) => setQuery({ outcome: next })}
+            options={[["", words.anyOutcome], ...OUTCOMES.map((one) => [one, words.outcomes[one]] as const)]}
+          />
+        </div>
       </div>
       <Card flush>
         <List
@@ -370,7 +382,7 @@ function Messages() {
             { key: "size", title: t().common.size, width: "6.5rem", end: true, wide: true, cell: (one) => bytes(one.payloadBytes) },
           ]}
           empty={
-            <Empty icon={ListEnd} title={clientId || topic ? words.noMessagesLike : words.noMessages}>
+            <Empty icon={ListEnd} title={clientId || topic || outcome ? words.noMessagesLike : words.noMessages}>
               <p>{words.noMessagesText}</p>
               {typeof mosquitto === "string" && (
                 <Command line={`mosquitto_pub${mosquitto} -q 1 -t plant/boiler/temperature -m 21.5`} />

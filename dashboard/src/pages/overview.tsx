@@ -22,8 +22,10 @@ const CHARTED = [
   "messagesReceived",
   "messagesSent",
   "messagesDropped",
+  "messagesRefused",
   "clientsConnected",
   "connectsAccepted",
+  "connectsRefused",
   "heapUsedBytes",
   "heapLiveBytes",
   "directBytes",
@@ -63,7 +65,7 @@ function Now({ of }: { of: Figures }) {
   const sync = replication ?? of.gauges["storeSyncMillisP99"];
   const syncName = replication === undefined ? words.latency : t().nodes.replication;
   return (
-    <div class="stats">
+    <div class="stats stats-5">
       <Stat
         label={words.messagesIn}
         value={rate(of.rates["messagesReceived"] ?? 0)}
@@ -84,6 +86,18 @@ function Now({ of }: { of: Figures }) {
         unit={per}
         note={words.droppedNote(num(of.counters["messagesDropped"] ?? 0))}
         href="/drops"
+      />
+      <Stat
+        label={words.refusedMessages}
+        value={num(of.counters["messagesRefused"] ?? 0)}
+        note={words.sinceStartup}
+        href="/devices?only=refused"
+      />
+      <Stat
+        label={words.refusedLogins}
+        value={num(of.counters["connectsRefused"] ?? 0)}
+        note={words.sinceStartup}
+        href="/devices?only=refused"
       />
       <Stat
         label={words.clients}
@@ -177,6 +191,7 @@ function Charts() {
               line(words.messagesIn, "messagesReceived"),
               line(words.messagesOut, "messagesSent"),
               line(words.dropped, "messagesDropped"),
+              line(words.refused, "messagesRefused"),
             ]}
           />
         </Card>
@@ -186,7 +201,11 @@ function Charts() {
             times={times}
             onZoom={onZoom}
             format={compact}
-            lines={[line(words.clients, "clientsConnected"), line(words.newConnections, "connectsAccepted")]}
+            lines={[
+              line(words.clients, "clientsConnected"),
+              line(words.newConnections, "connectsAccepted"),
+              line(words.refusedConnections, "connectsRefused"),
+            ]}
           />
         </Card>
         <Card title={words.memory}>

@@ -1,6 +1,6 @@
 /** Clients, one client, and subscriptions. */
 export const clients = {
-  about: (connected: string, kept: string) => `${connected} connected, ${kept} stored sessions`,
+  about: (_count: number, shown: string, kept: string) => `${shown} connected, ${kept}`,
   search: "Client ID contains…",
   searchUser: "User name is…",
   searchAddress: "Address or range is…",
@@ -15,6 +15,15 @@ export const clients = {
   subscriptions: "Subscriptions",
   queued: "Queued",
   inFlight: "In flight",
+  messageRate: "Msg/s",
+  byteRate: "Bytes/s",
+  publishes: "Publishes",
+  sort: "Sort order",
+  byId: "By client ID",
+  byMessages: "Most messages first",
+  byBytes: "Most bytes first",
+  busiest: "This list shows only the connected clients that published the most in the last seconds.",
+  entryRefused: "Refused",
   columns: "Columns",
   choose: (id: string) => `Select ${id}`,
   chooseAll: "Select all connected clients in this list",

@@ -29,6 +29,7 @@ export const diagnostics = {
     dropped: "It was dropped.",
   },
   outcome: "Outcome",
+  anyOutcome: "All outcomes",
   outcomes: {
     delivered: "delivered",
     queued: "queued",

@@ -15,6 +15,7 @@ export const frame = {
   pages: {
     overview: "Overview",
     nodes: "Nodes",
+    devices: "Devices",
     clients: "Clients",
     subscriptions: "Subscriptions",
     topics: "Topics",

@@ -111,8 +111,9 @@ export const messages = {
   broker: "the broker",
   nobody: "no single client",
   searchClient: "Receiver or publisher is…",
+  refusedToo: (total: string) => `Messages refused since startup: ${total}. Those that access rules deny do not count as dropped.`,
   noDrops: "No messages were dropped",
-  noDropsText: "Every message has reached its subscribers since the node started.",
+  noDropsText: "Every accepted message has reached its subscribers since the node started.",
   noRecordsLike: "No matching records",
   noRecordsLikeText:
     "The records are only a sample, and the node forgets them when it stops. The counts above are complete.",

@@ -1,7 +1,7 @@
 import type { clients as English } from "../en/clients";
 
 export const clients: typeof English = {
-  about: (connected, kept) => `${connected} conectados, ${kept} sesiones conservadas`,
+  about: (count, shown, kept) => `${shown} ${count === 1 ? "conectado" : "conectados"}, ${kept}`,
   search: "El ID de cliente contiene…",
   searchUser: "El nombre de usuario es…",
   searchAddress: "La dirección o el rango es…",
@@ -16,6 +16,15 @@ export const clients: typeof English = {
   subscriptions: "Suscripciones",
   queued: "En espera",
   inFlight: "En curso",
+  messageRate: "Msj/s",
+  byteRate: "Bytes/s",
+  publishes: "Publica",
+  sort: "Orden",
+  byId: "Por ID de cliente",
+  byMessages: "Por mensajes publicados",
+  byBytes: "Por bytes publicados",
+  busiest: "Esta lista solo muestra los clientes conectados que más han publicado en los últimos segundos.",
+  entryRefused: "Rechazado",
   columns: "Columnas",
   choose: (id) => `Seleccionar ${id}`,
   chooseAll: "Seleccionar todos los clientes conectados de esta lista",

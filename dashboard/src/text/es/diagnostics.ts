@@ -33,6 +33,7 @@ export const diagnostics: typeof English = {
     dropped: "Se descartó.",
   },
   outcome: "Resultado",
+  anyOutcome: "Todos los resultados",
   outcomes: {
     delivered: "entregado",
     queued: "en cola",

@@ -16,6 +16,7 @@ export const frame: typeof English = {
   pages: {
     overview: "Resumen",
     nodes: "Nodos",
+    devices: "Dispositivos",
     clients: "Clientes",
     subscriptions: "Suscripciones",
     topics: "Topics",

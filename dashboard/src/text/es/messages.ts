@@ -117,8 +117,9 @@ export const messages: typeof English = {
   broker: "el broker",
   nobody: "ningún cliente concreto",
   searchClient: "El destinatario o el emisor es…",
+  refusedToo: (total) => `Mensajes rechazados desde el arranque: ${total}. Los que deniegan las reglas de acceso no se cuentan aquí.`,
   noDrops: "No se ha descartado ningún mensaje",
-  noDropsText: "Desde el arranque del nodo, todos los mensajes han llegado a sus suscriptores.",
+  noDropsText: "Desde el arranque del nodo, todos los mensajes aceptados han llegado a sus suscriptores.",
   noRecordsLike: "Ningún registro coincide",
   noRecordsLikeText:
     "Los registros son solo una muestra y el nodo los olvida cuando se detiene. Los recuentos de arriba están completos.",

@@ -1,7 +1,7 @@
 import type { clients as English } from "../en/clients";
 
 export const clients: typeof English = {
-  about: (connected, kept) => `${connected} connectés, ${kept} sessions conservées`,
+  about: (count, shown, kept) => `${shown} ${count <= 1 ? "connecté" : "connectés"}, ${kept}`,
   search: "L’ID client contient…",
   searchUser: "Le nom d’utilisateur est…",
   searchAddress: "L’adresse ou la plage est…",
@@ -16,6 +16,15 @@ export const clients: typeof English = {
   subscriptions: "Abonnements",
   queued: "En attente",
   inFlight: "En cours d’envoi",
+  messageRate: "Msg/s",
+  byteRate: "Octets/s",
+  publishes: "Publie",
+  sort: "Tri",
+  byId: "Par ID client",
+  byMessages: "Par messages publiés",
+  byBytes: "Par octets publiés",
+  busiest: "Cette liste ne montre que les clients connectés qui ont le plus publié ces dernières secondes.",
+  entryRefused: "Refusé",
   columns: "Colonnes",
   choose: (id) => `Sélectionner ${id}`,
   chooseAll: "Sélectionner tous les clients connectés de cette liste",

@@ -33,6 +33,7 @@ export const diagnostics: typeof English = {
     dropped: "Il a été perdu.",
   },
   outcome: "Résultat",
+  anyOutcome: "Tous les résultats",
   outcomes: {
     delivered: "distribué",
     queued: "en file",

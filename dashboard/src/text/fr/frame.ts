@@ -16,6 +16,7 @@ export const frame: typeof English = {
   pages: {
     overview: "Vue d’ensemble",
     nodes: "Nœuds",
+    devices: "Appareils",
     clients: "Clients",
     subscriptions: "Abonnements",
     topics: "Topics",

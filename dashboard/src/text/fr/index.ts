@@ -2,6 +2,7 @@ import type { Text } from "..";
 import { access } from "./access";
 import { clients } from "./clients";
 import { common } from "./common";
+import { devices } from "./devices";
 import { diagnostics } from "./diagnostics";
 import { frame } from "./frame";
 import { messages } from "./messages";
@@ -12,4 +13,4 @@ import { telemetry } from "./telemetry";
 import { topics } from "./topics";
 import { websocket } from "./websocket";
 
-export const fr: Text = { access, clients, common, diagnostics, frame, messages, nodes, overview, system, telemetry, topics, websocket };
+export const fr: Text = { access, clients, common, devices, diagnostics, frame, messages, nodes, overview, system, telemetry, topics, websocket };

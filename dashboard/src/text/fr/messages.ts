@@ -114,8 +114,9 @@ export const messages: typeof English = {
   broker: "le broker",
   nobody: "aucun client précis",
   searchClient: "Le destinataire ou l’émetteur est…",
+  refusedToo: (total) => `Messages refusés depuis le démarrage : ${total}. Ceux que les règles d’accès interdisent ne sont pas comptés ici.`,
   noDrops: "Aucun message n’a été perdu",
-  noDropsText: "Depuis le démarrage du nœud, chaque message a atteint ses abonnés.",
+  noDropsText: "Depuis le démarrage du nœud, chaque message accepté a atteint ses abonnés.",
   noRecordsLike: "Aucun relevé trouvé",
   noRecordsLikeText:
     "Les relevés ne sont qu’un échantillon, et le nœud les oublie à son arrêt. Les totaux ci-dessus sont complets.",

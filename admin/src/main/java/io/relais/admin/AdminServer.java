@@ -110,6 +110,7 @@ public final class AdminServer implements AutoCloseable {
     new NodeCalls(members, settings.listeners()).addTo(operations);
     new ClusterCalls(broker.store(), audit).addTo(operations);
     new ClientCalls(broker, audit).addTo(operations);
+    new DeviceCalls(broker, audit, questions).addTo(operations);
     new MessageCalls(broker, audit, audience).addTo(operations);
     new AccessCalls(accounts, tokens, new Scopes(operations.all()), authorization, audit)
         .addTo(operations);

@@ -178,6 +178,22 @@ final class Call {
         name, "is '%s', but must be a number from %d to %d".formatted(text, least, most));
   }
 
+  /// A constant, written in lower case with hyphens; null: the parameter is missing.
+  <E extends Enum<E>> @Nullable E choice(String name, Class<E> type) {
+    String text = query.get(name);
+    if (text == null) {
+      return null;
+    }
+    List<E> all = List.of(type.getEnumConstants());
+    List<String> words =
+        all.stream().map(one -> one.name().toLowerCase(Locale.ROOT).replace('_', '-')).toList();
+    if (!words.contains(text)) {
+      throw Failure.invalid(
+          name, "is '%s', but must be one of %s".formatted(text, String.join(", ", words)));
+    }
+    return all.get(words.indexOf(text));
+  }
+
   boolean flag(String name) {
     String text = query.get(name);
     if (text == null || text.equals("false")) {

@@ -22,6 +22,8 @@ record Caller(
   /// The start of a key's name. It cannot appear in the name of an account.
   static final String KEY = "key ";
 
+  private static final String PAYLOADS = "subscribe:read";
+
   Caller {
     scopes = scopes == null ? null : Set.copyOf(scopes);
   }
@@ -40,12 +42,16 @@ record Caller(
     return scopes == null || scopes.contains(scope);
   }
 
+  boolean maySeePayloads() {
+    return role.includes(Role.OPERATOR) && hasScope(PAYLOADS);
+  }
+
   /// Checks the permission to read payloads, which is the same as for subscribing.
   ///
   /// @param bytes how many bytes of each payload the caller wants
   void needsForPayloads(int bytes) {
     if (bytes > 0) {
-      needs(Role.OPERATOR, "subscribe:read");
+      needs(Role.OPERATOR, PAYLOADS);
     }
   }
 

@@ -40,6 +40,11 @@ final class ClientCalls {
   private static final ListOrder<Subscription> SUBSCRIPTIONS =
       ListOrder.ascending(one -> one.clientId() + SEPARATOR + one.filter());
 
+  private enum Sort {
+    MESSAGES,
+    BYTES
+  }
+
   private final Administration broker;
   private final Audit audit;
 
@@ -59,8 +64,12 @@ final class ClientCalls {
         .query("username", String.class, "Only clients that are connected as this user")
         .query(
             "address", String.class, "Only clients that are connected from this address or range")
+        .query(
+            "sort",
+            String.class,
+            "messages or bytes: one page of the connected clients that publish the most")
         .givesPageOf(Client.class)
-        .of(Place.paged(Client.class, CLIENTS))
+        .of(new Place.Everywhere<Items<Client>>(Place.itemsOf(Client.class), ClientCalls::merge))
         .by(this::clients);
     operations
         .get("/api/v1/clients/{clientId}", Role.VIEWER, "Show a client")
@@ -102,10 +111,39 @@ final class ClientCalls {
     AddressRange address = check.range("address", call.query("address"));
     check.throwIfAny();
     var query = new ClientQuery(connected, call.query("username"), address);
+    Sort sort = call.choice("sort", Sort.class);
+    if (sort != null) {
+      check
+          .require(
+              call.cursor() == null, "cursor", "cannot be used with sort; raise the limit instead")
+          .throwIfAny();
+      List<ClientState> found =
+          Answers.await(broker.clients().busiest(query, wanted, sort == Sort.BYTES, call.limit()));
+      return new Items<>(busiest(found.stream().map(this::told).toList(), sort, call), null);
+    }
     Page<ClientState> page =
         Answers.await(broker.clients().page(query, wanted, call.cursor(), call.limit()));
     List<Client> items = page.items().stream().map(this::told).toList();
     return new Items<>(items, Call.cursor(page.next()));
+  }
+
+  private static Items<Client> merge(Gathered<Items<Client>> pages, Call call) {
+    Sort sort = call.choice("sort", Sort.class);
+    if (sort == null) {
+      return CLIENTS.merge(pages.answers(), call.limit(), pages.missing());
+    }
+    List<Client> all = CLIENTS.merge(pages.answers(), Integer.MAX_VALUE, null).items();
+    return new Items<>(busiest(all, sort, call), null, pages.missing());
+  }
+
+  private static List<Client> busiest(List<Client> all, Sort sort, Call call) {
+    Comparator<Client> byRate =
+        Comparator.comparingDouble(
+            sort == Sort.BYTES ? Client::bytesPerSecond : Client::messagesPerSecond);
+    return all.stream()
+        .sorted(byRate.reversed().thenComparing(Client::clientId))
+        .limit(call.limit())
+        .toList();
   }
 
   /// With `?node=`, this leaves out the clients of other nodes. Offline clients belong to all
@@ -148,7 +186,9 @@ final class ClientCalls {
         state.inFlightMessages(),
         state.listener(),
         state.connectedAtMillis() == 0 ? null : Instant.ofEpochMilli(state.connectedAtMillis()),
-        state.persistent());
+        state.persistent(),
+        Math.rint(state.messagesPerSecond() * 10) / 10,
+        Math.rint(state.bytesPerSecond() * 10) / 10);
   }
 
   private static @Nullable String address(@Nullable SocketAddress address) {

@@ -27,6 +27,10 @@ final class PastMessageCalls {
         .get("/api/v1/explain/messages", Role.OPERATOR, "List recent messages, newest first")
         .query("clientId", String.class, "Only messages from this publisher")
         .query("topic", String.class, "Only messages on topics that match this filter")
+        .query(
+            "outcome",
+            String.class,
+            "Only messages with this outcome: delivered, queued, no-subscriber, denied or dropped")
         .givesPageOf(PastMessage.class)
         .of(Place.paged(PastMessage.class, ListOrder.descending(PastMessage::id)))
         .by(this::list);
@@ -47,12 +51,14 @@ final class PastMessageCalls {
         .none("topic", filter == null ? null : Topics.problemWithFilter(filter))
         .throwIfAny();
     String cursor = call.cursor();
+    MessageTrace.Ending outcome = call.choice("outcome", MessageTrace.Ending.class);
     List<MessageTrace> found =
         Answers.await(
             history.traces(
                 trace ->
                     (clientId == null || clientId.equals(trace.clientId()))
                         && (filter == null || Topics.matches(filter, trace.topic()))
+                        && (outcome == null || outcome == trace.ending())
                         && (cursor == null || id(trace).compareTo(cursor) < 0),
                 call.limit() + 1));
     return Pages.first(found, call, this::id, trace -> told(trace, false));

@@ -72,7 +72,7 @@ sealed interface Place {
         });
   }
 
-  private static JavaType itemsOf(Class<?> type) {
+  static JavaType itemsOf(Class<?> type) {
     return Json.MAPPER.getTypeFactory().constructParametricType(Items.class, type);
   }
 }

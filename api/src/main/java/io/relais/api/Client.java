@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param protocol `3.1`, `3.1.1` or `5.0`
 /// @param sessionExpirySeconds null: never
 /// @param queuedMessages that wait, without those in flight
+/// @param messagesPerSecond that it published in the last five to ten seconds, refused ones too
+/// @param bytesPerSecond of their payloads
 public record Client(
     String clientId,
     @Nullable String username,
@@ -24,4 +26,6 @@ public record Client(
     int inFlightMessages,
     @Nullable String listener,
     @Nullable Instant connectedAt,
-    boolean persistent) {}
+    boolean persistent,
+    double messagesPerSecond,
+    double bytesPerSecond) {}

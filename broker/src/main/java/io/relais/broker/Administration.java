@@ -36,6 +36,7 @@ public final class Administration {
   private final Store store;
   private final Desk desk;
   private final Clients clients;
+  private final Devices devices;
   private final Subscriptions subscriptions;
   private final Messages messages;
   private final History history;
@@ -52,6 +53,7 @@ public final class Administration {
     store = services.store();
     desk = new Desk(services);
     clients = new Clients(services, desk);
+    devices = new Devices(desk);
     subscriptions = new Subscriptions(services, desk, clients);
     messages = new Messages(services, desk);
     history = new History(services, desk);
@@ -71,6 +73,10 @@ public final class Administration {
 
   public Clients clients() {
     return clients;
+  }
+
+  public Devices devices() {
+    return devices;
   }
 
   public Subscriptions subscriptions() {

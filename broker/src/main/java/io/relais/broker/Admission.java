@@ -4,6 +4,7 @@ import io.relais.broker.access.Ban;
 import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
+import io.relais.broker.access.Rules;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.listener.TlsSettings;
@@ -11,6 +12,7 @@ import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ReasonCode;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,7 +94,6 @@ final class Admission {
   /// @param why for the log. The client only learns that its login was refused
   void refuseLogin(ReasonCode reason, String why) {
     LOG.debug("{} is refused: {}", connection, why);
-    trace().note("refused: " + why);
     loop.counters().increment(Counter.ofRefusedLogin(reason));
     life().refuseLogin(reason, why);
   }
@@ -265,10 +266,18 @@ final class Admission {
       ifAllowed.run();
     } else if (life().isOpening()) {
       loop.counters().increment(Counter.DENIED_CONNECTS);
-      life().refuse(ReasonCode.NOT_AUTHORIZED, MAY_NOT_CONNECT);
+      life().refuseByRule(MAY_NOT_CONNECT, decidingRule());
     } else {
       life().disconnect(ReasonCode.NOT_AUTHORIZED, MAY_NOT_CONNECT);
     }
+  }
+
+  private String decidingRule() {
+    Client who = Objects.requireNonNull(client);
+    Rules rules = services.policy().rules(who);
+    return rules == null
+        ? PublishTracing.OTHER_POLICY
+        : PublishTracing.decided(rules, rules.onConnect(who), who);
   }
 
   /// Adds the groups of a user that the store knows. This must happen on the loop: if the groups

@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.device.Traffic;
 import io.relais.broker.view.ClientQuery;
 import io.relais.broker.view.ClientState;
 import io.relais.broker.view.InFlight;
@@ -51,6 +52,35 @@ public final class Clients {
         .thenApply(states -> new Page<>(states.stream().filter(query::matches).toList(), next));
   }
 
+  /// The connected clients that publish the most, in no order. The caller's thread chooses them, so
+  /// that no loop has to look at all of its clients.
+  ///
+  /// @param byBytes whether bytes count, or messages
+  public CompletableFuture<List<ClientState>> busiest(
+      ClientQuery query, Predicate<String> wanted, boolean byBytes, int limit) {
+    record Rated(String id, double rate) {}
+    var most =
+        new PriorityQueue<Rated>(
+            Comparator.comparingDouble(Rated::rate)
+                .thenComparing(Rated::id, Comparator.reverseOrder()));
+    long now = services.store().logTimeMillis();
+    for (String id : services.directory().clientIds()) {
+      Session session = services.directory().get(id);
+      if (session != null && wanted.test(id) && matches(query, session)) {
+        Traffic traffic = session.inbound().traffic();
+        double rate =
+            traffic == null
+                ? 0
+                : byBytes ? traffic.bytesPerSecond(now) : traffic.messagesPerSecond(now);
+        most.add(new Rated(id, rate));
+        if (most.size() > limit) {
+          most.poll();
+        }
+      }
+    }
+    return states(most.stream().map(Rated::id).toList());
+  }
+
   private static boolean matches(ClientQuery query, @Nullable Session session) {
     return session == null
         ? query.matches(false, null, null)
@@ -70,7 +100,7 @@ public final class Clients {
     return ids(id -> true, after, most);
   }
 
-  List<String> ids(Predicate<String> wanted, @Nullable String after, int most) {
+  public List<String> ids(Predicate<String> wanted, @Nullable String after, int most) {
     var first = new PriorityQueue<String>(Comparator.reverseOrder());
     Set<String> kept = services.store().clientIds();
     gather(first, kept, wanted, after, most);
@@ -142,6 +172,8 @@ public final class Clients {
         session.expirySeconds(),
         session.subscriptions().size(),
         session.queuedMessages(),
+        0,
+        0,
         0);
   }
 

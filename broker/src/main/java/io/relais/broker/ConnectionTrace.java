@@ -89,6 +89,17 @@ final class ConnectionTrace {
     }
   }
 
+  boolean isWatched() {
+    return probe != null;
+  }
+
+  void refusedMessage(String topic, String why) {
+    TimelineEntry entry = loop.timeline().refusedMessage(id(), username(), written(), topic, why);
+    if (probe != null) {
+      probe.tell(entry);
+    }
+  }
+
   /// Releases what belongs to CONNECT, because a running login check may still refer to this
   /// connection.
   void close() {

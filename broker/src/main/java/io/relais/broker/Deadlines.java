@@ -55,6 +55,11 @@ final class Deadlines implements Wheel.Timed {
     return openedMillis;
   }
 
+  /// When the client last showed that it is alive.
+  long seenMillis() {
+    return connection.reader().isHandling() ? loop.nowMillis() : lastSignMillis;
+  }
+
   int keepAliveSeconds() {
     return keepAliveSeconds;
   }

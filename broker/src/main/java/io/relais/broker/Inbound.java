@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.PublishAcks.Owed;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
+import io.relais.broker.device.Traffic;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Properties;
@@ -43,6 +44,7 @@ final class Inbound {
   private @Nullable Route allowed; // by the policy, with this QoS and flag
   private int allowedQos;
   private boolean allowedRetain;
+  private @Nullable Traffic traffic;
 
   Inbound(
       Session session,
@@ -82,6 +84,11 @@ final class Inbound {
     topics.onRewrites();
   }
 
+  /// Null until the client publishes. Any thread.
+  @Nullable Traffic traffic() {
+    return traffic;
+  }
+
   /// Whether the client is waiting for acknowledgements.
   boolean owesAcks() {
     return !acks.isEmpty();
@@ -105,6 +112,10 @@ final class Inbound {
     int payloadBytes = view.end() - view.payloadStart();
     loop.counters().increment(Counter.PUBLISH_RECEIVED);
     loop.counters().add(Counter.PUBLISH_BYTES_RECEIVED, payloadBytes);
+    if (traffic == null) {
+      traffic = new Traffic();
+    }
+    traffic.onMessage(loop.nowMillis(), payloadBytes);
     if (payloadBytes > connection.payloadBytesMax()) {
       throw new MalformedPacket(
           ReasonCode.PACKET_TOO_LARGE,
@@ -122,6 +133,7 @@ final class Inbound {
     checkQos(qos);
     String notRewritten = topics.refusal();
     if (notRewritten != null) {
+      noteRefusal(route.topic(), ReasonCode.TOPIC_NAME_INVALID, notRewritten);
       refuse(qos, packetId, ReasonCode.TOPIC_NAME_INVALID, notRewritten);
       return;
     }
@@ -219,6 +231,7 @@ final class Inbound {
       case ALLOW -> publish(delivery, route, packetId);
       case DENY -> {
         PublishTracing.denied(services, session, delivery, route, packetId);
+        noteRefusal(route.topic(), ReasonCode.NOT_AUTHORIZED, null);
         String why = "not authorized to publish to this topic";
         refuse(delivery.qos(), packetId, ReasonCode.NOT_AUTHORIZED, why);
       }
@@ -231,6 +244,24 @@ final class Inbound {
     acks.refuse(qos, packetId, reason, why);
   }
 
+  /// Shows a refused message to operators: each one while somebody watches, otherwise a sample.
+  ///
+  /// @param why null: the access rules denied the message in the loop's [Delivery]
+  private void noteRefusal(String topic, ReasonCode reason, @Nullable String why) {
+    boolean isSample =
+        loop.devices().wantsRefusedMessage() && traffic != null && traffic.takeRefusal();
+    if (!isSample && !connection.trace().isWatched()) {
+      return;
+    }
+    String detail = why != null ? why : PublishTracing.why(services, session, loop.delivery());
+    connection.trace().refusedMessage(topic, detail);
+    if (isSample) {
+      loop.devices()
+          .onRefusedMessage(
+              session.client(), loop.nowMillis(), topic, ClientEvents.word(reason), detail);
+    }
+  }
+
   // ---- sending
 
   private void publish(Delivery delivery, Route route, int packetId) {
@@ -241,12 +272,29 @@ final class Inbound {
     }
     delivery.follow(PublishTracing.begin(services, session, delivery, route, packetId));
     if (route.refusal() != null) {
+      noteRefusal(route.topic(), route.refusal().reason(), route.refusal().why());
       refuse(delivery.qos(), packetId, route.refusal().reason(), route.refusal().why());
-    } else if (route.delayed() != null) {
+      return;
+    }
+    if (traffic != null && traffic.isSample() && loop.devices().wantsValue()) {
+      remember(delivery);
+    }
+    if (route.delayed() != null) {
       delay(delivery, route, route.delayed(), packetId);
     } else {
       send(delivery, route, packetId);
     }
+  }
+
+  private void remember(Delivery message) {
+    loop.devices()
+        .onValue(
+            session.client(),
+            loop.nowMillis(),
+            message.topic(),
+            message.payloadArray(),
+            message.payloadStart(),
+            message.payloadBytes());
   }
 
   private void onCrossed(Message waited, Route route) {
@@ -418,6 +466,7 @@ final class Inbound {
     }
     loop.counters().increment(Counter.PUBLISH_REFUSED);
     loop.dropped(refused.cause(), null, message, owed.qos());
+    noteRefusal(message.topic(), refused.reason(), refused.why());
     if (owed.qos() > 0 && !v5) {
       connection.closeRefused(refused.reason(), refused.why());
     } else if (owed.qos() > 0) {

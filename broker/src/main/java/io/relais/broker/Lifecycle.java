@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.netty.channel.Channel;
 import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
+import io.relais.broker.trace.Timeline;
 import io.relais.cluster.ClusterControl;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
@@ -115,6 +116,14 @@ final class Lifecycle {
         Properties.builder());
   }
 
+  /// The access rules do not let the client connect.
+  ///
+  /// @param rule which one decided. The client does not learn that
+  void refuseByRule(String why, String rule) {
+    logRefusal(ReasonCode.NOT_AUTHORIZED, why + ": " + rule);
+    sendRefusal(ReasonCode.NOT_AUTHORIZED, why, Properties.builder());
+  }
+
   /// The first bytes are not a CONNECT, so the client could not read an answer.
   void closeStranger() {
     logRefusal(ReasonCode.MALFORMED_PACKET, "it did not send an MQTT CONNECT");
@@ -122,6 +131,11 @@ final class Lifecycle {
   }
 
   private void logRefusal(ReasonCode reason, @Nullable String why) {
+    if (opening != null) {
+      String word = ClientEvents.word(reason);
+      connection.trace().note(Timeline.REFUSED + (why == null ? word : why));
+      loop.devices().onRefusedLogin(opening.asking(), services.store().logTimeMillis(), word, why);
+    }
     Client client = connection.admission().client();
     services
         .refusals()
@@ -315,7 +329,9 @@ final class Lifecycle {
     }
     if (wasOpen && session != null) {
       services.connectionLog().disconnected(session.client(), reason);
-      connection.trace().note("ended: " + ClientEvents.word(reason));
+      String word = ClientEvents.word(reason);
+      connection.trace().note("ended: " + word);
+      session.onLeft(word);
       services.events().disconnected(loop, session.client(), reason);
     }
     connection.claim().end(parting, newExpirySeconds);

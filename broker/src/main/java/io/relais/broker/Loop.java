@@ -8,6 +8,7 @@ import io.relais.broker.access.HeldMemory;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.Drops;
+import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.trace.MessageTraces;
 import io.relais.broker.trace.Timeline;
 import io.relais.broker.trace.TraceLimits;
@@ -82,6 +83,7 @@ final class Loop {
   private final SlowSubscribers slow = new SlowSubscribers();
   private final Timeline timeline;
   private final MessageTraces traces;
+  private final DeviceMemory devices;
   private final Runnable turn = this::turn;
   private final Distributor distributor;
   private @Nullable DropReason lastDrop;
@@ -118,6 +120,7 @@ final class Loop {
     this.distributor = new Distributor(this);
     this.nowMillis = store.logTimeMillis();
     long heap = Runtime.getRuntime().maxMemory();
+    this.devices = new DeviceMemory(heap, loops);
     this.strangers = held(heap / 8 / loops, STRANGERS_BYTES_MIN);
     this.unfinished = held(heap / 8 / loops, UNFINISHED_BYTES_MIN);
     this.longNames = new ByteBudget(Math.max(heap / 16 / loops, LONG_NAMES_BYTES_MIN));
@@ -240,6 +243,10 @@ final class Loop {
   /// Recent messages, and what happened to them.
   MessageTraces traces() {
     return traces;
+  }
+
+  DeviceMemory devices() {
+    return devices;
   }
 
   /// The message that the loop is handling.
@@ -438,6 +445,7 @@ final class Loop {
     ticks++;
     if (ticks % (1_000 / TICK_MILLIS) == 0) {
       unfinished.look();
+      devices.onSecond();
       long silentMillis = store.silentMillis();
       if (silentMillis >= Connection.CONNECT_STORE_MILLIS) {
         List.copyOf(connections).forEach(connection -> connection.onSilentStore(silentMillis));

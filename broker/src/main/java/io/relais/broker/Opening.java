@@ -65,6 +65,11 @@ final class Opening {
         peer.mayBeAnonymous());
   }
 
+  /// The same for this CONNECT. Its client ID may be empty.
+  Client asking() {
+    return client(connect, connect.clientId(), peer);
+  }
+
   // ---- limits
 
   void begin() {

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: none. Runs on the loop that handles the message.
 final class PublishTracing {
+  static final String OTHER_POLICY = "a policy beside the rules decides";
+
   private PublishTracing() {}
 
   /// Starts a trace for a message that the client may publish.
@@ -33,7 +35,7 @@ final class PublishTracing {
     }
     MessageTrace trace = begin(session.loop(), message, route, packetId);
     trace.by(session.client());
-    trace.add("authorization", "allowed", why(services, session, trace));
+    trace.add("authorization", "allowed", why(services, session, message));
     if (route.refusal() != null) {
       trace.refused("topic", MessageTrace.Ending.DENIED, route.refusal().why());
     } else if (route.delayed() != null) {
@@ -115,21 +117,26 @@ final class PublishTracing {
     if (traces.wantsRefused(route.watches())) {
       MessageTrace trace = traces.refused(publish(message, packetId), route.watches());
       trace.by(session.client());
-      trace.refused("authorization", MessageTrace.Ending.DENIED, why(services, session, trace));
+      trace.refused("authorization", MessageTrace.Ending.DENIED, why(services, session, message));
     }
   }
 
   /// The reason for the decision.
-  private static String why(Services services, Session session, MessageTrace trace) {
+  static String why(Services services, Session session, Delivery message) {
     Client client = session.client();
     Rules rules = services.policy().rules(client);
     if (rules == null) {
       return session.policy().isOpen()
           ? "there are no rules, so everybody may publish"
-          : "a policy beside the rules decides";
+          : OTHER_POLICY;
     }
+    return decided(
+        rules, rules.onPublish(client, message.topic(), message.qos(), message.retain()), client);
+  }
+
+  /// Names the rule that decided.
+  static String decided(Rules rules, Rules.Decision decision, Client client) {
     List<Rule> all = rules.rules();
-    Rules.Decision decision = rules.onPublish(client, trace.topic(), trace.qos(), trace.retain());
     if (decision.index() < 0) {
       return decision.allowed()
           ? "there are no rules%s, so everybody may publish"
@@ -137,14 +144,14 @@ final class PublishTracing {
           : "none of the %d rules matches, so this is denied".formatted(all.size());
     }
     Rule rule = all.get(decision.index());
-    return "rule %d of %d decides%s: %s %s '%s'"
+    return "rule %d of %d decides%s: %s %s%s"
         .formatted(
             decision.index() + 1,
             all.size(),
             client.grant().rules() == null ? "" : " (from the login of the client)",
             rule.effect().name().toLowerCase(Locale.ROOT),
             rule.action().name().toLowerCase(Locale.ROOT),
-            rule.filter());
+            rule.action() == Rule.Action.CONNECT ? "" : " '" + rule.filter() + "'");
   }
 
   /// Records that a shared group has no member for the message.

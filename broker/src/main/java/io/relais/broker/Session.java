@@ -3,6 +3,9 @@ package io.relais.broker;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
+import io.relais.broker.device.DeviceFacts;
+import io.relais.broker.device.Traffic;
+import io.relais.broker.trace.Timeline;
 import io.relais.broker.view.ClientState;
 import io.relais.protocol.Packet;
 import io.relais.protocol.SubscriptionFilter;
@@ -37,6 +40,7 @@ final class Session {
   private final String clientId;
   private final boolean persistent;
   private final boolean bridge;
+  private final boolean unnamed; // the broker chose the client ID
   private final long expirySeconds;
   private final Inbound inbound;
   private final Outbound outbound;
@@ -74,6 +78,7 @@ final class Session {
     this.clientId = client.clientId();
     this.persistent = persistent;
     this.bridge = connect.bridge();
+    this.unnamed = connect.clientId().isEmpty();
     this.expirySeconds = expirySeconds;
     this.inbound = new Inbound(this, services, connection, out, connect.version());
     this.outbound = new Outbound(this, services, out, connect.version(), connect.properties());
@@ -170,6 +175,7 @@ final class Session {
 
   /// The details that operators can see.
   ClientState state() {
+    Traffic traffic = inbound.traffic();
     return new ClientState(
         clientId,
         client.username(),
@@ -183,7 +189,31 @@ final class Session {
         expirySeconds,
         subscriptions.count(),
         outbound.waitingMessages(),
-        outbound.inFlightMessages());
+        outbound.inFlightMessages(),
+        traffic == null ? 0 : traffic.messagesPerSecond(loop.nowMillis()),
+        traffic == null ? 0 : traffic.bytesPerSecond(loop.nowMillis()));
+  }
+
+  /// Its connection, for the list of devices.
+  DeviceFacts.Visit visit(long endMillis, @Nullable String reason) {
+    String name = client.username();
+    return new DeviceFacts.Visit(
+        loop.node(),
+        Client.written(address),
+        name == null ? null : Timeline.shortened(name),
+        connection.deadlines().openedMillis(),
+        connection.deadlines().seenMillis(),
+        endMillis,
+        reason);
+  }
+
+  /// Remembers why the client left, unless its ID will never be used again.
+  void onLeft(String reason) {
+    if (unnamed && !persistent) {
+      loop.devices().forget(clientId);
+    } else {
+      loop.devices().onLeft(client, visit(services.store().logTimeMillis(), reason));
+    }
   }
 
   // ---- start and end

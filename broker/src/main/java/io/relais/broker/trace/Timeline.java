@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the loop. Limits: the number of entries in [TraceLimits], each with up to
 /// [#TEXT_CHARS_MAX] characters of text, names of up to [#NAME_CHARS_MAX], and no payload.
 public final class Timeline {
+  /// How a note about a refused login or message begins.
+  public static final String REFUSED = "refused: ";
+
   static final int TEXT_CHARS_MAX = 1_000;
   static final int NAME_CHARS_MAX = 256;
 
@@ -151,6 +154,30 @@ public final class Timeline {
     if (on) {
       control.add(entry.shortened());
     }
+    return entry;
+  }
+
+  /// Records a refused message. There can be many, so they stay out of the ring of important
+  /// packets.
+  public TimelineEntry refusedMessage(
+      String clientId, @Nullable String username, String address, String topic, String why) {
+    String text =
+        PacketText.cut(REFUSED + "PUBLISH to '" + shortened(topic) + "': " + why, TEXT_CHARS_MAX);
+    var entry =
+        new TimelineEntry(
+            micros(),
+            loop,
+            clientId,
+            username,
+            address,
+            Direction.NOTE,
+            null,
+            0,
+            0,
+            topic,
+            text,
+            null);
+    watched(entry);
     return entry;
   }
 

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param persistent whether the session outlives the connection
 /// @param sessionExpirySeconds [io.relais.storage.Command#NEVER]: never
 /// @param queuedMessages waiting to be sent, without those in flight
+/// @param messagesPerSecond that it has published recently
+/// @param bytesPerSecond of their payloads
 public record ClientState(
     String clientId,
     @Nullable String username,
@@ -25,7 +27,9 @@ public record ClientState(
     long sessionExpirySeconds,
     int subscriptions,
     long queuedMessages,
-    int inFlightMessages) {
+    int inFlightMessages,
+    double messagesPerSecond,
+    double bytesPerSecond) {
 
   public boolean isConnected() {
     return node != null;
@@ -45,6 +49,8 @@ public record ClientState(
         sessionExpirySeconds,
         subscriptions,
         queued,
-        inFlightMessages);
+        inFlightMessages,
+        messagesPerSecond,
+        bytesPerSecond);
   }
 }

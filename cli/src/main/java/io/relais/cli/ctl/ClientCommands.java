@@ -51,6 +51,12 @@ final class ClientCommands {
             "Only clients that are connected from this address, or a range like 10.0.0.0/8.")
     @Nullable String address;
 
+    @Option(
+        names = "--sort",
+        paramLabel = "messages|bytes",
+        description = "List the connected clients that publish the most per second first.")
+    @Nullable String sort;
+
     @Mixin Limit limit = new Limit();
 
     @Override
@@ -60,6 +66,18 @@ final class ClientCommands {
       query.put("connected", connected);
       query.put("username", username);
       query.put("address", address);
+      if (sort != null) {
+        query.put("sort", sort);
+        return options.list(
+            "/api/v1/clients",
+            query,
+            limit.most,
+            "clientId",
+            "username",
+            "address",
+            "messagesPerSecond",
+            "bytesPerSecond");
+      }
       return options.list(
           "/api/v1/clients",
           query,

@@ -154,6 +154,11 @@ final class ExplainCommands {
                 description = "Only messages on topics that match this filter.")
             @Nullable String topic,
         @Option(
+                names = "--outcome",
+                paramLabel = "OUTCOME",
+                description = "Only delivered, queued, no-subscriber, denied or dropped messages.")
+            @Nullable String outcome,
+        @Option(
                 names = {"-n", "--limit"},
                 paramLabel = "N",
                 defaultValue = "100",
@@ -163,6 +168,7 @@ final class ExplainCommands {
       Map<String, @Nullable Object> query = new HashMap<>();
       query.put("clientId", client);
       query.put("topic", topic);
+      query.put("outcome", outcome);
       return asked.list(
           "/api/v1/explain/messages",
           query,

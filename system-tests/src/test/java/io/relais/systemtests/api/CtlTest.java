@@ -83,6 +83,8 @@ class CtlTest {
 
     assertThat(ctl(admin, "clients").done().out()).contains("client id").contains("press/7");
     assertThat(Json.MAPPER.readTree(ctl(admin, "clients", "--json").done().out())).hasSize(1);
+    assertThat(ctl(admin, "devices", "show", "press/7").done().out())
+        .contains("Connections:", "127.0.0.1:");
     ctl(admin, "users", "add", "ann").done();
     Path rules = Files.writeString(folder.resolve("rules.json"), "[{\"effect\": \"allow\"}]");
     Ran invalid = ctl(admin, "rules", "set", rules.toString());

@@ -181,13 +181,16 @@ class MessagesApiTest {
     assertThat(kept.get("topic").stringValue()).isEqualTo("s/old");
     assertThat(kept.get("retain").booleanValue()).isTrue();
 
-    MqttSocket publisher = clients.connected(MQTT_5);
+    assertThat(kept.get("clientId").isNull()).isTrue();
+    MqttSocket publisher = clients.open(MQTT_5);
+    publisher.connect("press-7");
     publisher.publish("other", "no", 1);
     publisher.publish("s/new", "yes", 2);
 
     JsonNode live = next(events);
     assertThat(live.get("topic").stringValue()).isEqualTo("s/new");
     assertThat(live.get("payload").stringValue()).isEqualTo("yes");
+    assertThat(live.get("clientId").stringValue()).isEqualTo("press-7");
     assertThat(live.get("qos").intValue()).isEqualTo(1);
     assertThat(live.get("retain").booleanValue()).isFalse();
     client.close();

@@ -51,6 +51,8 @@ class OpenApiTest {
           "delete /api/v1/session",
           "get /api/v1/nodes",
           "get /api/v1/clients",
+          "get /api/v1/devices",
+          "get /api/v1/devices/{clientId}",
           "get /api/v1/clients/{clientId}",
           "delete /api/v1/clients/{clientId}",
           "get /api/v1/subscriptions",

@@ -45,6 +45,9 @@ class RightsTest {
       DELETE clients/{clientId} | operator | clients:write
       DELETE clients/{clientId}/subscriptions | operator | clients:write
       GET clients/{clientId}/queue | operator | clients:read
+      GET devices | viewer | devices:read
+      GET devices/{clientId} | viewer | devices:read
+      DELETE devices/{clientId} | operator | devices:write
       GET subscriptions | viewer | subscriptions:read
       POST publish | operator | publish:write
       GET subscribe | operator | subscribe:read

@@ -274,6 +274,38 @@ class OneApiTest {
   }
 
   @Test
+  void a_device_that_moves_is_one_entry_and_two_with_one_id_are_flagged() {
+    connect(second, "roaming").publish("roaming/a", "on n2", 1);
+    connect(third, "roaming").publish("roaming/b", "on n3", 1);
+
+    soon(() -> assertThat(column("devices?filter=roaming", "node")).containsExactly("n3"));
+    assertThat(get("devices/roaming").findValuesAsString("payload"))
+        .containsExactlyInAnyOrder("on n2", "on n3");
+    assertThat(column("devices?filter=roaming&only=duplicate", "state")).isEmpty();
+
+    List.of(second, third, second).forEach(node -> connect(node, "roaming"));
+    soon(
+        () ->
+            assertThat(column("devices?filter=roaming&only=duplicate", "state"))
+                .containsExactly("connected"));
+    api.delete("/api/v1/devices/roaming").is(204);
+    assertThat(get("devices/roaming").get("connections")).hasSize(1);
+  }
+
+  @Test
+  void the_busiest_client_of_all_nodes_comes_first() {
+    connect(second, "rated-a");
+    MqttSocket busy = connect(third, "rated-b");
+
+    soon(
+        () -> {
+          busy.publish("rated", "x", 1);
+          assertThat(column("clients?filter=rated&sort=messages&limit=1", "clientId"))
+              .containsExactly("rated-b");
+        });
+  }
+
+  @Test
   void every_node_reloads_its_configuration() {
     post("configuration/reload", "").is(200);
 

@@ -32,6 +32,8 @@ class EveryPageTest {
       List.of(
           "/",
           "/nodes",
+          "/devices",
+          "/devices/boiler-1",
           "/clients",
           "/clients/boiler-1",
           "/clients/boiler-1?tab=queue",

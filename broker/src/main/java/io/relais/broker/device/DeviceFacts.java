@@ -1,0 +1,145 @@
+package io.relais.broker.device;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Some of what is known about a client ID. Each loop of each node may know a part, and [#with]
+/// joins the parts. Immutable. All times are log time.
+///
+/// @param visits its latest connections: the open one first, then by their end
+/// @param values the latest sampled message of each topic, newest first
+/// @param refusedLogin the latest one. Anybody can cause it, so it says nothing about the rest
+/// @param refusedMessage the latest sampled one
+public record DeviceFacts(
+    String clientId,
+    List<Visit> visits,
+    List<Value> values,
+    @Nullable Refusal refusedLogin,
+    @Nullable Refusal refusedMessage) {
+  public static final int VALUES_MAX = 32;
+  static final int VISITS_MAX = 6;
+
+  /// A single device also takes over its own session, if it returns before its old connection has
+  /// timed out. But it rarely does that so often.
+  private static final int DUPLICATE_TAKEOVERS = 4;
+
+  private static final long DUPLICATE_MILLIS = 120_000;
+
+  /// For this record, its lists, and its place in a table.
+  private static final int OVERHEAD_BYTES = 512;
+
+  private static final int OBJECT_BYTES = 48;
+
+  /// A connection that was accepted.
+  ///
+  /// @param seenMillis when its last packet arrived
+  /// @param endMillis [#OPEN] while it lasts
+  /// @param reason why it ended, as in events; null while it lasts
+  public record Visit(
+      String node,
+      String address,
+      @Nullable String username,
+      long beginMillis,
+      long seenMillis,
+      long endMillis,
+      @Nullable String reason) {
+    public static final long OPEN = Long.MAX_VALUE;
+  }
+
+  /// @param payload its beginning. Do not change it
+  /// @param payloadBytes its full size
+  public record Value(String topic, long millis, byte[] payload, int payloadBytes) {}
+
+  /// @param topic null for a login
+  public record Refusal(
+      long millis,
+      String address,
+      @Nullable String topic,
+      String reason,
+      @Nullable String detail) {}
+
+  public DeviceFacts {
+    visits = List.copyOf(visits);
+    values = List.copyOf(values);
+  }
+
+  public static DeviceFacts of(String clientId, Visit... visits) {
+    return new DeviceFacts(clientId, List.of(visits), List.of(), null, null);
+  }
+
+  /// @param other wins where the times are equal
+  public DeviceFacts with(DeviceFacts other) {
+    return new DeviceFacts(
+        clientId,
+        newest(other.visits, visits, Visit::endMillis, visit -> visit, VISITS_MAX),
+        newest(other.values, values, Value::millis, Value::topic, VALUES_MAX),
+        newer(refusedLogin, other.refusedLogin),
+        newer(refusedMessage, other.refusedMessage));
+  }
+
+  private static <T> List<T> newest(
+      List<T> one, List<T> other, ToLongFunction<T> time, Function<T, Object> key, int most) {
+    if (one.isEmpty() || other.isEmpty()) {
+      return one.isEmpty() ? other : one;
+    }
+    List<T> all = new ArrayList<>(one);
+    all.addAll(other);
+    all.sort(Comparator.comparingLong(time).reversed());
+    var keys = new HashSet<Object>();
+    all.removeIf(item -> keys.size() == most || !keys.add(key.apply(item)));
+    return all;
+  }
+
+  private static @Nullable Refusal newer(@Nullable Refusal one, @Nullable Refusal other) {
+    return other == null || one != null && one.millis > other.millis ? one : other;
+  }
+
+  /// A copy with only the newest values.
+  public DeviceFacts withValues(int most) {
+    return new DeviceFacts(
+        clientId,
+        visits,
+        values.subList(0, Math.min(most, values.size())),
+        refusedLogin,
+        refusedMessage);
+  }
+
+  /// Whether two devices seem to use this ID, and disconnect each other.
+  public boolean looksDuplicate(long nowMillis) {
+    return recentTakeovers(nowMillis) >= DUPLICATE_TAKEOVERS;
+  }
+
+  public long recentTakeovers(long nowMillis) {
+    return visits.stream()
+        .filter(visit -> "session-taken-over".equals(visit.reason))
+        .filter(visit -> nowMillis - visit.endMillis < DUPLICATE_MILLIS)
+        .count();
+  }
+
+  /// An estimate of its memory.
+  long bytes() {
+    long bytes = OVERHEAD_BYTES + bytes(clientId) + bytes(refusedLogin) + bytes(refusedMessage);
+    for (Visit visit : visits) {
+      bytes += OBJECT_BYTES + bytes(visit.address) + bytes(visit.username) + bytes(visit.reason);
+    }
+    for (Value value : values) {
+      bytes += OBJECT_BYTES + bytes(value.topic) + value.payload.length;
+    }
+    return bytes;
+  }
+
+  private static long bytes(@Nullable Refusal of) {
+    return of == null
+        ? 0
+        : OBJECT_BYTES + bytes(of.address) + bytes(of.topic) + bytes(of.reason) + bytes(of.detail);
+  }
+
+  private static long bytes(@Nullable String text) {
+    return text == null ? 0 : OBJECT_BYTES + 2L * text.length();
+  }
+}

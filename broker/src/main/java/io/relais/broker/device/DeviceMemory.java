@@ -1,0 +1,131 @@
+package io.relais.broker.device;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.trace.Timeline;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What a loop remembers about client IDs: ended connections, refusals, and a sample of messages.
+///
+/// Its tables do not share their memory. So refused clients cannot push out accepted ones,
+/// anonymous clients cannot push out users, and messages cannot push out devices that have left.
+///
+/// Owner: the loop. Limits: the bytes of each table, and the samples in each second.
+public final class DeviceMemory {
+  /// Stands for all refused clients that left the choice of their ID to the broker.
+  private static final String UNNAMED = "(no client ID)";
+
+  static final int PAYLOAD_BYTES_MAX = 512;
+  static final int VALUES_EACH_SECOND = 250;
+  private static final int REFUSALS_EACH_SECOND = 50;
+  private static final long TABLE_BYTES_OF_NODE_MAX = 8 << 20;
+
+  private final FairTable refusedLogins;
+  private final FairTable userVisits;
+  private final FairTable userMessages;
+  private final FairTable anonymousVisits;
+  private final FairTable anonymousMessages;
+  private final List<FairTable> tables;
+  private int valuesLeft = VALUES_EACH_SECOND;
+  private int refusalsLeft = REFUSALS_EACH_SECOND;
+
+  public DeviceMemory(long heapBytes, int loops) {
+    long bytes = Math.min(heapBytes / 160, TABLE_BYTES_OF_NODE_MAX) / loops;
+    refusedLogins = new FairTable(bytes);
+    userVisits = new FairTable(bytes);
+    userMessages = new FairTable(bytes);
+    anonymousVisits = new FairTable(bytes);
+    anonymousMessages = new FairTable(bytes);
+    tables = List.of(refusedLogins, userVisits, userMessages, anonymousVisits, anonymousMessages);
+  }
+
+  public void onSecond() {
+    valuesLeft = VALUES_EACH_SECOND;
+    refusalsLeft = REFUSALS_EACH_SECOND;
+  }
+
+  /// Keeps no user name, because it may be a token or a password in the wrong field.
+  public void onRefusedLogin(Client asking, long nowMillis, String reason, @Nullable String why) {
+    String id = asking.clientId().isEmpty() ? UNNAMED : Timeline.shortened(asking.clientId());
+    refusedLogins.add(
+        asking.network(),
+        new DeviceFacts(
+            id, List.of(), List.of(), refusal(asking, nowMillis, null, reason, why), null));
+  }
+
+  public boolean wantsValue() {
+    return valuesLeft > 0;
+  }
+
+  /// @param array contains the payload
+  public void onValue(
+      Client client, long nowMillis, String topic, byte[] array, int start, int length) {
+    valuesLeft--;
+    int kept = Math.min(length, PAYLOAD_BYTES_MAX);
+    while (kept < length && kept > PAYLOAD_BYTES_MAX - 3 && (array[start + kept] & 0xC0) == 0x80) {
+      kept--; // text that ends in the middle of a character would look like binary data
+    }
+    var value =
+        new DeviceFacts.Value(
+            Timeline.shortened(topic),
+            nowMillis,
+            Arrays.copyOfRange(array, start, start + kept),
+            length);
+    addMessage(client, List.of(value), null);
+  }
+
+  public boolean wantsRefusedMessage() {
+    return refusalsLeft > 0;
+  }
+
+  public void onRefusedMessage(
+      Client client, long nowMillis, String topic, String reason, String why) {
+    refusalsLeft--;
+    addMessage(
+        client, List.of(), refusal(client, nowMillis, Timeline.shortened(topic), reason, why));
+  }
+
+  private void addMessage(
+      Client client, List<DeviceFacts.Value> values, DeviceFacts.@Nullable Refusal refusal) {
+    FairTable table = client.username() == null ? anonymousMessages : userMessages;
+    table.add(
+        client.network(), new DeviceFacts(client.clientId(), List.of(), values, null, refusal));
+  }
+
+  private static DeviceFacts.Refusal refusal(
+      Client client, long nowMillis, @Nullable String topic, String reason, @Nullable String why) {
+    return new DeviceFacts.Refusal(
+        nowMillis,
+        Client.written(client.address()),
+        topic,
+        reason,
+        why == null ? null : Timeline.shortened(why));
+  }
+
+  public void onLeft(Client client, DeviceFacts.Visit visit) {
+    FairTable table = client.username() == null ? anonymousVisits : userVisits;
+    table.add(client.network(), DeviceFacts.of(client.clientId(), visit));
+  }
+
+  public void forget(String clientId) {
+    tables.forEach(table -> table.remove(clientId));
+  }
+
+  /// There can be several parts for each client ID.
+  public List<DeviceFacts> of(List<String> clientIds) {
+    return tables.stream()
+        .flatMap(table -> clientIds.stream().map(table::get))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /// The same for all client IDs.
+  public List<DeviceFacts> all() {
+    List<DeviceFacts> all = new ArrayList<>();
+    tables.forEach(table -> table.copyTo(all));
+    return all;
+  }
+}

@@ -1,0 +1,95 @@
+package io.relais.broker.device;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Facts by client ID. When it is full, the address that uses the most memory loses the entry that
+/// has not changed for the longest time. So somebody who invents IDs pushes out their own.
+///
+/// Owner: a loop. Limits: a number of bytes.
+final class FairTable {
+  /// The entries that one address has created, oldest first.
+  private static final class Share {
+    final String network;
+    LinkedHashMap<String, DeviceFacts> entries = new LinkedHashMap<>(2);
+    int peak; // of its entries
+    long bytes;
+    long lastChange;
+
+    Share(String network) {
+      this.network = network;
+    }
+
+    /// A hash map keeps its largest array, which nobody would pay for.
+    void shrink() {
+      peak = Math.max(peak, entries.size());
+      if (entries.size() < peak / 4) {
+        entries = new LinkedHashMap<>(entries);
+        peak = entries.size();
+      }
+    }
+  }
+
+  private final long bytesMax;
+  private final Map<String, Share> byClientId = new HashMap<>();
+  private final Map<String, Share> byNetwork = new HashMap<>();
+  private final TreeSet<Share> largestFirst =
+      new TreeSet<>(
+          Comparator.<Share>comparingLong(share -> -share.bytes)
+              .thenComparingLong(share -> share.lastChange));
+  private long bytes;
+  private long changes;
+
+  FairTable(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /// Adds facts to those that it has. An entry stays with the address that created it.
+  void add(String network, DeviceFacts more) {
+    String id = more.clientId();
+    Share share =
+        byClientId.computeIfAbsent(id, _ -> byNetwork.computeIfAbsent(network, Share::new));
+    DeviceFacts before = share.entries.get(id);
+    DeviceFacts after = before == null ? more : before.with(more);
+    share.entries.putLast(id, after);
+    charge(share, after.bytes() - (before == null ? 0 : before.bytes()));
+    while (bytes > bytesMax) {
+      remove(largestFirst.first().entries.sequencedKeySet().getFirst());
+    }
+  }
+
+  void remove(String clientId) {
+    Share share = byClientId.remove(clientId);
+    if (share != null) {
+      charge(share, -Objects.requireNonNull(share.entries.remove(clientId)).bytes());
+    }
+  }
+
+  private void charge(Share share, long more) {
+    largestFirst.remove(share);
+    bytes += more;
+    share.bytes += more;
+    share.lastChange = ++changes;
+    if (share.entries.isEmpty()) {
+      byNetwork.remove(share.network);
+    } else {
+      share.shrink();
+      largestFirst.add(share);
+    }
+  }
+
+  @Nullable DeviceFacts get(String clientId) {
+    Share share = byClientId.get(clientId);
+    return share == null ? null : share.entries.get(clientId);
+  }
+
+  void copyTo(List<DeviceFacts> all) {
+    largestFirst.forEach(share -> all.addAll(share.entries.values()));
+  }
+}

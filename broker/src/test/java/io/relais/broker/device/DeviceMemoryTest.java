@@ -1,0 +1,90 @@
+package io.relais.broker.device;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.broker.access.Client;
+import io.relais.protocol.ProtocolVersion;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DeviceMemoryTest {
+  private static final long TABLE_BYTES = 64 << 10;
+
+  private final DeviceMemory memory = new DeviceMemory(160 * TABLE_BYTES, 1);
+
+  @Test
+  void refused_and_anonymous_clients_from_many_addresses_do_not_push_out_a_user() {
+    memory.onLeft(client("boiler", "ann", 1), visit(1, "connection-lost"));
+
+    for (int i = 0; i < 20_000; i++) {
+      Client stranger = client("x" + i, null, i);
+      memory.onRefusedLogin(stranger, 2, "banned", "y".repeat(i % 1_000));
+      memory.onLeft(stranger, visit(2, "connection-lost"));
+    }
+
+    assertThat(memory.of(List.of("boiler"))).hasSize(1);
+    assertThat(memory.all().stream().mapToLong(DeviceFacts::bytes).sum())
+        .isBetween(TABLE_BYTES, 2 * TABLE_BYTES + 1_000);
+  }
+
+  @Test
+  void an_address_that_invents_ids_pushes_out_only_its_own() {
+    memory.onRefusedLogin(client("early", null, 1), 1, "banned", null);
+
+    memory.onRefusedLogin(client("early", null, 2), 2, "banned", null);
+    for (int i = 0; i < 20_000; i++) {
+      memory.onRefusedLogin(client("x" + i, null, 2), 2, "banned", null);
+    }
+    memory.onRefusedLogin(client("late", null, 3), 3, "banned", null);
+
+    assertThat(memory.all())
+        .extracting(DeviceFacts::clientId)
+        .contains("early", "late", "x19999")
+        .doesNotContain("x0");
+  }
+
+  @Test
+  void only_the_newest_topics_and_whole_characters_are_kept() {
+    byte[] payload = "€".repeat(1_000).getBytes(UTF_8);
+
+    for (int i = 0; i < DeviceMemory.VALUES_EACH_SECOND; i++) {
+      memory.onValue(client("c", null, 1), i, "t/" + i, payload, 0, payload.length);
+    }
+
+    List<DeviceFacts.Value> values = memory.all().getFirst().values();
+    assertThat(values).hasSize(DeviceFacts.VALUES_MAX);
+    assertThat(values.getFirst().topic()).isEqualTo("t/249");
+    assertThat(new String(values.getFirst().payload(), UTF_8)).isEqualTo("€".repeat(170));
+    assertThat(memory.wantsValue()).isFalse();
+    memory.onSecond();
+    assertThat(memory.wantsValue()).isTrue();
+  }
+
+  @Test
+  void an_id_is_a_duplicate_only_while_takeovers_are_frequent() {
+    DeviceFacts three = DeviceFacts.of("c", takeover(3_000), takeover(2_000), takeover(1_000));
+    DeviceFacts four = three.with(DeviceFacts.of("c", takeover(4_000)));
+
+    assertThat(
+            three.with(DeviceFacts.of("c", visit(4_000, "connection-lost"))).looksDuplicate(5_000))
+        .isFalse();
+    assertThat(four.looksDuplicate(5_000)).isTrue();
+    assertThat(four.looksDuplicate(121_000)).isFalse();
+  }
+
+  private static DeviceFacts.Visit takeover(long millis) {
+    return visit(millis, "session-taken-over");
+  }
+
+  private static DeviceFacts.Visit visit(long millis, String reason) {
+    return new DeviceFacts.Visit("n1", "10.0.0.1:1", null, 0, millis, millis, reason);
+  }
+
+  private static Client client(String id, @Nullable String username, int host) {
+    var address = new InetSocketAddress("10.0." + host / 256 + "." + host % 256, 1);
+    return new Client(id, username, ProtocolVersion.MQTT_5, address, null, "tcp", true);
+  }
+}

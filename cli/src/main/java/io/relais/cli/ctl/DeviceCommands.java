@@ -1,0 +1,134 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.ApiClient;
+import io.relais.api.Json;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `relais ctl devices`.
+@Command(
+    name = "devices",
+    mixinStandardHelpOptions = true,
+    description = "Lists client IDs that are connected, have left or were refused.")
+final class DeviceCommands implements Callable<Integer> {
+  private static final String ONE = "/api/v1/devices/{}";
+
+  @Mixin ApiOptions options = new ApiOptions();
+
+  @Option(
+      names = {"-f", "--filter"},
+      paramLabel = "TEXT",
+      description = "Only devices whose ID contains this text.")
+  @Nullable String filter;
+
+  @Option(
+      names = "--only",
+      paramLabel = "KIND",
+      description = "Only connected, offline, refused or duplicate devices.")
+  @Nullable String only;
+
+  @Mixin Limit limit = new Limit();
+
+  @Override
+  public Integer call() throws IOException {
+    Map<String, @Nullable Object> query = new HashMap<>();
+    query.put("filter", filter);
+    query.put("only", only);
+    return options.list(
+        "/api/v1/devices",
+        query,
+        limit.most,
+        "clientId",
+        "state",
+        "lastSeen",
+        "address",
+        "duplicate",
+        "reason");
+  }
+
+  @Command(
+      name = "show",
+      mixinStandardHelpOptions = true,
+      description = "Shows the connections, refusals and last values of a device.")
+  int show(
+      @Mixin ApiOptions asked,
+      @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId)
+      throws IOException {
+    return asked.run(
+        api -> {
+          ObjectNode device =
+              api.call("GET", ApiClient.path(ONE, Map.of(), clientId), null, ObjectNode.class);
+          if (asked.json) {
+            asked.print(device);
+            return;
+          }
+          asked.print(device.deepCopy().retain("clientId", "state", "lastSeen", "duplicate"));
+          section(
+              asked,
+              "Last refused login",
+              device.path("refusedLogin"),
+              "time",
+              "address",
+              "reason",
+              "detail");
+          section(
+              asked,
+              "Last refused message",
+              device.path("refusedMessage"),
+              "time",
+              "topic",
+              "reason",
+              "detail");
+          section(
+              asked,
+              "Connections",
+              device.path("connections"),
+              "connectedAt",
+              "endedAt",
+              "node",
+              "address",
+              "username",
+              "reason");
+          section(
+              asked,
+              "Last values",
+              device.path("values"),
+              "time",
+              "topic",
+              "payloadBytes",
+              "encoding",
+              "payload");
+        });
+  }
+
+  private static void section(ApiOptions asked, String title, JsonNode rows, String... columns) {
+    if (!rows.isEmpty()) {
+      asked.say("\n" + title + ":");
+      asked.print(rows.isArray() ? rows : Json.MAPPER.createArrayNode().add(rows), columns);
+    }
+  }
+
+  @Command(
+      name = "forget",
+      mixinStandardHelpOptions = true,
+      description = "Forgets the past of a device. Its connection and its session stay.")
+  int forget(
+      @Mixin ApiOptions asked,
+      @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId)
+      throws IOException {
+    return asked.run(
+        api -> {
+          api.call("DELETE", ApiClient.path(ONE, Map.of(), clientId), null);
+          asked.say("forgotten");
+        });
+  }
+}

@@ -1,0 +1,61 @@
+package io.relais.systemtests.dashboard;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
+import static io.relais.systemtests.api.Api.json;
+
+import com.microsoft.playwright.Locator;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.Clients;
+import io.relais.testkit.MqttSocket;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// From a number on the overview to the device that caused it.
+@ExtendWith(Chromium.class)
+class DevicesPageTest {
+  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
+  private final Clients clients = relais.clients();
+  private final Api api = Api.ready(relais);
+
+  @Test
+  void refusals_and_duplicate_ids_lead_to_their_devices() {
+    api.put(
+            "/api/v1/authorization/rules",
+            json(
+                "[{'effect': 'deny', 'action': 'publish', 'filter': 'secret/#'},"
+                    + " {'effect': 'allow', 'action': 'all', 'filter': '#'}]"))
+        .is(204);
+    MqttSocket spy = connect("spy").publish("secret/a", "x", 1).publish("heat", "21.5 C", 1);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator main = visitor.page().locator("main");
+      Locator count = main.locator(".stat:has-text('Refused messages') .stat-value");
+
+      assertThat(count).hasText("1");
+      count.click();
+      main.getByText("spy").click();
+      assertThat(main).containsText("deny publish 'secret/#'");
+      assertThat(main).containsText("21.5 C");
+
+      main.getByText("Timeline").click();
+      assertThat(main.locator(".badge-bad")).hasCount(1);
+      spy.publish("secret/b", "x", 1).publish("secret/c", "x", 1);
+      assertThat(main.locator(".badge-bad")).hasCount(3);
+
+      for (int i = 0; i < 5; i++) {
+        connect("twin");
+      }
+      visitor.turn("/devices?only=duplicate");
+      main.getByText("twin").click();
+      assertThat(main).containsText("Two devices probably use this client ID");
+    }
+  }
+
+  private MqttSocket connect(String id) {
+    MqttSocket client = clients.open(MQTT_3_1_1);
+    client.connect(id);
+    return client;
+  }
+}
