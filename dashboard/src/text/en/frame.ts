@@ -76,7 +76,7 @@ export const frame = {
   signInOver: "Your session has expired. Sign in to continue where you were.",
   signInFirst: "This is a new node. Sign in as admin with the password public, then choose your own password.",
   signInElsewhere:
-    "First sign-in? Open this page on the machine that runs the node, or use the password that the node printed when it started.",
+    "First sign-in? Open this page on the machine that runs the node, or use the password that the node or the manager has shown you.",
   newPasswordTitle: "Choose a password",
   newPasswordAbout: "This account still has the default password. Choose your own, with at least 8 characters.",
   newPassword: "New password",

@@ -78,7 +78,7 @@ export const frame: typeof English = {
   signInFirst:
     "Este nodo es nuevo. Inicie sesión como admin con la contraseña public y luego elija su propia contraseña.",
   signInElsewhere:
-    "¿Es la primera vez? Abra esta página en el equipo donde se ejecuta el nodo, o use la contraseña que el nodo mostró al arrancar.",
+    "¿Es la primera vez? Abra esta página en el equipo donde se ejecuta el nodo, o use la contraseña que le mostró el nodo o el gestor.",
   newPasswordTitle: "Elija una contraseña",
   newPasswordAbout:
     "Esta cuenta todavía tiene la contraseña predeterminada. Elija la suya, con 8 caracteres como mínimo.",

@@ -78,7 +78,7 @@ export const frame: typeof English = {
   signInFirst:
     "Ce nœud est nouveau. Connectez-vous en tant que admin avec le mot de passe public, puis choisissez votre propre mot de passe.",
   signInElsewhere:
-    "Première connexion ? Ouvrez cette page sur la machine du nœud, ou utilisez le mot de passe que le nœud a affiché au démarrage.",
+    "Première connexion ? Ouvrez cette page sur la machine du nœud, ou utilisez le mot de passe que le nœud ou le gestionnaire a affiché.",
   newPasswordTitle: "Choisissez un mot de passe",
   newPasswordAbout: "Ce compte a encore le mot de passe par défaut. Choisissez le vôtre, avec au moins 8 caractères.",
   newPassword: "Nouveau mot de passe",

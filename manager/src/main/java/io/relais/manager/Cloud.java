@@ -250,6 +250,7 @@ final class Cloud {
                                 ? "It copies the data from the others."
                                 : "The data of the old one is lost, unless you have a backup.")));
     if (names.stream().anyMatch(name -> !had(name))) {
+      lines.add("Then the manager installs the broker on the new machines.");
       lines.add("Your cloud charges for machines until you remove them or destroy the group.");
     }
     if (steps.isDry) {
@@ -310,20 +311,7 @@ final class Cloud {
     if (!Files.exists(file)) {
       PrivateFile.replace(file, Script.of(Map.of(), "scaleway/main.tf"));
     }
-    Map<String, String> given = System.getenv();
-    String configuration =
-        given.getOrDefault(
-            "SCW_CONFIG_PATH",
-            given.getOrDefault("XDG_CONFIG_HOME", given.get("HOME") + "/.config")
-                + "/scw/config.yaml");
-    if (given.getOrDefault("SCW_SECRET_KEY", "").isEmpty()
-        && !Files.exists(Path.of(configuration))) {
-      throw new IOException(
-          """
-          There are no credentials for Scaleway.
-          Create an API key at https://console.scaleway.com/iam/api-keys
-          Then run `scw init`, or set SCW_ACCESS_KEY, SCW_SECRET_KEY and SCW_DEFAULT_PROJECT_ID before you start the manager.""");
-    }
+    Scaleway.requireCredentials();
     return requireNonNull(file.getParent());
   }
 

@@ -223,4 +223,23 @@ public record Group(
         settings,
         all);
   }
+
+  Group withVariables(ObjectNode changed) {
+    ObjectNode all =
+        terraform == null || terraform.variables() == null
+            ? changed.objectNode()
+            : terraform.variables().deepCopy();
+    return new Group(
+        provider,
+        new Terraform(terraform == null ? null : terraform.module(), all.setAll(changed)),
+        software,
+        image,
+        packageId,
+        dockerVersion,
+        sshOptions,
+        listen,
+        jvmOptions,
+        settings,
+        instances);
+  }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// What a user can do with one group. A change edits the group's file, looks at the hosts, and does
 /// what is missing. So running it again continues after a failure.
@@ -113,6 +114,12 @@ public final class ManagedGroup implements AutoCloseable {
     save(new NewInstances(files, steps.dialog).addTo(group(), count, hosts));
   }
 
+  /// Sets variables of Terraform in the file. The others stay.
+  public void setVariables(ObjectNode variables) throws IOException {
+    lock();
+    save(group().withVariables(variables));
+  }
+
   // ---- changes
 
   /// Brings the hosts to what the group's file says.
@@ -176,7 +183,7 @@ public final class ManagedGroup implements AutoCloseable {
     }
     save(cloud.apply());
     if (options.isDry && left.size() < group().instances().size()) {
-      steps.dialog.tell("Then the manager installs the broker on the new machines.");
+
       return false;
     }
     disconnect(); // a new machine can have the address of the old one
@@ -462,7 +469,9 @@ public final class ManagedGroup implements AutoCloseable {
         if (!one.health().equals(Installation.SILENT)) {
           return one.dashboard().resolve("/");
         }
-        problems.add(one.name() + ": the broker does not answer; see `relais manager status`");
+        problems.add(
+            one.name()
+                + ": the broker does not answer; if it is stopped, run `relais manager start`");
       } catch (IOException e) {
         problems.add(one.name() + ": " + e.getMessage());
       }

@@ -169,8 +169,14 @@ final class SshHost implements Host {
       return "%s does not accept your SSH key. Check the user name, and load the key with ssh-add.\nOr name it in the group's file: ssh-options: [-i, /path/to/key]\nIf the host lacks the key, run: ssh-copy-id %s"
           .formatted(destination, destination);
     }
+    int key = options.indexOf("-i");
     return "cannot reach %s (%s). Check that the machine is running, and that `ssh %s` works"
-        .formatted(destination, last, destination);
+        .formatted(
+            destination,
+            last,
+            key < 0
+                ? destination
+                : Programs.quoted(List.of("-i", options.get(key + 1), destination)));
   }
 
   private static Optional<String> find(String pattern, String text) {

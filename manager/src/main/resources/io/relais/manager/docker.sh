@@ -48,6 +48,7 @@ share() { chgrp "$user" "$@" && chmod g+rX "$@"; }
 unregister() {
   [ "$(docker_state)" != stopped ] || fail "Docker is not running, so the container cannot be removed; start Docker first"
   ! has_container || docker rm --volumes relais
+  ! grep -qs '^# relais manager' /usr/local/bin/relais || rm /usr/local/bin/relais
 }
 
 packages() { ! has_docker || docker images "$images" --format '{{.Tag}}'; }
@@ -102,6 +103,12 @@ start() {
   docker run --detach --name relais --restart always --network host $confined --volume "$data:$data" \
     --log-driver local --stop-timeout 60 --env-file "$base/current/environment" \
     "$images:$(cat "$base/current/package")" start -c "$base/current/relais.yaml"
+  [ -e /usr/local/bin/relais ] || install -m 755 /dev/stdin /usr/local/bin/relais <<'END'
+#!/bin/sh
+# relais manager wrote this. It runs a command in the container.
+[ -t 0 ] && [ -t 1 ] && terminal=--tty || terminal=
+exec docker exec -i $terminal -e RELAIS_PASSWORD -e RELAIS_NEW_PASSWORD -e RELAIS_KEY relais relais "$@"
+END
 }
 
 stop() { ! has_container || docker stop relais; }

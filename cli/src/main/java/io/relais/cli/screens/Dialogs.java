@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Choose, confirm, ask and follow. All have one layout: a title, text that scrolls, choices or a
@@ -60,6 +62,19 @@ final class Dialogs {
     return text.in(language).formatted(arguments);
   }
 
+  /// Names entries of the menus where a message names commands.
+  String withEntries(String message) {
+    return Pattern.compile("`relais manager (install|apply|start|remove|destroy|logs)`")
+        .matcher(message)
+        .replaceAll(
+            found ->
+                "'"
+                    + say(
+                        Text.valueOf(
+                            found.group(1).replace("apply", "install").toUpperCase(Locale.ROOT)))
+                    + "'");
+  }
+
   List<Row> rows(Text text, Object... arguments) {
     return Row.of(say(text, arguments), Style.PLAIN);
   }
@@ -87,7 +102,7 @@ final class Dialogs {
       try {
         action.run();
       } catch (IOException | WrongInput e) {
-        choose(title, Row.of(Progress.message(e), Style.BAD), List.of(Text.BACK));
+        choose(title, Row.of(withEntries(Progress.message(e)), Style.BAD), List.of(Text.BACK));
       }
     } catch (Back _) {
       // This is where the user wants to be.

@@ -7,11 +7,13 @@ import io.relais.cli.screens.Tty.Row;
 import io.relais.manager.Group;
 import io.relais.manager.GroupFiles;
 import io.relais.manager.Home;
+import io.relais.manager.Scaleway;
 import io.relais.manager.WrongInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +24,47 @@ record Form(Dialogs dialogs, String title) {
   private static final Map<Text, String> IMAGES =
       Map.of(Text.EMQX, "emqx/emqx:5.0.9", Text.MOSQUITTO, "eclipse-mosquitto:2");
 
+  private static final List<String> ZONES =
+      List.of(
+          "fr-par-1  Paris",
+          "fr-par-2  Paris",
+          "nl-ams-1  Amsterdam",
+          "nl-ams-2  Amsterdam",
+          "pl-waw-1  Warszawa",
+          "pl-waw-2  Warszawa");
+
   /// Either a number or hosts.
   record Machines(int count, List<String> hosts) {}
 
-  GroupFiles name(Home home) throws IOException {
+  /// The rest of the form, given one more answer.
+  interface Rest<T, R> {
+    R with(T answer) throws IOException;
+  }
+
+  interface Question<T> {
+    T ask() throws IOException;
+  }
+
+  /// Asks a question again if the user goes back from the next one.
+  private static <T, R> R step(Question<T> question, Rest<T, R> rest) throws IOException {
+    while (true) {
+      T answer = question.ask();
+      try {
+        return rest.with(answer);
+      } catch (Dialogs.Back _) {
+        // Ask again.
+      }
+    }
+  }
+
+  record Answers(GroupFiles files, Group group, Machines machines) {}
+
+  Answers all(Home home) throws IOException {
+    return step(
+        () -> name(home), files -> group(group -> new Answers(files, group, machines(group))));
+  }
+
+  private GroupFiles name(Home home) throws IOException {
     String proposal = "relais";
     for (int i = 2; new GroupFiles(home, proposal).exists(); i++) {
       proposal = "relais" + i;
@@ -42,24 +81,74 @@ record Form(Dialogs dialogs, String title) {
     }
   }
 
-  Group group() throws IOException {
-    return switch (choose(Text.ASK_WHERE, Text.LOCAL, Text.SCALEWAY, Text.SSH, Text.TERRAFORM)) {
-      case SCALEWAY -> {
-        ObjectNode variables =
-            Json.MAPPER
-                .createObjectNode()
-                .put("zone", dialogs.ask(title, Text.ASK_ZONE, "fr-par-1", _ -> null))
-                .put("type", dialogs.ask(title, Text.ASK_TYPE, "PLAY2-PICO", _ -> null));
-        yield remote(Group.Provider.SCALEWAY, new Group.Terraform(null, variables), null);
-      }
-      case SSH -> remote(Group.Provider.SSH, null, dialogs.askPath(title, Text.ASK_KEY, false));
-      case TERRAFORM -> remote(Group.Provider.TERRAFORM, ownModule(), null);
-      default -> Group.local(List.of());
-    };
+  private Answers group(Rest<Group, Answers> rest) throws IOException {
+    return step(
+        () ->
+            choose(Text.ASK_WHERE, Text.LOCAL, Text.SCALEWAY, Text.SSH, Text.TERRAFORM, Text.BACK),
+        where ->
+            switch (where) {
+              case SCALEWAY -> scaleway(rest);
+              case SSH -> ssh(rest);
+              case TERRAFORM -> ownModule(rest);
+              default -> rest.with(Group.local(List.of()));
+            });
   }
 
-  private Group.Terraform ownModule() throws IOException {
-    String module = String.valueOf(dialogs.askPath(title, Text.ASK_MODULE, true));
+  private Answers scaleway(Rest<Group, Answers> rest) throws IOException {
+    Scaleway.requireCredentials();
+    return step(
+        this::zoneAndType,
+        variables ->
+            step(
+                () -> remote(Group.Provider.SCALEWAY, new Group.Terraform(null, variables), null),
+                rest));
+  }
+
+  private Answers ssh(Rest<Group, Answers> rest) throws IOException {
+    return step(
+        () -> Optional.ofNullable(dialogs.askPath(title, Text.ASK_KEY, false)),
+        key -> step(() -> remote(Group.Provider.SSH, null, key.orElse(null)), rest));
+  }
+
+  private Answers ownModule(Rest<Group, Answers> rest) throws IOException {
+    return step(
+        () -> String.valueOf(dialogs.askPath(title, Text.ASK_MODULE, true)),
+        module ->
+            step(
+                this::variables,
+                variables ->
+                    step(
+                        () ->
+                            remote(
+                                Group.Provider.TERRAFORM,
+                                new Group.Terraform(module, variables),
+                                null),
+                        rest)));
+  }
+
+  /// The variables that can still change.
+  ObjectNode changed(Group group) throws IOException {
+    if (group.provider() != Group.Provider.SCALEWAY) {
+      return variables();
+    }
+    return group.instances().stream().allMatch(one -> one.host() == null) ? zoneAndType() : type();
+  }
+
+  private ObjectNode zoneAndType() throws IOException {
+    List<Choice<String>> zones =
+        ZONES.stream().map(zone -> new Choice<>(new Row(zone), words(zone).getFirst())).toList();
+    return step(
+        () -> dialogs.choose(() -> new Page<>(title, dialogs.rows(Text.ASK_ZONE), false, zones)),
+        zone -> type().put("zone", zone));
+  }
+
+  private ObjectNode type() throws IOException {
+    return Json.MAPPER
+        .createObjectNode()
+        .put("type", dialogs.ask(title, Text.ASK_TYPE, "PLAY2-PICO", _ -> null));
+  }
+
+  private ObjectNode variables() throws IOException {
     String line =
         dialogs.ask(
             title,
@@ -73,7 +162,7 @@ record Form(Dialogs dialogs, String title) {
     words(line).stream()
         .map(word -> word.split("=", 2))
         .forEach(pair -> variables.put(pair[0], pair[1]));
-    return new Group.Terraform(module, variables);
+    return variables;
   }
 
   private Group remote(

@@ -74,7 +74,7 @@ final class GroupScreen {
   void run() throws IOException {
     boolean stays = true;
     while (stays && files.exists()) {
-      dialogs.attempt(files.name(), () -> isRelais = files.read().image() == null);
+      isRelais = status().problem() != null || files.read().image() == null;
       stays = dialogs.menu(this::list);
     }
     stopWatching(Duration.ZERO);
@@ -191,7 +191,8 @@ final class GroupScreen {
                   "%-10s %s".formatted(head().get(i), cells(one).get(i)),
                   i == 1 ? style(one.state()) : Style.PLAIN));
         }
-        rows.addAll(Row.of(Objects.requireNonNullElse(one.problem(), ""), Style.BAD));
+        rows.addAll(
+            Row.of(dialogs.withEntries(Objects.requireNonNullElse(one.problem(), "")), Style.BAD));
       }
     }
     rows.addAll(dialogs.rows(Text.GROUP_FILE, files.file()));
@@ -232,9 +233,12 @@ final class GroupScreen {
     }
     List<Row> text =
         new ArrayList<>(dialogs.rows(Browser.opens(url) ? Text.BROWSER : Text.NO_BROWSER, url));
-    text.addAll(dialogs.rows(Text.SIGN_IN, firstPassword()));
     if (instance.host() != null) {
       text.addAll(dialogs.rows(Text.TUNNEL));
+    }
+    text.addAll(dialogs.rows(Text.SIGN_IN, firstPassword()));
+    if (instance.host() != null) {
+      text.addAll(dialogs.rows(Text.DEVICES, instance.mqtt()));
     }
     dialogs.choose(title, text, List.of(Text.CONTINUE));
   }
@@ -402,7 +406,15 @@ final class GroupScreen {
       if (failure.contains("--package")) {
         ways.add(Text.GIVE_PACKAGE);
       }
+      if (failure.startsWith("terraform ")) {
+        ways.add(Text.OTHER_MACHINES);
+      }
       Text way = dialogs.choose(title, rows, ways);
+      if (way == Text.OTHER_MACHINES) {
+        try (ManagedGroup group = openQuietly()) {
+          group.setVariables(new Form(dialogs, title).changed(group.group()));
+        }
+      }
       remedies =
           new Remedies(
               way == Text.FORCE,

@@ -91,7 +91,7 @@ final class Progress implements Dialog {
         || failure instanceof WrongInput)) {
       throw new IllegalStateException(title + " has failed", failure);
     }
-    add("\n" + message(failure), Style.BAD);
+    add("\n" + dialogs.withEntries(message(failure)), Style.BAD);
     throw new IOException(message(failure), failure);
   }
 

@@ -4,7 +4,6 @@ import io.relais.cli.screens.Dialogs.Action;
 import io.relais.cli.screens.Dialogs.Choice;
 import io.relais.cli.screens.Dialogs.Page;
 import io.relais.cli.screens.Tty.Row;
-import io.relais.manager.Group;
 import io.relais.manager.GroupFiles;
 import io.relais.manager.Home;
 import io.relais.manager.ManagedGroup;
@@ -64,10 +63,8 @@ public final class Screens {
   }
 
   private void create() throws IOException {
-    var form = new Form(dialogs, dialogs.say(Text.NEW_GROUP));
-    GroupFiles files = form.name(home);
-    Group group = form.group();
-    screen(files).create(group, form.machines(group));
+    Form.Answers given = new Form(dialogs, dialogs.say(Text.NEW_GROUP)).all(home);
+    screen(given.files()).create(given.group(), given.machines());
   }
 
   private void chooseLanguage() throws IOException {

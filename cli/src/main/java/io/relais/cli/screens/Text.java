@@ -15,9 +15,9 @@ enum Text {
       "En cours ...  Ctrl-C : interrompre et quitter",
       "En curso ...  Ctrl-C: interrumpir y salir"),
   KEYS_SCROLL(
-      "-- lines %s-%s of %s. Left/Right: scroll --",
-      "-- lignes %s-%s sur %s. Gauche/Droite : défiler --",
-      "-- líneas %s-%s de %s. Izquierda/Derecha: desplazar --"),
+      "-- lines %s-%s of %s. Left/Right: previous/next page --",
+      "-- lignes %s-%s sur %s. Gauche/Droite : changer de page --",
+      "-- líneas %s-%s de %s. Izquierda/Derecha: cambiar de página --"),
   TOO_SMALL(
       "This terminal is too small. Enlarge it to %sx%s, or press Ctrl-C and see `relais manager --help`.",
       "Ce terminal est trop petit. Agrandissez-le à %sx%s, ou faites Ctrl-C et voyez `relais manager --help`.",
@@ -62,8 +62,18 @@ enum Text {
       "On machines from my own Terraform module",
       "Sur des machines de mon propre module Terraform",
       "En máquinas de mi propio módulo de Terraform"),
-  ASK_ZONE("In which zone?", "Dans quelle zone ?", "¿En qué zona?"),
-  ASK_TYPE("Which type of machine?", "Quel type de machine ?", "¿Qué tipo de máquina?"),
+  ASK_ZONE(
+      "In which zone? You cannot change it later.",
+      "Dans quelle zone ? Ce choix est définitif.",
+      "¿En qué zona? No podrá cambiarla después."),
+  ASK_TYPE(
+      "Which type of machine? The default is a small one. Sizes and prices:\nhttps://www.scaleway.com/en/pricing/virtual-instances/",
+      "Quel type de machine ? Le type proposé est petit. Tailles et prix :\nhttps://www.scaleway.com/en/pricing/virtual-instances/",
+      "¿Qué tipo de máquina? El tipo propuesto es pequeño. Tamaños y precios:\nhttps://www.scaleway.com/en/pricing/virtual-instances/"),
+  OTHER_MACHINES(
+      "Change the settings of the machines",
+      "Modifier les réglages des machines",
+      "Cambiar los ajustes de las máquinas"),
   ASK_MODULE(
       "Which folder has the module?",
       "Quel dossier contient le module ?",
@@ -76,7 +86,10 @@ enum Text {
       "Write each as name=value, without spaces or commas in it.",
       "Écrivez chacune sous la forme nom=valeur, sans espace ni virgule.",
       "Escriba cada una como nombre=valor, sin espacios ni comas."),
-  ASK_SOFTWARE("What should run there?", "Que faut-il y installer ?", "¿Qué hay que instalar?"),
+  ASK_SOFTWARE(
+      "What should run there? If unsure, take the first.",
+      "Que faut-il y installer ? Dans le doute, prenez le premier choix.",
+      "¿Qué hay que instalar? En caso de duda, elija la primera opción."),
   CONTAINER("Relais in a container", "Relais dans un conteneur", "Relais en un contenedor"),
   SERVICE("Relais as a service", "Relais comme service", "Relais como servicio"),
   EMQX("EMQX in a container", "EMQX dans un conteneur", "EMQX en un contenedor"),
@@ -140,6 +153,10 @@ enum Text {
       "\nSign in as admin. Unless you have changed it, the password is:\n\n  %s",
       "\nConnectez-vous comme admin. Si vous ne l'avez pas changé, le mot de passe est :\n\n  %s",
       "\nInicie sesión como admin. Si no la ha cambiado, la contraseña es:\n\n  %s"),
+  DEVICES(
+      "\nDevices connect to %s. They need a user: add one in the dashboard.",
+      "\nLes appareils se connectent à %s. Il leur faut un utilisateur : ajoutez-en un dans le tableau de bord.",
+      "\nLos dispositivos se conectan a %s. Necesitan un usuario: añada uno en el panel."),
   TUNNEL(
       "\nThis address is an SSH tunnel. It works until you quit the manager.",
       "\nCette adresse est un tunnel SSH, ouvert jusqu'à la fermeture du gestionnaire.",
@@ -160,9 +177,9 @@ enum Text {
       "Il en restera deux, et aucune ne fonctionne sans l'autre.",
       "Quedarán dos, y ninguna funciona sin la otra."),
   DESTROYS(
-      "This deletes %s with all messages, users, history and backups.",
-      "Cela supprime %s avec tous les messages, les utilisateurs, l'historique et les sauvegardes.",
-      "Esto elimina %s con todos los mensajes, los usuarios, el historial y las copias de seguridad."),
+      "This deletes %s with all messages, users, history and backups. Nothing of the group is left.",
+      "Cela supprime %s avec tous les messages, les utilisateurs, l'historique et les sauvegardes. Il ne restera rien du groupe.",
+      "Esto elimina %s con todos los mensajes, los usuarios, el historial y las copias de seguridad. No quedará nada del grupo."),
   PLAN("The plan:", "Le plan :", "El plan:"),
   PASSWORD("Show the password", "Afficher le mot de passe", "Mostrar la contraseña"),
   NO_DASHBOARD(

@@ -51,6 +51,7 @@ class CloudGroupTest {
 
       interruptAndContinue();
       assertThat(hosts.host(0).run("docker ps --format '{{.Names}}'")).isEqualTo("relais");
+      assertThat(hosts.host(0).run("relais --version")).contains(Packages.version());
       exceedQuota();
       refuseToLoseAMachine();
 

@@ -59,6 +59,9 @@ class ScreensTest {
       user.choose("New group");
       user.answer("[relais] > _", "");
       user.choose("On this machine");
+      user.shows("> 1");
+      user.press("Escape");
+      user.choose("On this machine");
       user.choose("1");
       user.shows("1. relais-1: check the machine", "> Cancel");
       user.choose("Run this plan");
@@ -102,7 +105,7 @@ class ScreensTest {
         shell.state.resolve("relais.d/instances/relais-1/log"),
         "early\n" + "more\n".repeat(25) + "late\n",
         StandardOpenOption.APPEND);
-    assertThat(user.shows("\nlate\n", "Left/Right: scroll")).doesNotContain("early");
+    assertThat(user.shows("\nlate\n", "Left/Right: previous/next page")).doesNotContain("early");
     user.press("Left");
     user.shows("\nearly\n");
     user.choose("Back");
@@ -153,6 +156,25 @@ class ScreensTest {
       signIn(dashboard);
       user.choose("Quitter");
       user.endsWith(0);
+    }
+  }
+
+  @Test
+  void a_forgotten_variable_is_added_after_the_failure_and_the_plan_can_be_declined()
+      throws IOException {
+    Shell.terraform(Path.of("."), "version");
+    shell.works("create", "--module", Path.of("terraform").toAbsolutePath());
+    try (Hosts hosts = Hosts.start(0);
+        var user = new Tmux(shell)) {
+      user.choose("lyon");
+      user.choose("Install or repair");
+      user.choose("Change the settings of the machines");
+      user.answer("Which variables", "folder=" + hosts.folder());
+      user.shows("create  terraform_data.host", "Your cloud charges");
+      user.choose("Cancel");
+      user.choose("lyon-1");
+      user.shows("'Install or repair' creates one");
+      assertThat(hosts.folder().resolve("host-0")).doesNotExist();
     }
   }
 
