@@ -13,10 +13,12 @@ import {
   FileClock,
   Filter,
   Globe,
+  GraduationCap,
   KeyRound,
   LayoutDashboard,
   ListTree,
   Pin,
+  Plug,
   Replace,
   ScrollText,
   Server,
@@ -50,9 +52,16 @@ export type PageOf = {
 /** The navigation, from top to bottom. */
 export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: readonly PageOf[] }[] = [
   {
-    name: "monitoring",
+    name: "start",
     pages: [
       { path: "/", name: "overview", icon: LayoutDashboard, load: () => import("./pages/overview") },
+      { path: "/learn", name: "learn", icon: GraduationCap, load: () => import("./pages/start/learn") },
+      { path: "/connect", name: "connect", icon: Plug, load: () => import("./pages/start/connect") },
+    ],
+  },
+  {
+    name: "monitoring",
+    pages: [
       { path: "/nodes", name: "nodes", icon: Server, load: () => import("./pages/nodes") },
       { path: "/devices", name: "devices", icon: Cpu, load: () => import("./pages/devices") },
       { path: "/devices/:clientId", load: () => import("./pages/device") },
@@ -60,11 +69,8 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
       { path: "/clients/:clientId", load: () => import("./pages/client") },
       { path: "/subscriptions", name: "subscriptions", icon: Filter, load: () => import("./pages/subscriptions") },
       { path: "/topics", name: "topics", icon: ListTree, load: () => import("./pages/topics") },
-      { path: "/topic-metrics", name: "topicMetrics", icon: CircleGauge, load: () => import("./pages/topic-metrics") },
       { path: "/retained", name: "retained", icon: Pin, load: () => import("./pages/retained") },
       { path: "/delayed", name: "delayed", icon: ClockFading, role: "operator", load: () => import("./pages/delayed") },
-      { path: "/slow-subscribers", name: "slow", icon: Snail, load: () => import("./pages/slow-subscribers") },
-      { path: "/drops", name: "drops", icon: Trash2, load: () => import("./pages/drops") },
       { path: "/alarms", name: "alarms", icon: Bell, load: () => import("./pages/alarms") },
     ],
   },
@@ -103,6 +109,9 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
     pages: [
       { path: "/explain", name: "explain", icon: Waypoints, role: "operator", load: () => import("./pages/explain") },
       { path: "/traces", name: "traces", icon: Activity, role: "operator", load: () => import("./pages/traces") },
+      { path: "/topic-metrics", name: "topicMetrics", icon: CircleGauge, load: () => import("./pages/topic-metrics") },
+      { path: "/slow-subscribers", name: "slow", icon: Snail, load: () => import("./pages/slow-subscribers") },
+      { path: "/drops", name: "drops", icon: Trash2, load: () => import("./pages/drops") },
       { path: "/websocket", name: "websocket", icon: Globe, load: () => import("./pages/websocket") },
     ],
   },

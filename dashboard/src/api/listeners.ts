@@ -2,6 +2,10 @@ import { call } from "./call";
 import { isHere } from "./cluster";
 import { useAsked } from "./use";
 
+export function useListeners() {
+  return useAsked((signal) => call("GET /listeners", { query: { limit: 100 }, signal }), []);
+}
+
 /**
  * What `mosquitto_pub` and `mosquitto_sub` need to find this node, to be put behind their names: nothing, or
  * ` -h broker -p 1884`.
@@ -9,7 +13,7 @@ import { useAsked } from "./use";
  * @returns undefined: not known yet; null: there is no plain TCP listener
  */
 export function useMosquitto(): string | null | undefined {
-  const listeners = useAsked((signal) => call("GET /listeners", { query: { limit: 100 }, signal }), []);
+  const listeners = useListeners();
   if (!listeners.data) {
     return undefined;
   }

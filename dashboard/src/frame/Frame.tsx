@@ -14,7 +14,9 @@ import { A, Button, Dialog, Icon, Menu, MenuItem, Name, Notice, toast } from "..
 import { LanguageMenu, ThemeMenu } from "./Choices";
 import { ClusterNotice } from "./ClusterNotice";
 import { Mark } from "./Mark";
+import { NavGroup } from "./NavGroup";
 import { Palette } from "./Palette";
+import { SampleNotice } from "./SampleNotice";
 import { PasswordForm, signOut } from "./SignIn";
 
 /** Navigation and top bar around a page. */
@@ -56,19 +58,16 @@ export function Frame({ children }: { children: ComponentChildren }) {
             const pages = group.pages.filter((page) => page.name && (!page.role || may(page.role)));
             return (
               pages.length > 0 && (
-                <div class="nav-group">
-                  <h2 class="nav-title">{words.groups[group.name]}</h2>
-                  <ul>
-                    {pages.map((page) => (
-                      <li>
-                        <A href={page.path} class="nav-item" current={isAt(page.path, path)}>
-                          <Icon of={page.icon!} />
-                          {words.pages[page.name!]}
-                        </A>
-                      </li>
-                    ))}
-                  </ul>
-                </div>
+                <NavGroup key={group.name} name={group.name} current={pages.some((page) => isAt(page.path, path))}>
+                  {pages.map((page) => (
+                    <li>
+                      <A href={page.path} class="nav-item" current={isAt(page.path, path)}>
+                        <Icon of={page.icon!} />
+                        {words.pages[page.name!]}
+                      </A>
+                    </li>
+                  ))}
+                </NavGroup>
               )
             );
           })}
@@ -96,6 +95,7 @@ export function Frame({ children }: { children: ComponentChildren }) {
         <main id="content" class="main" tabIndex={-1}>
           <Stale />
           {ownNode.value !== null && awaySince.value === undefined && <ClusterNotice />}
+          <SampleNotice />
           {children}
         </main>
       </div>

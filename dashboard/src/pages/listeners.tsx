@@ -1,12 +1,27 @@
 import { Network } from "lucide";
+import { isEverywhere, isLoopback, urlOf } from "../api/addresses";
 import { call } from "../api/call";
-import { isHere, ownNode } from "../api/cluster";
+import { ownNode } from "../api/cluster";
 import { may } from "../api/session";
 import type { Listener } from "../api/types";
-import { useAsked, usePaged } from "../api/use";
+import { usePaged } from "../api/use";
 import { t } from "../text";
 import { num } from "../text/format";
-import { Badge, Button, Card, Command, Empty, Facts, Loading, Name, Page, Problem, State } from "../ui";
+import {
+  Badge,
+  Button,
+  Card,
+  Command,
+  CopyButton,
+  Empty,
+  Facts,
+  Loading,
+  Name,
+  Notice,
+  Page,
+  Problem,
+  State,
+} from "../ui";
 import { Snippet } from "./snippet";
 
 const YAML = `listeners:
@@ -21,11 +36,6 @@ const YAML = `listeners:
 export default function Listeners() {
   const words = t().system;
   const listeners = usePaged((page, signal) => call("GET /listeners", { query: page, signal }), [], 5_000);
-  const nodes = useAsked((signal) => call("GET /nodes", { signal }), []);
-  const machineOf = (one: Listener) =>
-    isHere(one)
-      ? location.hostname.replace(/^\[|\]$/g, "")
-      : parts(nodes.data?.items.find((node) => node.id === one.node)?.address ?? `${one.node}:`).host;
   return (
     <Page
       title={t().frame.pages.listeners}
@@ -39,9 +49,12 @@ export default function Listeners() {
           <Empty icon={Network} title={words.noListeners} />
         </Card>
       )}
+      {listeners.items.length > 0 && listeners.items.every((one) => isLoopback(one.address)) && (
+        <Notice>{t().start.loopback}</Notice>
+      )}
       <div class="grid-2">
         {listeners.items.map((one) => (
-          <One key={`${one.node} ${one.name}`} of={one} machine={machineOf(one)} />
+          <One key={`${one.node} ${one.address}`} of={one} />
         ))}
       </div>
       {listeners.hasMore && (
@@ -59,74 +72,54 @@ export default function Listeners() {
   );
 }
 
-function One({ of, machine }: { of: Listener; machine: string }) {
+function One({ of }: { of: Listener }) {
   const words = t().system;
+  const start = t().start;
   const transports: Record<string, string> = words.transports;
-  const web = of.transport.endsWith("websocket");
-  const lines = web ? [] : commands(of, machine);
-  const url = web ? webSocketUrl(of, machine) : null;
+  const unix = of.transport === "unix";
+  const local = unix || isLoopback(of.address);
+  const url = urlOf(of);
   return (
-    <Card title={<Name of={of.name} mono />} actions={<Badge>{transports[of.transport] ?? of.transport}</Badge>}>
+    <Card
+      title={<Name of={url} mono />}
+      actions={
+        <>
+          <Badge>{transports[of.transport] ?? of.transport}</Badge>
+          <CopyButton text={url} />
+        </>
+      }
+    >
       <div class="stack">
         <Facts
           of={[
             ownNode.value !== null && [t().common.node, <Name of={of.node} />],
-            [t().common.address, <Name of={of.address} mono />],
+            [start.reach, local ? start.reachLocal : isEverywhere(of) ? start.reachAll : start.reachOne],
+            [words.bind, <Name of={of.bind} mono />],
             [words.connections, <span class="num">{num(of.connections)}</span>],
-            of.bind !== of.address && [words.bind, <Name of={of.bind} mono />],
             [
               words.anonymous,
-              <State tone={of.allowAnonymous ? "warn" : "good"}>
-                {of.allowAnonymous ? words.anonymousYes : words.anonymousNo}
+              <State tone={of.allowAnonymous && !local ? "warn" : "good"}>
+                {of.allowAnonymous ? words.anonymousYes : of.allowLocalAnonymous ? start.reachLocal : words.anonymousNo}
               </State>,
             ],
           ]}
         />
-        {lines.map((line) => (
-          <Command key={line} line={line} />
-        ))}
-        {url !== null && (
-          <>
-            <Command line={url} />
-            <div class="row">
+        {unix ? (
+          <Command
+            line={`mosquitto_sub --unix ${url}${of.allowAnonymous ? "" : " -u USER -P PASSWORD"} -v -t "home/#"`}
+          />
+        ) : (
+          <div class="row">
+            {of.transport.endsWith("websocket") ? (
               <Button href="/websocket">{words.openWebSocket}</Button>
-            </div>
-          </>
+            ) : (
+              <Button href={`/connect?listener=${encodeURIComponent(`${of.node} ${of.address}`)}`}>
+                {t().frame.pages.connect}
+              </Button>
+            )}
+          </div>
         )}
       </div>
     </Card>
   );
-}
-
-/** Host and port of an address like `[::1]:1883`. */
-function parts(address: string): { host: string; port: string } {
-  const colon = address.lastIndexOf(":");
-  return { host: address.slice(0, colon).replace(/^\[|\]$/g, ""), port: address.slice(colon + 1) };
-}
-
-/** A listener of all addresses is reached by the name of its machine. */
-function reached(host: string, machine: string): string {
-  return host === "0.0.0.0" || host === "::" || host === "0:0:0:0:0:0:0:0" || host === "" ? machine : host;
-}
-
-function commands(of: Listener, machine: string): string[] {
-  let at: string;
-  if (of.transport === "unix") {
-    at = ` --unix ${of.address}`;
-  } else {
-    const { host, port } = parts(of.address);
-    at = ` -h ${reached(host, machine)} -p ${port}${of.transport === "tls" ? " --cafile ca.crt" : ""}`;
-  }
-  const user = of.allowAnonymous ? "" : " -u USER -P PASSWORD";
-  return [
-    `mosquitto_sub${at}${user} -v -t 'plant/#'`,
-    `mosquitto_pub${at}${user} -t plant/boiler/temperature -m 21.5`,
-  ];
-}
-
-function webSocketUrl(of: Listener, machine: string): string {
-  const { host, port } = parts(of.address);
-  const where = reached(host, machine);
-  const path = /^[a-z-]+:\/\/[^/]*(\/.*)$/.exec(of.name)?.[1] ?? "/mqtt";
-  return `${of.transport === "websocket" ? "ws" : "wss"}://${where.includes(":") ? `[${where}]` : where}:${port}${path}`;
 }

@@ -1,17 +1,17 @@
-import { Radio } from "lucide";
+import { useRef } from "preact/hooks";
 import { call } from "../api/call";
 import { ownNode } from "../api/cluster";
-import { useMosquitto } from "../api/listeners";
 import { now } from "../api/live";
 import type { Overview as Figures } from "../api/types";
 import { useAsked } from "../api/use";
 import { query, setQuery } from "../route";
 import { t } from "../text";
 import { bytes, compact, duration, millis, num, percent, rate } from "../text/format";
-import { Button, Card, Command, Empty, Loading, Page, Problem, Select, Stat } from "../ui";
+import { Button, Card, Loading, Page, Problem, Select, Stat } from "../ui";
 import { Chart, ZoomNote } from "../ui/Chart";
 import { useMetricHistory, zoomed, zoomTo } from "./metric-history";
 import { NodeTable } from "./node-table";
+import { FirstSteps } from "./start/first-steps";
 
 /** In seconds. */
 const RANGES = { m5: 300, h1: 3_600, h6: 21_600, h24: 86_400 } as const;
@@ -39,13 +39,16 @@ export default function Overview() {
   const nodes = useAsked((signal) => call("GET /nodes", { query: { limit: 100 }, signal }), [], 5_000);
   const node = nodes.data?.items.find((one) => one.id === figures?.node);
   const cluster = ownNode.value === null ? undefined : nodes.data?.items;
+  // Decided once a visit, so that the page does not jump when a client comes or goes.
+  const empty = useRef<boolean | null>(null);
+  empty.current ??= figures ? figures.gauges["clientsConnected"] === 0 : null;
   const about = cluster
     ? `${t().nodes.ready(cluster.filter((one) => one.state === "ready").length, cluster.length)} ${t().nodes.added}`
     : figures && node && words.about(node.id, node.version ?? "–", duration(figures.uptimeSeconds));
   return (
     <Page title={words.title} about={about}>
+      {empty.current && <FirstSteps />}
       {figures ? <Now of={figures} /> : nodes.failure ? <Problem of={nodes.failure} onRetry={nodes.refresh} /> : <Loading />}
-      {figures && figures.gauges["connections"] === 0 && figures.counters["messagesReceived"] === 0 && <First />}
       {cluster && (
         <Card flush title={t().nodes.cluster} actions={<Button small href="/nodes">{t().nodes.show}</Button>}>
           <NodeTable nodes={cluster} />
@@ -133,30 +136,6 @@ function Now({ of }: { of: Figures }) {
         />
       )}
     </div>
-  );
-}
-
-/** Nobody has connected yet: what to type. */
-function First() {
-  const words = t().overview;
-  const at = useMosquitto();
-  if (at === undefined) {
-    return null;
-  }
-  return (
-    <Card>
-      <Empty icon={Radio} title={words.firstTitle}>
-        {at !== null ? (
-          <>
-            <p>{words.firstText}</p>
-            <Command line={`mosquitto_sub${at} -v -t 'plant/#'`} />
-            <Command line={`mosquitto_pub${at} -t plant/boiler/temperature -m 21.5`} />
-          </>
-        ) : (
-          <p>{words.firstNoListener}</p>
-        )}
-      </Empty>
-    </Card>
   );
 }
 

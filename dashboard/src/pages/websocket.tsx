@@ -1,8 +1,8 @@
 import { useEffect, useState } from "preact/hooks";
 import { Cable, Pencil, Plug, Plus, Trash2, Unplug } from "lucide";
+import { webSocketUrls } from "../api/addresses";
 import { call } from "../api/call";
 import { isHere } from "../api/cluster";
-import type { Listener } from "../api/types";
 import { useAsked } from "../api/use";
 import { query, setQuery } from "../route";
 import { t } from "../text";
@@ -13,28 +13,10 @@ import { reason, SettingsDialog } from "./websocket-settings";
 import { Publishing, Subscriptions } from "./websocket-talk";
 import "./websocket.css";
 
-/** Addresses of the node's WebSocket listeners, as this page would reach them. */
-function addresses(listeners: readonly Listener[]): string[] {
-  return listeners
-    .filter((one) => one.transport === "websocket" || one.transport === "secure-websocket")
-    .map((one) => {
-      const port = one.address.slice(one.address.lastIndexOf(":") + 1);
-      // A listener without a name of its own is called by what it is: websocket://0.0.0.0:8083/mqtt.
-      const path = /^[a-z-]+:\/\/[^/]+(\/.*)$/.exec(one.name)?.[1] ?? "/mqtt";
-      return `${one.transport === "websocket" ? "ws" : "wss"}://${location.hostname}:${port}${path}`;
-    })
-    .sort((a, b) => Number(isSecure(b)) - Number(isSecure(a)));
-}
-
-/** Fit for this page: one that came by HTTPS may not speak without TLS, and one that did not need not. */
-function isSecure(url: string): boolean {
-  return url.startsWith("wss:") === (location.protocol === "https:");
-}
-
 export default function Websocket() {
   const words = t().websocket;
   const listeners = useAsked((signal) => call("GET /listeners", { query: { limit: 100 }, signal }), []);
-  const urls = listeners.data && addresses(listeners.data.items.filter(isHere));
+  const urls = listeners.data && webSocketUrls(listeners.data.items.filter(isHere));
   const [making, setMaking] = useState(false);
   const all = connections.value;
   const shown = all.find((one) => one.id === query("connection")) ?? all[0];

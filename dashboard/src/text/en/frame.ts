@@ -5,6 +5,7 @@ export const frame = {
   openNavigation: "Open navigation",
   closeNavigation: "Close navigation",
   groups: {
+    start: "Home",
     monitoring: "Monitoring",
     telemetry: "Telemetry",
     access: "Access control",
@@ -13,6 +14,8 @@ export const frame = {
     system: "System",
   },
   pages: {
+    learn: "Learn MQTT",
+    connect: "Connect a device",
     overview: "Overview",
     nodes: "Nodes",
     devices: "Devices",

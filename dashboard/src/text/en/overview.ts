@@ -37,7 +37,4 @@ export const overview = {
   sessions: "Stored sessions",
   range: "Range",
   ranges: { m5: "5 min", h1: "1 h", h6: "6 h", h24: "24 h" },
-  firstTitle: "Nothing is connected yet",
-  firstText: "Subscribe in one terminal, publish in another, and watch the numbers on this page change:",
-  firstNoListener: "This node has no TCP listener on this machine. The listeners page shows where clients can connect.",
 };

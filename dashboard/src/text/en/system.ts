@@ -94,7 +94,7 @@ export const system = {
     "The node stores every change made here or through the API, with its author. You can go back to any of them.",
 
   // listeners
-  listenersAbout: "Where clients connect, with commands to try it.",
+  listenersAbout: "Where clients connect.",
   listenersChange: "Open the configuration",
   noListeners: "This node has no listeners",
   listenersMore: "More listeners",

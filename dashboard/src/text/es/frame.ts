@@ -6,6 +6,7 @@ export const frame: typeof English = {
   openNavigation: "Abrir la navegación",
   closeNavigation: "Cerrar la navegación",
   groups: {
+    start: "Inicio",
     monitoring: "Supervisión",
     telemetry: "Telemetría",
     access: "Control de acceso",
@@ -14,6 +15,8 @@ export const frame: typeof English = {
     system: "Sistema",
   },
   pages: {
+    learn: "Aprender MQTT",
+    connect: "Conectar un dispositivo",
     overview: "Resumen",
     nodes: "Nodos",
     devices: "Dispositivos",

@@ -5,12 +5,14 @@ import { common } from "./common";
 import { devices } from "./devices";
 import { diagnostics } from "./diagnostics";
 import { frame } from "./frame";
+import { learn } from "./learn";
 import { messages } from "./messages";
 import { nodes } from "./nodes";
 import { overview } from "./overview";
+import { start } from "./start";
 import { system } from "./system";
 import { telemetry } from "./telemetry";
 import { topics } from "./topics";
 import { websocket } from "./websocket";
 
-export const es: Text = { access, clients, common, devices, diagnostics, frame, messages, nodes, overview, system, telemetry, topics, websocket };
+export const es: Text = { access, clients, common, devices, diagnostics, frame, learn, messages, nodes, overview, start, system, telemetry, topics, websocket };

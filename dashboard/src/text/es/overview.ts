@@ -39,8 +39,4 @@ export const overview: typeof English = {
   sessions: "Sesiones conservadas",
   range: "Periodo",
   ranges: { m5: "5 min", h1: "1 h", h6: "6 h", h24: "24 h" },
-  firstTitle: "Aún no hay nada conectado",
-  firstText: "Suscríbase en un terminal, publique en otro y vea cómo cambian las cifras de esta página:",
-  firstNoListener:
-    "Este nodo no tiene ningún puerto TCP en este equipo. La página de puertos de escucha indica dónde se pueden conectar los clientes.",
 };

@@ -100,7 +100,7 @@ export const system: typeof English = {
     "El nodo guarda cada cambio hecho aquí o por la API, con su autor. Puede volver a cualquiera de ellos.",
 
   // listeners
-  listenersAbout: "Dónde se conectan los clientes, con comandos para probarlo.",
+  listenersAbout: "Dónde se conectan los clientes.",
   listenersChange: "Abrir la configuración",
   noListeners: "Este nodo no tiene puertos de escucha",
   listenersMore: "Añadir un puerto de escucha",

@@ -6,6 +6,7 @@ export const frame: typeof English = {
   openNavigation: "Ouvrir la navigation",
   closeNavigation: "Fermer la navigation",
   groups: {
+    start: "Accueil",
     monitoring: "Supervision",
     telemetry: "Télémétrie",
     access: "Contrôle d’accès",
@@ -14,6 +15,8 @@ export const frame: typeof English = {
     system: "Système",
   },
   pages: {
+    learn: "Apprendre MQTT",
+    connect: "Connecter un appareil",
     overview: "Vue d’ensemble",
     nodes: "Nœuds",
     devices: "Appareils",

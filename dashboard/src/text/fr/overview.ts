@@ -39,8 +39,4 @@ export const overview: typeof English = {
   sessions: "Sessions conservées",
   range: "Période",
   ranges: { m5: "5 min", h1: "1 h", h6: "6 h", h24: "24 h" },
-  firstTitle: "Rien n’est encore connecté",
-  firstText: "Abonnez-vous dans un terminal, publiez dans un autre, et regardez évoluer les chiffres de cette page :",
-  firstNoListener:
-    "Ce nœud n’a pas de port d’écoute TCP sur cette machine. La page des ports d’écoute indique où les clients peuvent se connecter.",
 };

@@ -99,7 +99,7 @@ export const system: typeof English = {
     "Le nœud conserve chaque modification faite ici ou par l’API, avec son auteur. Vous pouvez revenir à n’importe laquelle.",
 
   // listeners
-  listenersAbout: "Où les clients se connectent, avec des commandes pour essayer.",
+  listenersAbout: "Où les clients se connectent.",
   listenersChange: "Ouvrir la configuration",
   noListeners: "Ce nœud n’a pas de port d’écoute",
   listenersMore: "Ajouter un port d’écoute",

@@ -1,5 +1,6 @@
 package io.relais.api;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A listener for MQTT.
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param allowLocalAnonymous whether clients on loopback need no user name
 /// @param connections that came by it and are open, also those whose client is not known yet
 /// @param certificate null without TLS
+/// @param hosts if it listens on all addresses: those that devices can use, the most likely first
 public record Listener(
     String name,
     String transport,
@@ -19,4 +21,5 @@ public record Listener(
     boolean allowLocalAnonymous,
     int connections,
     @Nullable Certificate certificate,
+    @Nullable List<String> hosts,
     String node) {}

@@ -1,29 +1,19 @@
 package io.relais.cli;
 
+import io.relais.server.OwnAddresses;
 import io.relais.server.Relais;
 import io.relais.server.config.HostPort;
 import io.relais.server.config.ListenerConfiguration;
 import java.io.PrintWriter;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /// What `relais start --lan` prints: how other devices reach the node, and the next steps. It
 /// describes the running node, because a file or the API can override the defaults of `--lan`.
 final class LanGuide {
-  /// Interfaces that lead only to containers and virtual machines. `br0` is usually a real network.
-  private static final Pattern VIRTUAL =
-      Pattern.compile(
-          "br-\\p{XDigit}{12}|(docker|veth|virbr|podman|cni|flannel|cali|lx[cd]br|incusbr|hassio|vmnet|vboxnet).*");
-
   private LanGuide() {}
 
   static void print(Relais node, PrintWriter out) {
@@ -52,25 +42,12 @@ final class LanGuide {
   }
 
   private static List<InetAddress> ownAddresses(PrintWriter out) {
-    List<InetAddress> own = new ArrayList<>();
     try {
-      for (NetworkInterface one : Collections.list(NetworkInterface.getNetworkInterfaces())) {
-        if (one.isUp() && !one.isPointToPoint()) {
-          one.inetAddresses().filter(at -> isForDevices(one.getName(), at)).forEach(own::add);
-        }
-      }
+      return OwnAddresses.list();
     } catch (SocketException e) {
       out.println("Cannot list the addresses of this machine: " + e.getMessage());
+      return List.of();
     }
-    own.sort(Comparator.comparing(at -> !at.isSiteLocalAddress()));
-    return own;
-  }
-
-  static boolean isForDevices(String interfaceName, InetAddress address) {
-    return address instanceof Inet4Address
-        && !address.isLoopbackAddress()
-        && !address.isLinkLocalAddress()
-        && !VIRTUAL.matcher(interfaceName).matches();
   }
 
   /// @param key the configuration key that sets the address

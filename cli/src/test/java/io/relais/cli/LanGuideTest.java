@@ -11,16 +11,6 @@ class LanGuideTest {
   private static final InetAddress HOME = InetAddress.ofLiteral("192.168.1.20");
 
   @Test
-  void only_addresses_that_a_phone_can_reach_are_shown() {
-    assertThat(List.of("eth0", "wlp3s0", "br0", "br-lan"))
-        .allMatch(name -> LanGuide.isForDevices(name, HOME));
-    assertThat(List.of("docker0", "br-0123456789ab", "veth12ab", "virbr0", "podman1"))
-        .noneMatch(name -> LanGuide.isForDevices(name, HOME));
-    assertThat(List.of("127.0.0.1", "169.254.1.1", "fe80::1"))
-        .noneMatch(at -> LanGuide.isForDevices("eth0", InetAddress.ofLiteral(at)));
-  }
-
-  @Test
   void the_url_depends_on_where_the_node_really_listens() {
     assertThat(urls("0.0.0.0", HOME)).isEqualTo("http://192.168.1.20:80/");
     assertThat(urls("10.0.0.2", HOME)).isEqualTo("http://10.0.0.2:80/");

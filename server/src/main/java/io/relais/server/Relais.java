@@ -31,8 +31,10 @@ import io.relais.storage.Command;
 import io.relais.storage.DataDirectory;
 import io.relais.telemetry.Telemetry;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -313,7 +315,20 @@ public final class Relais implements AutoCloseable {
         listener.acceptsLocalAnonymous(),
         serving.connections(),
         serving.certificate(),
+        hosts(serving),
         node);
+  }
+
+  private static @Nullable List<String> hosts(Serving serving) {
+    if (!(serving.address() instanceof InetSocketAddress at)
+        || !at.getAddress().isAnyLocalAddress()) {
+      return null;
+    }
+    try {
+      return OwnAddresses.list().stream().map(InetAddress::getHostAddress).toList();
+    } catch (SocketException _) {
+      return List.of(); // Java reports a machine without a network this way
+    }
   }
 
   /// The address of the API.

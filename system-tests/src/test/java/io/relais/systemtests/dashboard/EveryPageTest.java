@@ -31,6 +31,8 @@ class EveryPageTest {
   static final List<String> PAGES =
       List.of(
           "/",
+          "/learn",
+          "/connect",
           "/nodes",
           "/devices",
           "/devices/boiler-1",
