@@ -6,7 +6,7 @@ import { may } from "../api/session";
 import type { Listener } from "../api/types";
 import { usePaged } from "../api/use";
 import { t } from "../text";
-import { num } from "../text/format";
+import { dateTime, num } from "../text/format";
 import {
   Badge,
   Button,
@@ -78,6 +78,7 @@ function One({ of }: { of: Listener }) {
   const transports: Record<string, string> = words.transports;
   const unix = of.transport === "unix";
   const local = unix || isLoopback(of.address);
+  const { certificate } = of;
   const url = urlOf(of);
   return (
     <Card
@@ -95,6 +96,14 @@ function One({ of }: { of: Listener }) {
             ownNode.value !== null && [t().common.node, <Name of={of.node} />],
             [start.reach, local ? start.reachLocal : isEverywhere(of) ? start.reachAll : start.reachOne],
             [words.bind, <Name of={of.bind} mono />],
+            !!certificate && [start.certificateFor, <Name of={certificate.names.join(", ") || certificate.subject} />],
+            !!certificate && [start.certificateIssuer, <Name of={certificate.issuer} />],
+            !!certificate && [
+              start.certificateEnd,
+              <State tone={Date.parse(certificate.expiresAt) < Date.now() ? "bad" : "good"}>
+                {dateTime(certificate.expiresAt)}
+              </State>,
+            ],
             [words.connections, <span class="num">{num(of.connections)}</span>],
             [
               words.anonymous,

@@ -71,4 +71,7 @@ export const start = {
   reachLocal: "only from its own machine",
   reachAll: "at all addresses of its machine",
   reachOne: "at this address",
+  certificateFor: "Certificate for",
+  certificateIssuer: "Issued by",
+  certificateEnd: "Valid until",
 };

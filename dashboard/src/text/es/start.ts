@@ -73,4 +73,7 @@ export const start: typeof English = {
   reachLocal: "solo desde su máquina",
   reachAll: "en todas las direcciones de su máquina",
   reachOne: "en esta dirección",
+  certificateFor: "Certificado para",
+  certificateIssuer: "Emitido por",
+  certificateEnd: "Válido hasta",
 };

@@ -75,4 +75,7 @@ export const start: typeof English = {
   reachLocal: "seulement depuis sa machine",
   reachAll: "à toutes les adresses de sa machine",
   reachOne: "à cette adresse",
+  certificateFor: "Certificat pour",
+  certificateIssuer: "Émis par",
+  certificateEnd: "Valable jusqu’au",
 };
