@@ -2,6 +2,7 @@ import { signal } from "@preact/signals";
 import { ownNode } from "../../api/cluster";
 import type { Text } from "../../text";
 import { type Access, Device, randomName, type Traffic, type Trouble, troubleOf } from "./device";
+import { removeAll } from "./remove";
 
 const LOG_MAX = 200;
 const PERSISTENT = { persistent: true };
@@ -174,8 +175,9 @@ export class Run {
     }
   }
 
-  /** What cannot be removed now, because the broker is away or refuses the device, expires by itself. */
   async remove(): Promise<void> {
-    await Promise.all([this.sensor, this.phone, this.display].map((device) => device.remove().catch(troubleOf)));
+    if (this.turn.value > 0) {
+      await removeAll([this.sensor, this.phone, this.display], this.clientIds);
+    }
   }
 }

@@ -4,6 +4,7 @@ import { sample } from "../../frame/SampleNotice";
 import { t } from "../../text";
 import { toast } from "../../ui";
 import { type Access, Device, randomName, type Trouble, troubleOf } from "./device";
+import { removeAll } from "./remove";
 
 const EVERY_MILLIS = 1_000;
 
@@ -49,7 +50,7 @@ export async function runSample(access: Access): Promise<void> {
     topics: `/topics?topic=${root}${SENSORS[0]!.topic}`,
     remove() {
       sample.value = null;
-      devices.forEach((device) => void device.remove());
+      void removeAll(devices, clientIds);
     },
   };
   sampleTrouble.value = null;

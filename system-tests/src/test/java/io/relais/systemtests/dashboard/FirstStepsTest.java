@@ -112,6 +112,7 @@ class FirstStepsTest {
 
       visitor.turn("/");
       awaitCount(api, "clients?filter=learn-", 0);
+      awaitCount(api, "devices?filter=learn-", 0);
     }
   }
 
@@ -196,6 +197,7 @@ class FirstStepsTest {
       press(visitor, "Remove the sample");
 
       awaitCount(api, "clients?filter=sample-", 1);
+      awaitCount(api, "devices?filter=sample-", 1);
       awaitCount(api, "retained?filter=sample/%23", 1);
       assertThat(page.locator("main")).not().containsText("living-room");
       real.expectSilence();
