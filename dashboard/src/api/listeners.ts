@@ -1,3 +1,4 @@
+import { hostOf, isEverywhere } from "./addresses";
 import { call } from "./call";
 import { isHere } from "./cluster";
 import { useAsked } from "./use";
@@ -23,6 +24,8 @@ export function useMosquitto(): string | null | undefined {
   }
   const port = tcp.address.slice(tcp.address.lastIndexOf(":") + 1);
   const more = port === "1883" ? "" : ` -p ${port}`;
-  const host = location.hostname.replace(/^\[|\]$/g, "");
-  return host === "localhost" ? more : ` -h ${host}${more}`;
+  // Through a tunnel, the address of the page is not that of the node.
+  const host = isEverywhere(tcp) && !tcp.allowLocalAnonymous ? hostOf(tcp) : location.hostname.replace(/^\[|\]$/g, "");
+  const login = tcp.allowAnonymous || tcp.allowLocalAnonymous ? "" : " -u USER -P PASSWORD";
+  return (host === "localhost" ? more : ` -h ${host}${more}`) + login;
 }

@@ -88,9 +88,10 @@ function Severity({ of }: { of: Alarm["severity"] }) {
   return <Badge tone={of === "critical" ? "bad" : "warn"}>{t().system.severities[of]}</Badge>;
 }
 
-function Client({ id }: { id: string }) {
+/** A client that was refused has no session. */
+function Client({ id, alarm }: { id: string; alarm: string }) {
   return (
-    <A href={at("/clients/:clientId", { clientId: id })}>
+    <A href={at(alarm === "connects-refused" ? "/devices/:clientId" : "/clients/:clientId", { clientId: id })}>
       <Name of={id} mono />
     </A>
   );
@@ -116,7 +117,7 @@ function Active() {
                 <h3>{called(one)}</h3>
                 <Severity of={one.severity} />
                 {one.subject && <Name of={one.subject} mono />}
-                {one.clientId && <Client id={one.clientId} />}
+                {one.clientId && <Client id={one.clientId} alarm={one.name} />}
                 {!!one.node && ownNode.value !== null && <Badge>{one.node}</Badge>}
                 <span class="quiet small row-end">
                   {words.since} <Ago of={one.raisedAt} />
@@ -198,7 +199,7 @@ function Past() {
                 [t().common.state, state(open)],
                 [words.severity, <Severity of={open.severity} />],
                 !!open.node && [t().common.node, <Name of={open.node} />],
-                !!open.clientId && [t().common.clientId, <Client id={open.clientId} />],
+                !!open.clientId && [t().common.clientId, <Client id={open.clientId} alarm={open.name} />],
                 !!open.subject && [words.subject, <Name of={open.subject} mono />],
                 isMeasured(open) && [words.value, <span class="num">{measured(open.name, open.value)}</span>],
                 isMeasured(open) && [words.threshold, <span class="num">{measured(open.name, open.threshold)}</span>],

@@ -6,6 +6,7 @@ import io.relais.api.Listener;
 import io.relais.api.Overview;
 import io.relais.broker.Administration;
 import io.relais.broker.count.Counter;
+import io.relais.broker.device.DeviceFacts;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.SyncTimes;
 import io.relais.storage.StateSizes;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -102,6 +104,9 @@ final class AlarmWatch implements Pulse.Watcher {
   private final Sums dropped = new Sums(RATE_SECONDS);
   private final Sums syncs = new Sums(SYNC_SECONDS);
   private final Sums syncNanos = new Sums(SYNC_SECONDS);
+  private CompletableFuture<List<DeviceFacts>> devices =
+      CompletableFuture.completedFuture(List.of());
+  private List<Cause> refusalSample = List.of();
   private double cpuPercent;
   private long seconds;
 
@@ -329,7 +334,7 @@ final class AlarmWatch implements Pulse.Watcher {
         refused,
         limits.refusedConnects(),
         "logins were refused",
-        List::of);
+        this::refusalCauses);
     rate(
         AlarmName.MESSAGES_DROPPED,
         dropped,
@@ -344,6 +349,25 @@ final class AlarmWatch implements Pulse.Watcher {
 
   /// A sample of what an alarm counts.
   private record Cause(@Nullable String clientId, String reason) {}
+
+  /// The client that was refused last. The loops answer by the next check, so that a stalled one
+  /// delays no alarm.
+  private List<Cause> refusalCauses() {
+    if (devices.isDone()) {
+      refusalSample =
+          devices.isCompletedExceptionally()
+              ? List.of()
+              : devices.join().stream()
+                  .filter(one -> one.refusedLogin() != null)
+                  .max(Comparator.comparingLong(one -> requireNonNull(one.refusedLogin()).millis()))
+                  .map(
+                      one -> new Cause(one.clientId(), requireNonNull(one.refusedLogin()).reason()))
+                  .stream()
+                  .toList();
+      devices = broker.devices().remembered();
+    }
+    return refusalSample;
+  }
 
   private List<Cause> dropCauses() {
     long since = System.currentTimeMillis() - TimeUnit.SECONDS.toMillis(RATE_SECONDS);
@@ -390,7 +414,7 @@ final class AlarmWatch implements Pulse.Watcher {
             text.append(", but none in the last %d s".formatted(sums.quietSeconds));
           }
           if (cause != null) {
-            text.append("; most often: ")
+            text.append("; for example: ")
                 .append(cause.reason)
                 .append(cause.clientId == null ? "" : ", client '" + cause.clientId + "'");
           }

@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// The connected sessions of this node, by client ID.
@@ -10,13 +11,20 @@ import org.jspecify.annotations.Nullable;
 final class Directory {
   private final ConcurrentHashMap<String, Session> byClientId = new ConcurrentHashMap<>();
 
+  private final AtomicInteger persistent = new AtomicInteger();
+
   /// @return the old session with this client ID, which must end before the new one begins
   @Nullable Session put(Session session) {
-    return byClientId.put(session.clientId(), session);
+    Session old = byClientId.put(session.clientId(), session);
+    persistent.addAndGet(
+        (session.isPersistent() ? 1 : 0) - (old != null && old.isPersistent() ? 1 : 0));
+    return old;
   }
 
   void remove(Session session) {
-    byClientId.remove(session.clientId(), session);
+    if (byClientId.remove(session.clientId(), session) && session.isPersistent()) {
+      persistent.decrementAndGet();
+    }
   }
 
   @Nullable Session get(String clientId) {
@@ -26,6 +34,11 @@ final class Directory {
   /// In no particular order.
   Set<String> clientIds() {
     return byClientId.keySet();
+  }
+
+  /// How many of them outlive their connection.
+  int persistent() {
+    return persistent.get();
   }
 
   int size() {

@@ -125,7 +125,7 @@ final class SystemTopics {
     set(changed, "uptime", uptime + " seconds");
     long connected = directory.size();
     connectedMax = Math.max(connectedMax, connected);
-    long disconnected = Math.max(0, sizes.sessions() - connected);
+    long disconnected = Math.max(0, sizes.sessions() - directory.persistent());
     set(changed, "clients/connected", connected);
     set(changed, "clients/active", connected);
     set(changed, "clients/disconnected", disconnected);

@@ -92,6 +92,8 @@ class OperatorTest {
             EmbeddedRelais.start(
                 "limits.queue-messages=1",
                 "alarms.dropped-messages=1",
+                "alarms.refused-connects=1",
+                "mqtt.sys-interval=1s",
                 "listeners.2.bind=127.0.0.1:0",
                 "listeners.2.transport=tls",
                 "listeners.2.tls.certificate="
@@ -110,6 +112,16 @@ class OperatorTest {
         publisher.expect(Packet.Puback.class);
       }
 
+      publisher.subscribe("$SYS/broker/clients/disconnected", 0);
+      await().until(() -> MqttSocket.text(publisher.receive()).equals("1"));
+      api.post("/api/v1/users", json("{'username': 'ann', 'password': 'her password'}")).is(201);
+      for (int i = 0; i < 70; i++) {
+        clients
+            .open(MQTT_5)
+            .sendConnect("guesser", how -> how.username("ann").password("wrong"))
+            .expect(Packet.Connack.class);
+      }
+
       assertThat(api.get("/api/v1/listeners").content().findValuesAsString("issuer"))
           .containsExactly("CN=Our CA");
       await()
@@ -119,6 +131,7 @@ class OperatorTest {
                   assertThat(api.get("/api/v1/alarms").body())
                       .contains(
                           json("'clientId':'sleeper'"),
+                          json("'clientId':'guesser'"),
                           "but none in the last",
                           "the certificate for CN=n1 expires at"));
     }
