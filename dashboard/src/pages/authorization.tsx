@@ -90,7 +90,7 @@ export default function Authorization() {
       {where.data && (
         <CopyToStore
           text={words.configured(cut(where.data))}
-          setting="authorization.rules"
+          of="rules"
           copy={() => call("POST /authorization/rules/copy-to-store", {}).then(() => [])}
         />
       )}

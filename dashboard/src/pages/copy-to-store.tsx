@@ -3,8 +3,10 @@ import { may } from "../api/session";
 import { t } from "../text";
 import { Button, confirm, Notice } from "../ui";
 
+const KEYS = { users: "authentication.password-file", rules: "authorization.rules" };
+
 /** Says that a file decides, and offers to copy its contents to the store. */
-export function CopyToStore({ text, setting, copy }: { text: string; setting: string; copy(): Promise<string[]> }) {
+export function CopyToStore({ text, of, copy }: { text: string; of: keyof typeof KEYS; copy(): Promise<string[]> }) {
   const words = t().access.copyToStore;
   const [refused, setRefused] = useState<string[] | null>(null);
   if (refused) {
@@ -12,11 +14,11 @@ export function CopyToStore({ text, setting, copy }: { text: string; setting: st
       <Notice tone="bad">{words.refused(refused.slice(0, 5).join("; "))}</Notice>
     ) : (
       <Notice tone="good" actions={<Button href="/configuration">{t().frame.pages.configuration}</Button>}>
-        {words.next(setting)}
+        {words.next(KEYS[of])}
       </Notice>
     );
   }
   const ask = () =>
-    confirm({ title: words.verb, text: <p>{words.text}</p>, verb: words.verb, act: async () => setRefused(await copy()) });
+    confirm({ title: words.verb, text: <p>{words[of]}</p>, verb: words.verb, act: async () => setRefused(await copy()) });
   return <Notice actions={may("administrator") && <Button onClick={ask}>{words.verb}</Button>}>{text}</Notice>;
 }

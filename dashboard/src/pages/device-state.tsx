@@ -18,3 +18,8 @@ export function isCurrent(device: Device, event: { time: string } | null | undef
   const latest = device.connections[0];
   return !!event && (!latest || Date.parse(event.time) >= Date.parse(latest.connectedAt));
 }
+
+export function refusedWhat(of: Device): string {
+  const words = t().devices;
+  return of.refusedMessage?.reason === "subscription-not-authorized" ? words.refusedSubscription : words.refusedMessage;
+}

@@ -27,7 +27,7 @@ import {
   Table,
   Time,
 } from "../ui";
-import { DeviceState, reasonText } from "./device-state";
+import { DeviceState, reasonText, refusedWhat } from "./device-state";
 import { Preview, TopicOf } from "./message";
 
 export default function Device({ clientId }: Record<string, string>) {
@@ -110,7 +110,7 @@ function Details({ of }: { of: DeviceOf }) {
             />
           </Card>
         )}
-        {of.refusedMessage && <Refusal title={words.refusedMessage} of={of.refusedMessage} />}
+        {of.refusedMessage && <Refusal title={refusedWhat(of)} of={of.refusedMessage} />}
         {of.refusedLogin && (
           <Refusal title={words.refusedLogin} of={of.refusedLogin} hint={accepted && words.anybody} />
         )}
@@ -159,7 +159,10 @@ function Values({ of }: { of: readonly DeviceValue[] }) {
       title: common.payload,
       cell: (one) =>
         one.encoding ? (
-          <Preview payload={one.payload ?? ""} encoding={one.encoding} />
+          <>
+            {one.mayBeOutdated && <span class="quiet">({words.outdated}) </span>}
+            <Preview payload={one.payload ?? ""} encoding={one.encoding} />
+          </>
         ) : (
           <span class="quiet">{words.hidden}</span>
         ),

@@ -6,7 +6,7 @@ import { usePaged } from "../api/use";
 import { at, go, query, setQuery } from "../route";
 import { t } from "../text";
 import { A, Ago, Badge, Button, Card, type Column, Empty, List, Name, Page, SearchField, Select } from "../ui";
-import { DeviceState, isCurrent, reasonText } from "./device-state";
+import { DeviceState, isCurrent, reasonText, refusedWhat } from "./device-state";
 import { Preview } from "./message";
 
 const KINDS = ["connected", "offline", "refused", "duplicate"] as const;
@@ -110,7 +110,7 @@ function attemptOf(one: Device) {
 function Note({ of }: { of: Device }) {
   const words = t().devices;
   if (isCurrent(of, of.refusedMessage)) {
-    return <Badge tone="bad">{words.refusedMessage}</Badge>;
+    return <Badge tone="bad">{refusedWhat(of)}</Badge>;
   }
   if (of.state === "offline" && isCurrent(of, of.refusedLogin)) {
     return <Badge tone="warn">{words.refusedLogin}</Badge>;
@@ -123,6 +123,7 @@ function LastValue({ of }: { of: Device }) {
   const value = of.values[0];
   return (
     <>
+      {value?.mayBeOutdated && <span title={t().devices.outdated}>≈ </span>}
       {value?.payload && <Preview payload={value.payload} encoding={value.encoding ?? "text"} />}{" "}
       <span class="quiet">
         <Name of={value?.topic} mono />

@@ -117,7 +117,7 @@ export default function Users() {
       {users.items.some((user) => user.source === "file") && (
         <CopyToStore
           text={t().access.copyToStore.usersInFile}
-          setting="authentication.password-file"
+          of="users"
           copy={async () =>
             (await call("POST /users/copy-to-store", {})).refusals.map((one) => `${cut(one.username ?? "")}: ${one.reason}`)
           }

@@ -2,8 +2,9 @@
 export const access = {
   copyToStore: {
     verb: "Copy to the store",
-    usersInFile: "Some users come from the password file, so you cannot change them here.",
-    text: "What is in the store can be changed here. The copy replaces stored rules, or the passwords of stored users with the same names. The file is not changed.",
+    usersInFile: "Some users come from the password file, so you cannot change them here. Copy them to the store, then delete authentication.password-file from the configuration.",
+    users: "This copies the users, so that you can edit them here. Stored users with the same name get the password from the file.",
+    rules: "This copies the rules, so that you can edit them here. It replaces the rules in the store. Nodes without rules in their file use the copy at once.",
     next: (setting: string) => `Copied. The file still decides. Delete ${setting} from the configuration file, then reload the configuration.`,
     refused: (some: string) => `Some users were not copied, so keep the file: ${some}`,
   },

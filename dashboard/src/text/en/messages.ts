@@ -113,7 +113,7 @@ export const messages = {
   searchClient: "Receiver or publisher is…",
   refusedToo: (total: string) => `Messages refused since startup: ${total}. Those that access rules deny do not count as dropped.`,
   noDrops: "No messages were dropped",
-  noDropsText: "Every accepted message has reached its subscribers since the node started.",
+  noDropsText: "Messages may still wait in the queues of clients.",
   noRecordsLike: "No matching records",
   noRecordsLikeText:
     "The records are only a sample, and the node forgets them when it stops. The counts above are complete.",

@@ -1,7 +1,7 @@
 /** The topic tree, and messages that are published from the dashboard. */
 export const topics = {
   title: "Topics",
-  about: "Every topic with its last value, message rate and chart",
+  about: "Retained topics, and those published since you opened this page",
   views: "Views of topics",
   live: "Live",
   filters: "Subscribed filters",

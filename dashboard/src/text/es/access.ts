@@ -3,8 +3,9 @@ import type { access as English } from "../en/access";
 export const access: typeof English = {
   copyToStore: {
     verb: "Copiar al almacén",
-    usersInFile: "Algunos usuarios vienen del archivo de contraseñas, por lo que no puede cambiarlos aquí.",
-    text: "Lo que está en el almacén se puede cambiar aquí. La copia sustituye las reglas guardadas, o las contraseñas de los usuarios con el mismo nombre. El archivo no cambia.",
+    usersInFile: "Algunos usuarios vienen del archivo de contraseñas, por lo que no puede cambiarlos aquí. Cópielos al almacén y elimine authentication.password-file de la configuración.",
+    users: "Esto copia los usuarios para que pueda editarlos aquí. Los usuarios guardados con el mismo nombre reciben la contraseña del archivo.",
+    rules: "Esto copia las reglas para que pueda editarlas aquí y sustituye las del almacén. Los nodos sin reglas en su archivo aplican la copia de inmediato.",
     next: (setting) => `Copiado. El archivo sigue teniendo prioridad. Elimine ${setting} del archivo de configuración y recargue la configuración.`,
     refused: (some) => `Algunos usuarios no se copiaron, así que conserve el archivo: ${some}`,
   },

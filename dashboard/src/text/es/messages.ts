@@ -119,7 +119,7 @@ export const messages: typeof English = {
   searchClient: "El destinatario o el emisor es…",
   refusedToo: (total) => `Mensajes rechazados desde el arranque: ${total}. Los que deniegan las reglas de acceso no se cuentan aquí.`,
   noDrops: "No se ha descartado ningún mensaje",
-  noDropsText: "Desde el arranque del nodo, todos los mensajes aceptados han llegado a sus suscriptores.",
+  noDropsText: "Aún puede haber mensajes en las colas de los clientes.",
   noRecordsLike: "Ningún registro coincide",
   noRecordsLikeText:
     "Los registros son solo una muestra y el nodo los olvida cuando se detiene. Los recuentos de arriba están completos.",

@@ -2,7 +2,7 @@ import type { topics as English } from "../en/topics";
 
 export const topics: typeof English = {
   title: "Topics",
-  about: "Cada topic con su último valor, su tasa de mensajes y su gráfica",
+  about: "Los topics retenidos y los publicados desde que abrió esta página",
   views: "Vistas de los topics",
   live: "En vivo",
   filters: "Filtros de suscripción",

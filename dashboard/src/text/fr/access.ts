@@ -3,8 +3,9 @@ import type { access as English } from "../en/access";
 export const access: typeof English = {
   copyToStore: {
     verb: "Copier dans le stockage",
-    usersInFile: "Certains utilisateurs viennent du fichier de mots de passe. Vous ne pouvez donc pas les modifier ici.",
-    text: "Le contenu du stockage est modifiable ici. La copie remplace les règles stockées, ou les mots de passe des utilisateurs de même nom. Le fichier reste inchangé.",
+    usersInFile: "Certains utilisateurs viennent du fichier de mots de passe. Vous ne pouvez donc pas les modifier ici. Copiez-les dans le stockage, puis supprimez authentication.password-file de la configuration.",
+    users: "Cela copie les utilisateurs pour que vous puissiez les modifier ici. Les utilisateurs stockés de même nom reçoivent le mot de passe du fichier.",
+    rules: "Cela copie les règles pour que vous puissiez les modifier ici, et remplace celles du stockage. Les nœuds sans règles dans leur fichier appliquent la copie aussitôt.",
     next: (setting) => `Copie terminée. Le fichier reste prioritaire. Supprimez ${setting} du fichier de configuration, puis rechargez la configuration.`,
     refused: (some) => `Certains utilisateurs n’ont pas été copiés. Gardez donc le fichier : ${some}`,
   },

@@ -116,7 +116,7 @@ export const messages: typeof English = {
   searchClient: "Le destinataire ou l’émetteur est…",
   refusedToo: (total) => `Messages refusés depuis le démarrage : ${total}. Ceux que les règles d’accès interdisent ne sont pas comptés ici.`,
   noDrops: "Aucun message n’a été perdu",
-  noDropsText: "Depuis le démarrage du nœud, chaque message accepté a atteint ses abonnés.",
+  noDropsText: "Des messages peuvent encore attendre dans les files des clients.",
   noRecordsLike: "Aucun relevé trouvé",
   noRecordsLikeText:
     "Les relevés ne sont qu’un échantillon, et le nœud les oublie à son arrêt. Les totaux ci-dessus sont complets.",

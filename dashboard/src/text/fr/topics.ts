@@ -2,7 +2,7 @@ import type { topics as English } from "../en/topics";
 
 export const topics: typeof English = {
   title: "Topics",
-  about: "Chaque topic avec sa dernière valeur, son débit et sa courbe",
+  about: "Les topics retenus, et ceux publiés depuis l’ouverture de cette page",
   views: "Vues des topics",
   live: "En direct",
   filters: "Filtres d’abonnement",

@@ -240,8 +240,9 @@ final class AccessCalls {
   }
 
   private Object copyRules(Call call) {
+    List<Rule> before = rules.inStore();
     List<Rule> copied = rules.copyToStore();
-    audit.note(call, null, copied);
+    audit.note(call, before, copied);
     return copied;
   }
 }

@@ -298,7 +298,7 @@ final class AlarmWatch implements Pulse.Watcher {
           left.toHours() / 24.0,
           (double) limits.certificate().toDays(),
           () ->
-              "the certificate for %s %s at %s; replace its files, and Relais reads them without a restart"
+              "the certificate chain for %s %s at %s; replace its files, and Relais reads them without a restart"
                   .formatted(
                       certificate.subject(),
                       left.isNegative() ? "expired" : "expires",
@@ -416,7 +416,10 @@ final class AlarmWatch implements Pulse.Watcher {
           if (cause != null) {
             text.append("; for example: ")
                 .append(cause.reason)
-                .append(cause.clientId == null ? "" : ", client '" + cause.clientId + "'");
+                .append(
+                    cause.clientId == null
+                        ? ""
+                        : ", which affects the client '" + cause.clientId + "'");
           }
           return text.toString();
         });

@@ -110,14 +110,17 @@ public final class Authorization {
 
   /// Stores the rules of the configuration, so that they stay in force when they are deleted there.
   synchronized List<Rule> copyToStore() {
-    if (origin == null) {
-      throw Failure.conflict(
-          "The configuration of this node has no rules; those in force are in the store already");
+    if (origin == null || inForce.rules().isEmpty()) {
+      throw Failure.conflict("The configuration of this node has no rules to copy");
     }
     List<Rule> all = inForce();
     var _ = parse(all);
     store(all);
     return all;
+  }
+
+  synchronized List<Rule> inStore() {
+    return stored().stream().map(Authorization::told).toList();
   }
 
   private void store(List<Rule> all) {

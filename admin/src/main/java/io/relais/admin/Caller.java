@@ -42,8 +42,9 @@ record Caller(
     return scopes == null || scopes.contains(scope);
   }
 
-  boolean maySeePayloads() {
-    return role.includes(Role.OPERATOR) && hasScope(PAYLOADS);
+  /// Whether it is an operator with this scope.
+  boolean maySee(String scope) {
+    return role.includes(Role.OPERATOR) && hasScope(scope);
   }
 
   /// Checks the permission to read payloads, which is the same as for subscribing.

@@ -239,7 +239,7 @@ final class DeviceCalls {
         told(of.refusedLogin(), caller),
         told(of.refusedMessage(), caller),
         of.visits().stream().map(DeviceCalls::told).toList(),
-        of.values().stream().map(value -> told(value, caller)).toList(),
+        of.ownValues().stream().map(value -> told(value, of.mayBeOutdated(value), caller)).toList(),
         missing);
   }
 
@@ -261,16 +261,19 @@ final class DeviceCalls {
             of.address(),
             of.topic(),
             of.reason(),
-            caller.role().includes(Role.OPERATOR) ? of.detail() : null);
+            caller.maySee(of.topic() == null ? "users:read" : "authorization:read")
+                ? of.detail()
+                : null);
   }
 
-  private static Device.Value told(DeviceFacts.Value of, Caller caller) {
-    Payloads.Told payload = caller.maySeePayloads() ? Payloads.tell(of.payload()) : null;
+  private static Device.Value told(DeviceFacts.Value of, boolean mayBeOutdated, Caller caller) {
+    Payloads.Told payload = caller.maySee("subscribe:read") ? Payloads.tell(of.payload()) : null;
     return new Device.Value(
         of.topic(),
         Instant.ofEpochMilli(of.millis()),
         payload == null ? null : payload.payload(),
         payload == null ? null : payload.encoding(),
-        of.payloadBytes());
+        of.payloadBytes(),
+        mayBeOutdated);
   }
 }

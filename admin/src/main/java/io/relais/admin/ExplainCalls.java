@@ -187,7 +187,7 @@ final class ExplainCalls {
     return decision.allowed()
         ? "there are no rules%s, so everybody may %s"
             .formatted(rules.rules().isEmpty() ? "" : " about that", what)
-        : "none of the %d rules matches, so this is denied".formatted(rules.rules().size());
+        : "no rule matches, so this is denied";
   }
 
   /// The rule as JSON, like in the API.

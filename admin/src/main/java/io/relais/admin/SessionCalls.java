@@ -114,7 +114,10 @@ final class SessionCalls {
     var check = new Check();
     String current = check.present("current", change.current(), "");
     String wanted = check.password("new", change.wanted());
-    check.require(wanted.isEmpty() || !wanted.equals(current), "new", "is the current password");
+    check.require(
+        wanted.isEmpty() || !wanted.equals(current),
+        "new",
+        "must differ from the current password");
     check.throwIfAny();
     if (caller.mustChange()) {
       if (!current.equals(Accounts.FIRST_PASSWORD)) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param reason why it left or, in the state `refused`, why it was refused
 /// @param duplicate whether two devices seem to use this ID, and disconnect each other
 /// @param refusedLogin the latest one with this ID. It may come from somebody else
+/// @param refusedMessage or a subscription, with the reason `subscription-not-authorized`
 /// @param connections the latest ones, newest first
 /// @param values the latest sampled message of each topic, newest first. A list of devices has only
 ///   the first
@@ -61,13 +62,15 @@ public record Device(
       @Nullable String detail) {}
 
   /// @param payload its beginning; null, like the encoding, if the caller may not subscribe
+  /// @param mayBeOutdated whether the device has since published more than Relais has sampled
   /// @param payloadBytes its full size
   public record Value(
       String topic,
       Instant time,
       @Nullable String payload,
       @Nullable Encoding encoding,
-      int payloadBytes) {}
+      int payloadBytes,
+      boolean mayBeOutdated) {}
 
   public Device {
     connections = List.copyOf(connections);

@@ -276,8 +276,10 @@ final class Inbound {
       refuse(delivery.qos(), packetId, route.refusal().reason(), route.refusal().why());
       return;
     }
-    if (traffic != null && traffic.isSample() && loop.devices().wantsValue()) {
+    if (traffic != null && traffic.isSample() && loop.devices().wantsValue(traffic.isQuiet())) {
       remember(delivery);
+    } else if (traffic != null) {
+      traffic.onSkipped(loop.nowMillis());
     }
     if (route.delayed() != null) {
       delay(delivery, route, route.delayed(), packetId);

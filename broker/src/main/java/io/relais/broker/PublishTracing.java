@@ -141,7 +141,7 @@ final class PublishTracing {
       return decision.allowed()
           ? "there are no rules%s, so everybody may publish"
               .formatted(all.isEmpty() ? "" : " about that")
-          : "none of the %d rules matches, so this is denied".formatted(all.size());
+          : "no rule matches, so this is denied";
     }
     Rule rule = all.get(decision.index());
     return "rule %d of %d decides%s: %s %s%s"

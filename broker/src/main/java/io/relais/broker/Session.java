@@ -197,12 +197,14 @@ final class Session {
   /// Its connection, for the list of devices.
   DeviceFacts.Visit visit(long endMillis, @Nullable String reason) {
     String name = client.username();
+    Traffic traffic = inbound.traffic();
     return new DeviceFacts.Visit(
         loop.node(),
         Client.written(address),
         name == null ? null : Timeline.shortened(name),
         connection.deadlines().openedMillis(),
         connection.deadlines().seenMillis(),
+        traffic == null ? 0 : traffic.skippedMillis(),
         endMillis,
         reason);
   }

@@ -186,9 +186,23 @@ final class SubscribeRequest {
     }
     int place = places.get(next);
     places.subList(next, next + 1).clear();
-    wanted.remove(next);
+    noteRefusal(wanted.remove(next));
     reasons[place] = ReasonCode.NOT_AUTHORIZED;
     why = "this client is not allowed to subscribe to this filter";
+  }
+
+  /// Many clients do not look at their SUBACK, so the list of devices shows it.
+  private void noteRefusal(StoredSubscription denied) {
+    Loop loop = session.loop();
+    if (why == null && loop.devices().wantsRefusedMessage()) {
+      loop.devices()
+          .onRefusedMessage(
+              client,
+              loop.nowMillis(),
+              denied.filter().text(),
+              "subscription-not-authorized",
+              "the access rules must allow every topic that this filter matches");
+    }
   }
 
   private Packet suback() {

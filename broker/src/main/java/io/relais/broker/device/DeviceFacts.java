@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param visits its latest connections: the open one first, then by their end
 /// @param values the latest sampled message of each topic, newest first
 /// @param refusedLogin the latest one. Anybody can cause it, so it says nothing about the rest
-/// @param refusedMessage the latest sampled one
+/// @param refusedMessage the latest sampled one, or a refused subscription
 public record DeviceFacts(
     String clientId,
     List<Visit> visits,
@@ -38,6 +39,7 @@ public record DeviceFacts(
   /// A connection that was accepted.
   ///
   /// @param seenMillis when its last packet arrived
+  /// @param skippedMillis when it last published a message that was not sampled; 0: never
   /// @param endMillis [#OPEN] while it lasts
   /// @param reason why it ended, as in events; null while it lasts
   public record Visit(
@@ -46,6 +48,7 @@ public record DeviceFacts(
       @Nullable String username,
       long beginMillis,
       long seenMillis,
+      long skippedMillis,
       long endMillis,
       @Nullable String reason) {
     public static final long OPEN = Long.MAX_VALUE;
@@ -53,7 +56,8 @@ public record DeviceFacts(
 
   /// @param payload its beginning. Do not change it
   /// @param payloadBytes its full size
-  public record Value(String topic, long millis, byte[] payload, int payloadBytes) {}
+  public record Value(
+      String topic, @Nullable String username, long millis, byte[] payload, int payloadBytes) {}
 
   /// @param topic null for a login
   public record Refusal(
@@ -99,6 +103,18 @@ public record DeviceFacts(
     return other == null || one != null && one.millis > other.millis ? one : other;
   }
 
+  /// Without the values of another user who had this ID earlier.
+  public List<Value> ownValues() {
+    return values.stream()
+        .filter(one -> visits.isEmpty() || Objects.equals(one.username, visits.getFirst().username))
+        .toList();
+  }
+
+  /// Whether a newer message may have been left out of the sample.
+  public boolean mayBeOutdated(Value value) {
+    return visits.stream().anyMatch(visit -> visit.skippedMillis >= value.millis);
+  }
+
   /// A copy with only the newest values.
   public DeviceFacts withValues(int most) {
     return new DeviceFacts(
@@ -128,7 +144,7 @@ public record DeviceFacts(
       bytes += OBJECT_BYTES + bytes(visit.address) + bytes(visit.username) + bytes(visit.reason);
     }
     for (Value value : values) {
-      bytes += OBJECT_BYTES + bytes(value.topic) + value.payload.length;
+      bytes += OBJECT_BYTES + bytes(value.topic) + bytes(value.username) + value.payload.length;
     }
     return bytes;
   }

@@ -5,7 +5,6 @@ import io.relais.broker.trace.Timeline;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What a loop remembers about client IDs: ended connections, refusals, and a sample of messages.
@@ -56,8 +55,9 @@ public final class DeviceMemory {
             id, List.of(), List.of(), refusal(asking, nowMillis, null, reason, why), null));
   }
 
-  public boolean wantsValue() {
-    return valuesLeft > 0;
+  /// @param isQuiet whether the client publishes little. Half of the samples are reserved for those
+  public boolean wantsValue(boolean isQuiet) {
+    return valuesLeft > (isQuiet ? 0 : VALUES_EACH_SECOND / 2);
   }
 
   /// @param array contains the payload
@@ -71,6 +71,7 @@ public final class DeviceMemory {
     var value =
         new DeviceFacts.Value(
             Timeline.shortened(topic),
+            client.username() == null ? null : Timeline.shortened(client.username()),
             nowMillis,
             Arrays.copyOfRange(array, start, start + kept),
             length);
@@ -116,10 +117,7 @@ public final class DeviceMemory {
 
   /// There can be several parts for each client ID.
   public List<DeviceFacts> of(List<String> clientIds) {
-    return tables.stream()
-        .flatMap(table -> clientIds.stream().map(table::get))
-        .filter(Objects::nonNull)
-        .toList();
+    return tables.stream().flatMap(table -> clientIds.stream().flatMap(table::get)).toList();
   }
 
   /// The same for all client IDs.

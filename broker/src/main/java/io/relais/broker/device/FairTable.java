@@ -3,14 +3,16 @@ package io.relais.broker.device;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /// Facts by client ID. When it is full, the address that uses the most memory loses the entry that
-/// has not changed for the longest time. So somebody who invents IDs pushes out their own.
+/// has not changed for the longest time. So somebody who invents IDs pushes out their own. Each
+/// address has its own entry for an ID, so that nobody pays for the facts of another.
 ///
 /// Owner: a loop. Limits: a number of bytes.
 final class FairTable {
@@ -37,7 +39,7 @@ final class FairTable {
   }
 
   private final long bytesMax;
-  private final Map<String, Share> byClientId = new HashMap<>();
+  private final Map<String, List<Share>> byClientId = new HashMap<>();
   private final Map<String, Share> byNetwork = new HashMap<>();
   private final TreeSet<Share> largestFirst =
       new TreeSet<>(
@@ -50,25 +52,39 @@ final class FairTable {
     this.bytesMax = bytesMax;
   }
 
-  /// Adds facts to those that it has. An entry stays with the address that created it.
+  /// Adds facts to those that it has from this address.
+  @SuppressWarnings("JdkObsolete") // an array would stay large after its entries have left
   void add(String network, DeviceFacts more) {
     String id = more.clientId();
-    Share share =
-        byClientId.computeIfAbsent(id, _ -> byNetwork.computeIfAbsent(network, Share::new));
+    Share share = byNetwork.computeIfAbsent(network, Share::new);
     DeviceFacts before = share.entries.get(id);
+    if (before == null) {
+      byClientId.computeIfAbsent(id, _ -> new LinkedList<>()).add(share);
+    }
     DeviceFacts after = before == null ? more : before.with(more);
     share.entries.putLast(id, after);
     charge(share, after.bytes() - (before == null ? 0 : before.bytes()));
     while (bytes > bytesMax) {
-      remove(largestFirst.first().entries.sequencedKeySet().getFirst());
+      Share largest = largestFirst.first();
+      remove(largest, largest.entries.sequencedKeySet().getFirst());
     }
   }
 
   void remove(String clientId) {
-    Share share = byClientId.remove(clientId);
-    if (share != null) {
-      charge(share, -Objects.requireNonNull(share.entries.remove(clientId)).bytes());
+    List.copyOf(shares(clientId)).forEach(share -> remove(share, clientId));
+  }
+
+  private void remove(Share share, String clientId) {
+    List<Share> all = shares(clientId);
+    all.remove(share);
+    if (all.isEmpty()) {
+      byClientId.remove(clientId);
     }
+    charge(share, -Objects.requireNonNull(share.entries.remove(clientId)).bytes());
+  }
+
+  private List<Share> shares(String clientId) {
+    return byClientId.getOrDefault(clientId, List.of());
   }
 
   private void charge(Share share, long more) {
@@ -84,9 +100,9 @@ final class FairTable {
     }
   }
 
-  @Nullable DeviceFacts get(String clientId) {
-    Share share = byClientId.get(clientId);
-    return share == null ? null : share.entries.get(clientId);
+  Stream<DeviceFacts> get(String clientId) {
+    return shares(clientId).stream()
+        .map(share -> Objects.requireNonNull(share.entries.get(clientId)));
   }
 
   void copyTo(List<DeviceFacts> all) {

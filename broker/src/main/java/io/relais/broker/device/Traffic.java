@@ -12,6 +12,7 @@ public final class Traffic {
 
   private long endsMillis;
   private long bytes;
+  private long skippedMillis;
   private int messages;
   private int messagesBefore;
   private float bytesBefore;
@@ -38,6 +39,19 @@ public final class Traffic {
   /// Whether the last message may be remembered.
   public boolean isSample() {
     return messages <= SAMPLES_OF_PERIOD;
+  }
+
+  public boolean isQuiet() {
+    return messagesBefore + messages <= SAMPLES_OF_PERIOD / 2;
+  }
+
+  /// A message is not remembered.
+  public void onSkipped(long nowMillis) {
+    skippedMillis = nowMillis;
+  }
+
+  public long skippedMillis() {
+    return skippedMillis;
   }
 
   /// @return true once in each period

@@ -32,6 +32,7 @@ class DeviceMemoryTest {
 
   @Test
   void an_address_that_invents_ids_pushes_out_only_its_own() {
+    memory.onRefusedLogin(client("early", null, 2), 0, "banned", null);
     memory.onRefusedLogin(client("early", null, 1), 1, "banned", null);
 
     memory.onRefusedLogin(client("early", null, 2), 2, "banned", null);
@@ -51,6 +52,7 @@ class DeviceMemoryTest {
     byte[] payload = "€".repeat(1_000).getBytes(UTF_8);
 
     for (int i = 0; i < DeviceMemory.VALUES_EACH_SECOND; i++) {
+      assertThat(memory.wantsValue(false)).isEqualTo(i < DeviceMemory.VALUES_EACH_SECOND / 2);
       memory.onValue(client("c", null, 1), i, "t/" + i, payload, 0, payload.length);
     }
 
@@ -58,9 +60,21 @@ class DeviceMemoryTest {
     assertThat(values).hasSize(DeviceFacts.VALUES_MAX);
     assertThat(values.getFirst().topic()).isEqualTo("t/249");
     assertThat(new String(values.getFirst().payload(), UTF_8)).isEqualTo("€".repeat(170));
-    assertThat(memory.wantsValue()).isFalse();
+    assertThat(memory.wantsValue(true)).isFalse();
     memory.onSecond();
-    assertThat(memory.wantsValue()).isTrue();
+    assertThat(memory.wantsValue(false)).isTrue();
+  }
+
+  @Test
+  void values_of_another_user_are_not_those_of_the_device() {
+    memory.onValue(client("c", "eve", 1), 1, "theirs", new byte[1], 0, 1);
+    memory.onValue(client("c", null, 2), 2, "own", new byte[1], 0, 1);
+
+    DeviceFacts joined =
+        memory.all().stream()
+            .reduce(DeviceFacts.of("c", visit(3, "connection-lost")), DeviceFacts::with);
+
+    assertThat(joined.ownValues()).extracting(DeviceFacts.Value::topic).containsExactly("own");
   }
 
   @Test
@@ -80,7 +94,7 @@ class DeviceMemoryTest {
   }
 
   private static DeviceFacts.Visit visit(long millis, String reason) {
-    return new DeviceFacts.Visit("n1", "10.0.0.1:1", null, 0, millis, millis, reason);
+    return new DeviceFacts.Visit("n1", "10.0.0.1:1", null, 0, millis, 0, millis, reason);
   }
 
   private static Client client(String id, @Nullable String username, int host) {

@@ -82,7 +82,7 @@ final class DeviceCommands implements Callable<Integer> {
               "detail");
           section(
               asked,
-              "Last refused message",
+              "Last refused message or subscription",
               device.path("refusedMessage"),
               "time",
               "topic",
@@ -106,6 +106,7 @@ final class DeviceCommands implements Callable<Integer> {
               "topic",
               "payloadBytes",
               "encoding",
+              "mayBeOutdated",
               "payload");
         });
   }

@@ -493,8 +493,7 @@ public final class MosquittoImport {
       section("authorization").put("rules", AccessFile.rules(path, notes));
       note(
           access,
-          "is about single messages in mosquitto; here a SUBSCRIBE that asks for more than it may"
-              + " read is refused");
+          "works differently for subscriptions: if a user may read only home/#, Relais refuses a SUBSCRIBE to #, which mosquitto accepts");
     }
   }
 
@@ -526,7 +525,7 @@ public final class MosquittoImport {
       notes.add(
           new Note(
               name,
-              "mosquitto takes payloads of up to 256 MiB if nothing is said of them; here up to 1"
+              "mosquitto takes payloads of up to 256 MiB by default, and Relais up to 1"
                   + " MiB (limits.payload-bytes)"));
     }
     if (sections.get("authorization") == null) {

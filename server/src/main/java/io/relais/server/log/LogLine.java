@@ -82,7 +82,10 @@ final class LogLine extends LayoutBase<ILoggingEvent> {
   private static void appendEscaped(String text, StringBuilder line) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (Character.isISOControl(c) || c == '\u2028' || c == '\u2029') {
+      if (Character.isISOControl(c)
+          || Character.getType(c) == Character.FORMAT
+          || c == '\u2028'
+          || c == '\u2029') {
         line.append("\\u").append(String.format("%04x", (int) c));
       } else {
         line.append(c);

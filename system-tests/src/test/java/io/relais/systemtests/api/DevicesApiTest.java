@@ -90,6 +90,34 @@ class DevicesApiTest {
   }
 
   @Test
+  void a_refused_subscription_is_shown() {
+    api.put("/api/v1/authorization/rules", json("[{'effect': 'allow', 'filter': 'home/#'}]"))
+        .is(204);
+    MqttSocket client = connect("hub");
+    client.sendSubscribe(1, "#", 0);
+    client.expect(Packet.Suback.class);
+
+    assertThat(get("devices/hub").at("/refusedMessage/reason").asString())
+        .isEqualTo("subscription-not-authorized");
+  }
+
+  @Test
+  void after_a_burst_the_last_value_says_that_it_may_be_outdated() {
+    MqttSocket lamp = connect("lamp").publish("state", "ON", 1);
+    assertThat(get("devices/lamp").at("/values/0/mayBeOutdated").asBoolean()).isFalse();
+
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              for (int i = 0; i < 60; i++) {
+                lamp.publish("state", "ON", 1);
+              }
+              return get("devices/lamp").at("/values/0/mayBeOutdated").asBoolean();
+            });
+  }
+
+  @Test
   void a_refused_login_names_its_rule_but_not_to_the_client() {
     api.put(
             "/api/v1/authorization/rules",
@@ -120,7 +148,7 @@ class DevicesApiTest {
       assertThat(viewer.get(path).is(200).body())
           .contains("open")
           .doesNotContain("the payload", "secret/#");
-      assertThat(scoped.get(path).is(200).body()).doesNotContain("the payload");
+      assertThat(scoped.get(path).is(200).body()).doesNotContain("the payload", "secret/#");
       assertThat(reader.get(path).is(200).body()).contains("the payload");
     }
   }

@@ -153,7 +153,7 @@ class ExplainApiTest {
         .is(204);
 
     assertThat(explain("publish", "{'topic': 'b'}").body()).contains("rule 2 of 2 decides");
-    assertThat(explain("publish", "{'topic': 'c'}").body()).contains("none of the 2 rules");
+    assertThat(explain("publish", "{'topic': 'c'}").body()).contains("no rule matches");
     assertThat(explain("subscribe", "{'filter': '$share/g/a'}").text("outcome"))
         .isEqualTo("allowed");
   }
@@ -193,7 +193,7 @@ class ExplainApiTest {
     assertThat(own.text("outcome")).isEqualTo("allowed");
     assertThat(own.body()).contains("rule 1 of 1 decides");
     assertThat(others.text("outcome")).isEqualTo("denied");
-    assertThat(others.body()).contains("none of the 1 rules matches, so this is denied");
+    assertThat(others.body()).contains("no rule matches, so this is denied");
     assertThat(none.text("outcome")).isEqualTo("denied");
     assertThat(none.body()).contains("the broker generates one");
     assertThat(explain("publish", "{'topic': 'a', 'clientId': 'ann'}").body())

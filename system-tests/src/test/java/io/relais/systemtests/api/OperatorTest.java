@@ -133,7 +133,7 @@ class OperatorTest {
                           json("'clientId':'sleeper'"),
                           json("'clientId':'guesser'"),
                           "but none in the last",
-                          "the certificate for CN=n1 expires at"));
+                          "the certificate chain for CN=n1 expires at"));
     }
   }
 }

@@ -272,6 +272,6 @@ class TimelineApiTest {
     assertThat(message("a").body()).contains("rule 1 of 2 decides: allow all 'a'");
     assertThat(message("b").text("outcome")).isEqualTo("denied");
     assertThat(message("b").body()).contains("rule 2 of 2 decides: deny all 'b'");
-    assertThat(message("c").body()).contains("none of the 2 rules matches");
+    assertThat(message("c").body()).contains("no rule matches");
   }
 }

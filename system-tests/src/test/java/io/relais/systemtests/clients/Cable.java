@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -63,16 +64,21 @@ final class Cable implements AutoCloseable {
     }
   }
 
+  private static void reset(Socket socket) throws IOException {
+    try (socket) {
+      socket.setSoLinger(true, 0);
+    } catch (SocketException e) {
+      // Resetting one end makes its carrier close the other, which can happen at any moment.
+    }
+  }
+
   /// Resets all connections, and takes no new ones.
   void cut() {
     try {
       near.close();
       synchronized (sockets) {
         for (Socket socket : sockets) {
-          if (!socket.isClosed()) {
-            socket.setSoLinger(true, 0);
-            socket.close();
-          }
+          reset(socket);
         }
       }
     } catch (IOException e) {
