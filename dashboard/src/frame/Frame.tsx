@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { Bell, CircleUserRound, KeyRound, LogOut, Menu as MenuIcon, Search, X } from "lucide";
 import { call } from "../api/call";
 import { ownNode } from "../api/cluster";
@@ -26,7 +26,8 @@ export function Frame({ children }: { children: ComponentChildren }) {
   const [finding, setFinding] = useState(false);
   const path = route.value.path;
   useEffect(() => setOpen(false), [path]);
-  useEffect(() => {
+  // Before the first paint, so that no key press is lost.
+  useLayoutEffect(() => {
     const key = (event: KeyboardEvent) => {
       const writing = (event.target as Element | null)?.closest?.("input, textarea, select, [contenteditable]");
       if ((event.key === "k" && (event.ctrlKey || event.metaKey)) || (event.key === "/" && !writing)) {
