@@ -29,7 +29,7 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
-    if (System.getProperty("logback.configurationFile") != null) {
+    if (hasOwnFile()) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     LINE.setContext(context);
@@ -66,9 +66,16 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
           .getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
           .setLevel(Level.valueOf(wanted.level().name()));
       for (Component one : Component.values()) {
+        if (hasOwnFile() && one.level(wanted.levels()) == null) {
+          continue; // the levels of that file stay
+        }
         LogLevel level = Objects.requireNonNullElse(one.level(wanted.levels()), wanted.level());
         context.getLogger(one.logger).setLevel(Level.valueOf(level.name()));
       }
     }
+  }
+
+  private static boolean hasOwnFile() {
+    return System.getProperty("logback.configurationFile") != null;
   }
 }

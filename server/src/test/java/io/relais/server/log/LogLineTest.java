@@ -56,6 +56,20 @@ class LogLineTest {
     assertThat(root.getLevel()).isEqualTo(Level.INFO);
   }
 
+  @Test
+  void the_levels_of_a_users_logback_file_stay() {
+    Logger cluster = (Logger) LoggerFactory.getLogger("io.relais.cluster");
+    cluster.setLevel(Level.DEBUG);
+    System.setProperty("logback.configurationFile", "own.xml");
+    try {
+      follow();
+      assertThat(cluster.getLevel()).isEqualTo(Level.DEBUG);
+    } finally {
+      System.clearProperty("logback.configurationFile");
+      follow();
+    }
+  }
+
   private static void follow(String... settings) {
     StderrLog.follow(
         ConfigurationLoader.load(
