@@ -146,8 +146,12 @@ final class AlarmWatch implements Pulse.Watcher {
         broker.measurements().connectionsMax(),
         limits.connectionsPercent());
     store();
-    certificates();
-    listeners();
+    boolean shouldBeOpen = ready.getAsBoolean();
+    List<Listener> open = listeners.get();
+    certificates(open);
+    if (shouldBeOpen) {
+      listeners(open);
+    }
     rates(now);
     stall();
     cpu(now);
@@ -279,12 +283,11 @@ final class AlarmWatch implements Pulse.Watcher {
         () -> "%d of %d %s (%s), %.0f%%".formatted(value, most, what, limit, percent));
   }
 
-  private void certificates() {
+  private void certificates(List<Listener> open) {
     if (limits.certificate().isZero()) {
       return;
     }
-    List<Listener> secure =
-        listeners.get().stream().filter(one -> one.certificate() != null).toList();
+    List<Listener> secure = open.stream().filter(one -> one.certificate() != null).toList();
     alarms.keepOnly(AlarmName.CERTIFICATE_EXPIRES, secure.stream().map(Listener::name).toList());
     for (Listener one : secure) {
       var certificate = requireNonNull(one.certificate());
@@ -306,11 +309,9 @@ final class AlarmWatch implements Pulse.Watcher {
     }
   }
 
-  private void listeners() {
-    if (!ready.getAsBoolean()) {
-      return;
-    }
-    List<String> serving = listeners.get().stream().map(Listener::name).toList();
+  private void listeners(List<Listener> open) {
+
+    List<String> serving = open.stream().map(Listener::name).toList();
     List<String> wanted = watching.listeners().get();
     alarms.keepOnly(AlarmName.LISTENER_DOWN, wanted);
     for (String name : wanted) {

@@ -22,7 +22,7 @@ record Caller(
   /// The start of a key's name. It cannot appear in the name of an account.
   static final String KEY = "key ";
 
-  private static final String PAYLOADS = "subscribe:read";
+  static final String PAYLOADS = "subscribe:read";
 
   Caller {
     scopes = scopes == null ? null : Set.copyOf(scopes);

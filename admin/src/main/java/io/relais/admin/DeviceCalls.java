@@ -267,7 +267,7 @@ final class DeviceCalls {
   }
 
   private static Device.Value told(DeviceFacts.Value of, boolean mayBeOutdated, Caller caller) {
-    Payloads.Told payload = caller.maySee("subscribe:read") ? Payloads.tell(of.payload()) : null;
+    Payloads.Told payload = caller.maySee(Caller.PAYLOADS) ? Payloads.tell(of.payload()) : null;
     return new Device.Value(
         of.topic(),
         Instant.ofEpochMilli(of.millis()),

@@ -37,6 +37,7 @@ final class Cloud {
   private final Steps steps;
   private final Path folder;
   private final JsonNode known;
+  private final TerraformProgram terraform;
   private List<String> names = List.of(); // this and the following belong to the plan
   private List<String> changes = List.of();
   private final Set<String> lost = new TreeSet<>();
@@ -47,6 +48,7 @@ final class Cloud {
     this.steps = steps;
     folder = files.folder().resolve("terraform");
     known = known(files);
+    terraform = new TerraformProgram(folder);
   }
 
   private static Path notes(GroupFiles files) {
@@ -146,7 +148,7 @@ final class Cloud {
             force);
       }
     }
-    var terraform = new TerraformProgram(folder);
+
     String before = Files.exists(configuration()) ? Files.readString(configuration()) : null;
     writeConfiguration(machines);
     if (Files.exists(folder.resolve(".terraform.tfstate.lock.info"))) {
@@ -257,7 +259,7 @@ final class Cloud {
       lines.forEach(steps.dialog::tell);
       return;
     }
-    lines.add("The whole plan is in " + folder.resolve("plan.txt"));
+    lines.add("The whole plan is in " + terraform.output("plan"));
     lines.forEach(steps::log);
     if (!steps.dialog.approves(lines)) {
       throw new Declined();
@@ -347,18 +349,17 @@ final class Cloud {
     }
     Steps.Action apply =
         () ->
-            new TerraformProgram(folder)
-                .run(
-                    line -> {
-                      if (line.startsWith(TerraformPlan.MODULE)) {
-                        String progress = "       " + line.replace(TerraformPlan.MODULE, "");
-                        steps.log(progress);
-                        steps.dialog.tell(progress.replaceFirst(" \\[id=[^,]*]$", ""));
-                      }
-                    },
-                    "apply",
-                    WAIT_FOR_LOCK,
-                    PLAN);
+            terraform.run(
+                line -> {
+                  if (line.startsWith(TerraformPlan.MODULE)) {
+                    String progress = "       " + line.replace(TerraformPlan.MODULE, "");
+                    steps.log(progress);
+                    steps.dialog.tell(progress.replaceFirst(" \\[id=[^,]*]$", ""));
+                  }
+                },
+                "apply",
+                WAIT_FOR_LOCK,
+                PLAN);
     if (!changes.isEmpty()) {
       try {
         steps.step("terraform apply", apply);
@@ -384,7 +385,7 @@ final class Cloud {
     if (steps.isDry) {
       return group;
     }
-    JsonNode output = new TerraformProgram(folder).json("output", "instances");
+    JsonNode output = terraform.json("output", "instances");
     ObjectNode machines = Json.MAPPER.createObjectNode();
     names.forEach(name -> machines.set(name, output.path(name)));
     try {

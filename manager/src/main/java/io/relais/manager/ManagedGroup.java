@@ -452,8 +452,7 @@ public final class ManagedGroup implements AutoCloseable {
 
   /// The first password of `admin`, unless it was shown before.
   public @Nullable String firstPasswordOnce() throws IOException {
-    String password = secrets.showOnce();
-    return password != null && group().otherBroker() == OtherBroker.EMQX ? "public" : password;
+    return secrets.showOnce();
   }
 
   /// The address of a dashboard that answers. For a remote host, it works until the manager is

@@ -42,7 +42,7 @@ final class TerraformProgram {
   }
 
   /// The file with the last output of a command.
-  private Path output(String command) {
+  Path output(String command) {
     return folder.resolve(command + ".txt");
   }
 

@@ -136,21 +136,7 @@ public final class Timeline {
   /// Records an event that is not a packet.
   public TimelineEntry note(
       String clientId, @Nullable String username, String address, String sentence) {
-    String text = PacketText.cut(sentence, TEXT_CHARS_MAX);
-    var entry =
-        new TimelineEntry(
-            micros(),
-            loop,
-            clientId,
-            username,
-            address,
-            Direction.NOTE,
-            null,
-            0,
-            0,
-            null,
-            text,
-            null);
+    TimelineEntry entry = newNote(clientId, username, address, null, sentence);
     if (on) {
       control.add(entry.shortened());
     }
@@ -161,24 +147,26 @@ public final class Timeline {
   /// packets.
   public TimelineEntry refusedMessage(
       String clientId, @Nullable String username, String address, String topic, String why) {
-    String text =
-        PacketText.cut(REFUSED + "PUBLISH to '" + shortened(topic) + "': " + why, TEXT_CHARS_MAX);
-    var entry =
-        new TimelineEntry(
-            micros(),
-            loop,
+    TimelineEntry entry =
+        newNote(
             clientId,
             username,
             address,
-            Direction.NOTE,
-            null,
-            0,
-            0,
             topic,
-            text,
-            null);
+            REFUSED + "PUBLISH to '" + shortened(topic) + "': " + why);
     watched(entry);
     return entry;
+  }
+
+  private TimelineEntry newNote(
+      String clientId,
+      @Nullable String username,
+      String address,
+      @Nullable String topic,
+      String sentence) {
+    String text = PacketText.cut(sentence, TEXT_CHARS_MAX);
+    return new TimelineEntry(
+        micros(), loop, clientId, username, address, Direction.NOTE, null, 0, 0, topic, text, null);
   }
 
   /// Records a packet of a client that somebody watches.

@@ -90,6 +90,9 @@ public final class CtlCommand implements Callable<Integer> {
 
   /// People write `ctl --url URL clients`, but the options belong to the subcommand.
   private static void moveOptionsToTheEnd(List<String> words) {
+    if (words.isEmpty() || !words.getFirst().startsWith("-")) {
+      return;
+    }
     CommandSpec shared = CommandSpec.forAnnotatedObject(new ApiOptions());
     int count = 0;
     while (count < words.size()) {
