@@ -113,7 +113,7 @@ class StoreCommandTest {
         "1 | {} | type is missing; it is a string",
         "1 | {\"type\":\"user\",\"username\":\"a\",\"passwordHash\":\"$argon2id$\"} | the header"
             + " must come first",
-        "1 | {\"type\":\"header\",\"format\":1} | the format is 1, this version of Relais reads 5 to 6",
+        "1 | {\"type\":\"header\",\"format\":4} | the format is 4, this version of Relais reads [1, 5, 6]",
         "3 | {\"type\":\"user\",\"username\":\"a\",\"passwordHash\":\"plain\"} | does not begin"
             + " with $argon2id$",
         "3 | {\"type\":\"user\",\"username\":\"a\",\"hash\":\"x\"} | passwordHash is missing",

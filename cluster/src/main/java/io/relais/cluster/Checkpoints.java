@@ -3,14 +3,13 @@ package io.relais.cluster;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
+import io.relais.storage.table.RocksTables;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +120,7 @@ final class Checkpoints {
   synchronized void useDownloaded() throws IOException {
     Path newest = all().getLast();
     Files.move(newest, path(position(newest)), StandardCopyOption.ATOMIC_MOVE);
-    sync(folder, StandardOpenOption.READ);
+    PrivateFiles.sync(folder);
   }
 
   synchronized void clear() throws IOException {
@@ -131,23 +130,12 @@ final class Checkpoints {
   }
 
   private void finish(Path to) throws IOException {
-    try (Stream<Path> files = Files.list(unfinished)) {
-      for (Path file : files.toList()) {
-        sync(file, StandardOpenOption.WRITE);
-      }
-    }
-    sync(unfinished, StandardOpenOption.READ);
+    PrivateFiles.syncAll(unfinished);
     Files.move(unfinished, to, StandardCopyOption.ATOMIC_MOVE);
-    sync(folder, StandardOpenOption.READ);
+    PrivateFiles.sync(folder);
     List<Path> all = all();
     for (Path old : all.subList(0, Math.max(0, all.size() - KEPT))) {
       delete(old);
-    }
-  }
-
-  private static void sync(Path path, StandardOpenOption how) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, how)) {
-      channel.force(true);
     }
   }
 
@@ -159,21 +147,7 @@ final class Checkpoints {
     }
     DataDirectory.delete(tables);
     PrivateFiles.createFolder(tables);
-    link(all.getLast(), tables);
-  }
-
-  /// Creates hard links instead of copies, because these files never change.
-  private static void link(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.list(from)) {
-      for (Path file : files.toList()) {
-        Path there = to.resolve(file.getFileName());
-        if (file.toString().endsWith(".sst")) {
-          Files.createLink(there, file);
-        } else {
-          Files.copy(file, there);
-        }
-      }
-    }
+    RocksTables.copy(all.getLast(), tables);
   }
 
   /// Keeps the newest checkpoint until [#release], so that somebody can read its files.
@@ -186,7 +160,7 @@ final class Checkpoints {
     }
     Path reader = Files.createTempDirectory(held, "to");
     Path copy = Files.createDirectory(reader.resolve(all.getLast().getFileName()));
-    link(all.getLast(), copy);
+    RocksTables.copy(all.getLast(), copy);
     return copy;
   }
 

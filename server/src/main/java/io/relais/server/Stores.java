@@ -83,6 +83,12 @@ final class Stores {
     if (directory != null && directory.notice() != null) {
       LOG.warn(directory.notice());
     }
+    if (directory != null && directory.needsMigration()) {
+      LOG.info(
+          "Migrating the data directory {} from format 1. Afterwards, the version that wrote it cannot open it",
+          directory.path().toAbsolutePath().normalize());
+      directory.migrate();
+    }
     long cacheBytes = configuration.limits().storeCacheBytes();
     ClusterConfiguration cluster = configuration.cluster();
     if (cluster != null && directory != null) {

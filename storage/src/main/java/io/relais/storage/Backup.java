@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ import java.util.zip.ZipOutputStream;
 /// the tables below `state/`, and `end`.
 public final class Backup {
   private static final String HEAD = "relais-backup";
-  private static final String HEAD_TEXT = "relais store format " + DataDirectory.FORMAT + "\n";
+  private static final String HEAD_TEXT = StoreFormat.line(DataDirectory.FORMAT);
   private static final String STATE = "state/";
   private static final String END = "end";
   private static final int HEAD_BYTES_MAX = 200;
@@ -69,8 +70,7 @@ public final class Backup {
   public static void restore(InputStream from, Path into) throws IOException {
     try (DataDirectory directory = DataDirectory.openToFill(into)) {
       try {
-        extract(from, directory.importing());
-        directory.complete();
+        directory.complete(extract(from, directory.importing()));
       } catch (ZipException e) {
         directory.deleteImport();
         throw new IOException("The backup is damaged: " + e.getMessage(), e);
@@ -81,15 +81,18 @@ public final class Backup {
     }
   }
 
-  private static void extract(InputStream from, Path folder) throws IOException {
+  /// @return the format of the tables
+  private static int extract(InputStream from, Path folder) throws IOException {
     PrivateFiles.createFolder(folder);
+    OptionalInt format;
     try (var zip = new ZipInputStream(from)) {
       ZipEntry head = zip.getNextEntry();
       if (head == null || !head.getName().equals(HEAD)) {
         throw new IOException("This is not a backup of Relais: it does not begin with " + HEAD);
       }
       String said = new String(zip.readNBytes(HEAD_BYTES_MAX), US_ASCII);
-      if (!DataDirectory.isReadable(said.strip())) {
+      format = StoreFormat.parse(said);
+      if (format.isEmpty()) {
         throw new IOException(
             "The backup has the format '%s', this version of Relais knows '%s'"
                 .formatted(said.strip(), HEAD_TEXT.strip()));
@@ -116,11 +119,7 @@ public final class Backup {
         throw new IOException("The backup is incomplete: its end is missing");
       }
     }
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.toList()) {
-        PrivateFiles.sync(file);
-      }
-    }
-    PrivateFiles.sync(folder);
+    PrivateFiles.syncAll(folder);
+    return format.getAsInt();
   }
 }

@@ -2,6 +2,7 @@ package io.relais.storage;
 
 import io.relais.storage.table.LogCheck;
 import io.relais.storage.table.RocksTables;
+import io.relais.storage.table.StoreFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,8 +15,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +29,9 @@ public final class DataDirectory implements AutoCloseable {
   /// The version of the data on disk, see docs/store.md.
   public static final int FORMAT = 6;
 
-  /// The oldest version that can be read. Later ones only add records.
-  static final int OLDEST_FORMAT = 5;
+  /// The file `format` while migrated tables replace the old ones. Earlier versions refuse it.
+  private static final String REPLACING = "relais store format 1, being replaced by format 5\n";
 
-  private static final String FORMAT_PREFIX = "relais store format ";
   private static final int FORMAT_BYTES_MAX = 200;
   private static final String LOCK = "lock";
 
@@ -50,6 +50,7 @@ public final class DataDirectory implements AutoCloseable {
           "format",
           "format.new",
           "state",
+          Migration.COPY,
           BACKUP,
           "traces",
           HISTORY,
@@ -62,11 +63,13 @@ public final class DataDirectory implements AutoCloseable {
   private final Path path;
   private final FileChannel channel;
   private final @Nullable String notice;
+  private final Migration migration;
 
   private DataDirectory(Path path, FileChannel channel, @Nullable String notice) {
     this.path = path;
     this.channel = channel;
     this.notice = notice;
+    this.migration = new Migration(path);
   }
 
   /// Opens a data directory, and creates it if necessary.
@@ -82,8 +85,8 @@ public final class DataDirectory implements AutoCloseable {
   /// records that they cannot read.
   public static void raiseFormat(Path path) throws IOException {
     Path file = path.resolve("format");
-    if (!Files.exists(file) || !Files.readString(file).strip().equals(FORMAT_PREFIX + FORMAT)) {
-      PrivateFiles.write(file, FORMAT_PREFIX + FORMAT + "\n");
+    if (!Files.exists(file) || !Files.readString(file).equals(StoreFormat.line(FORMAT))) {
+      PrivateFiles.write(file, StoreFormat.line(FORMAT));
     }
   }
 
@@ -97,7 +100,8 @@ public final class DataDirectory implements AutoCloseable {
             "An import into the data directory %s was interrupted; run it again, or remove the directory"
                 .formatted(path.toAbsolutePath().normalize()));
       }
-      checkFormat(path);
+      var _ = format(path);
+      new Migration(path).discard(); // of a migration that was interrupted
       delete(path.resolve(BACKUP)); // of a backup that was interrupted
       // RocksDB does not sync the folder that contains its own.
       PrivateFiles.createFolder(path.resolve("state"));
@@ -165,9 +169,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /// Finishes an import. Its tables must be closed.
-  void complete() throws IOException {
+  void complete(int format) throws IOException {
     Files.move(importing(), state(), StandardCopyOption.ATOMIC_MOVE);
-    PrivateFiles.write(path.resolve("format"), FORMAT_PREFIX + FORMAT + "\n");
+    PrivateFiles.write(path.resolve("format"), StoreFormat.line(format));
   }
 
   /// Deletes everything that a failed import has created.
@@ -242,7 +246,8 @@ public final class DataDirectory implements AutoCloseable {
         .formatted(path.toAbsolutePath().normalize(), by, instead);
   }
 
-  private static void checkFormat(Path path) throws IOException {
+  /// Reads the format, and finishes a migration whose tables were complete.
+  private static int format(Path path) throws IOException {
     Path file = path.resolve("format");
     if (!Files.exists(file)) {
       if (Files.exists(path.resolve("state/CURRENT"))) {
@@ -250,21 +255,57 @@ public final class DataDirectory implements AutoCloseable {
             "The data directory %s has a store but no file 'format', which says what it is; restore it from a backup"
                 .formatted(path.toAbsolutePath().normalize()));
       }
-      PrivateFiles.write(file, FORMAT_PREFIX + OLDEST_FORMAT + "\n"); // see #raiseFormat
-      return;
+      PrivateFiles.write(file, StoreFormat.line(StoreFormat.OLDEST)); // see #raiseFormat
+      return StoreFormat.OLDEST;
     }
-    String said = Files.size(file) > FORMAT_BYTES_MAX ? "?" : Files.readString(file).strip();
-    if (!isReadable(said)) {
+    String said = Files.size(file) > FORMAT_BYTES_MAX ? "?" : Files.readString(file);
+    if (said.equals(REPLACING)) {
+      finishMigration(path);
+      return StoreFormat.OLDEST;
+    }
+    OptionalInt format = StoreFormat.parse(said);
+    if (format.isEmpty()) {
       throw new IOException(
-          "The data directory %s has the format '%s', this version of Relais knows '%s%d'; start it with the version that wrote it"
-              .formatted(path.toAbsolutePath().normalize(), said, FORMAT_PREFIX, FORMAT));
+          "The data directory %s has the format '%s', this version of Relais knows '%s'; start it with the version that wrote it"
+              .formatted(
+                  path.toAbsolutePath().normalize(),
+                  said.strip(),
+                  StoreFormat.line(FORMAT).strip()));
     }
+    return format.getAsInt();
   }
 
-  /// Whether this version can read the format that a line names.
-  static boolean isReadable(String line) {
-    return IntStream.rangeClosed(OLDEST_FORMAT, FORMAT)
-        .anyMatch(format -> line.equals(FORMAT_PREFIX + format));
+  int format() throws IOException {
+    return format(path);
+  }
+
+  /// Whether the tables have a format that a node cannot use before [#migrate].
+  public boolean needsMigration() throws IOException {
+    return format() == StoreFormat.FIRST;
+  }
+
+  /// Migrates the tables if they need it. After a crash or an error, nothing is lost, and the next
+  /// call begins again or finishes.
+  ///
+  /// @throws IOException if the disk is full or the tables are damaged. The message says why
+  public void migrate() throws IOException {
+    if (!needsMigration()) {
+      return;
+    }
+    if (hasTables()) {
+      try {
+        migration.prepare();
+      } catch (StoreFailure e) {
+        throw damaged(String.valueOf(e.getMessage()));
+      }
+    }
+    PrivateFiles.write(path.resolve("format"), REPLACING);
+    finishMigration(path);
+  }
+
+  private static void finishMigration(Path path) throws IOException {
+    new Migration(path).replace();
+    PrivateFiles.write(path.resolve("format"), StoreFormat.line(StoreFormat.OLDEST));
   }
 
   public Path path() {
@@ -286,23 +327,38 @@ public final class DataDirectory implements AutoCloseable {
     return Files.exists(state().resolve("CURRENT"));
   }
 
-  /// Opens the tables.
+  /// Opens the tables, and migrates them first if they need it.
   ///
   /// @param cacheBytes size of the cache
   /// @throws IOException if the log is damaged, except at its end. The message says where
   public RocksTables openTables(long cacheBytes) throws IOException {
+    migrate();
     List<LogCheck.Damage> damages = LogCheck.checkAndCut(state());
     if (!damages.isEmpty()) {
-      throw new IOException(
-          "The store is damaged: "
-              + damages.getFirst()
-              + "; see 'relais store check', or restore a backup");
+      throw damaged(damages.getFirst().toString());
     }
     return RocksTables.open(state(), cacheBytes);
   }
 
+  private static IOException damaged(String where) {
+    return new IOException(
+        "The store is damaged: " + where + "; see 'relais store check', or restore a backup");
+  }
+
+  /// Opens existing tables only for reading. If they need a migration, these are the tables of a
+  /// migrated copy, which [#close] deletes.
+  ///
+  /// @throws StoreFailure if they are damaged
+  public RocksTables openTablesToRead(long cacheBytes) throws IOException {
+    return RocksTables.openToRead(needsMigration() ? migration.prepare() : state(), cacheBytes);
+  }
+
   @Override
   public void close() throws IOException {
-    channel.close();
+    try (channel) {
+      if (Files.exists(path.resolve(Migration.COPY)) && needsMigration()) {
+        migration.discard();
+      }
+    }
   }
 }

@@ -14,6 +14,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Folders and files that only their owner may read, where the system knows owners.
 public final class PrivateFiles {
@@ -75,6 +76,16 @@ public final class PrivateFiles {
               .formatted(path.toAbsolutePath().normalize(), e.getMessage()),
           e);
     }
+  }
+
+  /// Syncs the files in a folder, and their names.
+  public static void syncAll(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file : files.toList()) {
+        sync(file);
+      }
+    }
+    sync(folder);
   }
 
   private static FileAttribute<?>[] attributes(Path of, Set<PosixFilePermission> permissions) {

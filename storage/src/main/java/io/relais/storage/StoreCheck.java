@@ -86,9 +86,9 @@ public final class StoreCheck {
       }
     }
 
-    Report report(long diskBytes) {
+    Report report(int format, long diskBytes) {
       return new Report(
-          DataDirectory.FORMAT,
+          format,
           meta.position(),
           meta.logTimeMillis(),
           meta.wallMillis(),
@@ -112,13 +112,14 @@ public final class StoreCheck {
   public static Report check(DataDirectory directory) throws IOException {
     var found = new Findings();
     Path state = directory.state();
+    long diskBytes = bytes(directory.path());
     for (LogCheck.Damage damage : LogCheck.check(state)) {
       found.damage(
           "%s at byte %d".formatted(damage.file(), damage.offset()),
           "the record is damaged, and what was synced after it follows");
     }
     if (directory.hasTables()) {
-      try (RocksTables tables = RocksTables.openToRead(state, CACHE_BYTES)) {
+      try (RocksTables tables = directory.openTablesToRead(CACHE_BYTES)) {
         try {
           tables.verify();
         } catch (StoreFailure e) {
@@ -129,14 +130,14 @@ public final class StoreCheck {
         found.damage(state.toString(), String.valueOf(e.getMessage()));
       }
     }
-    return found.report(bytes(directory.path()));
+    return found.report(directory.format(), diskBytes);
   }
 
   /// Checks only the records.
   static Report check(Tables tables) {
     var found = new Findings();
     new RecordCheck(tables, found).run();
-    return found.report(0);
+    return found.report(DataDirectory.FORMAT, 0);
   }
 
   private static long bytes(Path folder) throws IOException {

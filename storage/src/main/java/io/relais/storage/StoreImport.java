@@ -62,7 +62,7 @@ public final class StoreImport implements AutoCloseable {
                       : ", and %d more".formatted(report.damageCount() - 1)));
     }
     closeTables();
-    directory.complete();
+    directory.complete(DataDirectory.FORMAT);
     completed = true;
     return report;
   }

@@ -107,10 +107,10 @@ final class StoreWriter {
   }
 
   private void header(StoredItem.Header h) throws InvalidItem {
-    if (h.format() < DataDirectory.OLDEST_FORMAT || h.format() > DataDirectory.FORMAT) {
+    if (!StoreFormat.KNOWN.contains(h.format())) {
       throw new InvalidItem(
-          "the format is %d, this version of Relais reads %d to %d; import it with the version that wrote it"
-              .formatted(h.format(), DataDirectory.OLDEST_FORMAT, DataDirectory.FORMAT));
+          "the format is %d, this version of Relais reads %s; import it with the version that wrote it"
+              .formatted(h.format(), StoreFormat.KNOWN));
     }
     header = h;
     numbered = h.lastNumber();

@@ -117,7 +117,7 @@ class DataDirectoryTest {
 
   @Test
   void a_format_that_is_not_known_is_refused_and_left_as_it_is() throws IOException {
-    for (String format : new String[] {"relais store format 1\n", "what\n", "x".repeat(300)}) {
+    for (String format : new String[] {"relais store format 4\n", "what\n", "x".repeat(300)}) {
       Files.writeString(folder.resolve("format"), format);
 
       assertThatThrownBy(() -> DataDirectory.open(folder))

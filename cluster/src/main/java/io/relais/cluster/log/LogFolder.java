@@ -2,10 +2,8 @@ package io.relais.cluster.log;
 
 import io.relais.storage.PrivateFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.HashSet;
 import java.util.Set;
@@ -62,9 +60,7 @@ final class LogFolder {
     }
     for (Path file : now) {
       if (!synced.contains(file)) {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-          channel.force(true);
-        }
+        PrivateFiles.sync(file);
       }
     }
     synced = now;

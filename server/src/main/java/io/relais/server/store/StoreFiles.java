@@ -8,7 +8,6 @@ import io.relais.storage.StoreImport;
 import io.relais.storage.StoreReader;
 import io.relais.storage.table.HeapTables;
 import io.relais.storage.table.LogCheck;
-import io.relais.storage.table.RocksTables;
 import io.relais.storage.table.StoreFailure;
 import io.relais.storage.table.Tables;
 import java.io.BufferedInputStream;
@@ -108,7 +107,7 @@ public final class StoreFiles {
         throw new IOException("The store is damaged: " + damages.getFirst());
       }
       try (Tables tables =
-          held.hasTables() ? RocksTables.openToRead(held.state(), CACHE_BYTES) : new HeapTables()) {
+          held.hasTables() ? held.openTablesToRead(CACHE_BYTES) : new HeapTables()) {
         StoreReader.read(
             tables,
             item -> {

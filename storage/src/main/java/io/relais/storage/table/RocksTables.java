@@ -1,10 +1,12 @@
 package io.relais.storage.table;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -276,6 +278,28 @@ public final class RocksTables implements Tables {
       } catch (RocksDBException e) {
         throw failure("copy", e);
       }
+    }
+  }
+
+  /// Copies tables that nobody has open into an empty folder. The sorted files never change, so the
+  /// copy has hard links to them, if the file system can do that.
+  public static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.list(from)) {
+      for (Path file : files.toList()) {
+        Path there = to.resolve(file.getFileName());
+        if (!file.toString().endsWith(".sst") || !link(there, file)) {
+          Files.copy(file, there);
+        }
+      }
+    }
+  }
+
+  private static boolean link(Path link, Path file) throws IOException {
+    try {
+      Files.createLink(link, file);
+      return true;
+    } catch (FileSystemException | UnsupportedOperationException _) {
+      return false; // if the disk is the cause, the copy fails too
     }
   }
 
