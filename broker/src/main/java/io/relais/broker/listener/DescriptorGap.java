@@ -18,24 +18,20 @@ final class DescriptorGap {
 
   private DescriptorGap() {}
 
-  /// @return whether there is a new gap after this connection
-  static boolean keepBehind(Channel accepted) {
-    return accepted instanceof UnixChannel channel && keepBehind(channel.fd().intValue());
+  static void keepBehind(Channel accepted) {
+    if (accepted instanceof UnixChannel channel && (channel.fd().intValue() + 1) % DISTANCE == 0) {
+      keep(channel.fd().intValue() + 1);
+    }
   }
 
-  static boolean keepBehind(int descriptor) {
-    if ((descriptor + 1) % DISTANCE != 0) {
-      return false;
-    }
+  private static void keep(int descriptor) {
     try {
       FileDescriptor lowestFree = FileDescriptor.from("/dev/null");
-      if (lowestFree.intValue() == descriptor + 1) {
-        return true;
+      if (lowestFree.intValue() != descriptor) {
+        lowestFree.close(); // the gap is there, or the number is taken
       }
-      lowestFree.close(); // the gap is there, or the number is taken
-      return false;
-    } catch (IOException _) { // none is left: connections need them more
-      return false;
+    } catch (IOException _) {
+      // None is left: connections need them more.
     }
   }
 }

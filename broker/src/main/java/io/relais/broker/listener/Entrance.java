@@ -70,6 +70,7 @@ final class Entrance extends ChannelInboundHandlerAdapter {
     } else if (open.get() >= now.settings.maximumConnections()) {
       refuse(ctx, accepted, Refusal.LIMIT);
     } else {
+      DescriptorGap.keepBehind(accepted);
       open.incrementAndGet();
       accepted.closeFuture().addListener(_ -> open.decrementAndGet());
       ctx.fireChannelRead(accepted);

@@ -4,33 +4,61 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.unix.FileDescriptor;
+import io.relais.broker.listener.Trial.Options;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class DescriptorGapTest {
-  @Test
-  void every_sixty_fourth_descriptor_is_kept() throws IOException {
-    assumeTrue(Epoll.isAvailable());
-    List<FileDescriptor> connections = new ArrayList<>();
-    int before = -1;
+  private static final int CONNECTIONS = 256;
 
-    // Other tests may take the number behind one of them.
-    for (int i = 0; i < 1_000 && before < 0; i++) {
-      FileDescriptor connection = FileDescriptor.from("/dev/null");
-      connections.add(connection);
-      if (DescriptorGap.keepBehind(connection.intValue())) {
-        before = connection.intValue();
+  @Test
+  void a_listener_leaves_a_gap_after_63_connections() throws IOException {
+    assumeTrue(Epoll.isAvailable());
+    List<SocketChannel> clients = new ArrayList<>();
+    try (Trial trial = new Trial(Options.of(Transport.TCP))) {
+      // The clients get their descriptors first, so that those of the listener follow each other.
+      while (clients.size() < CONNECTIONS) {
+        clients.add(SocketChannel.open());
+      }
+      Set<Integer> before = sockets();
+
+      for (SocketChannel client : clients) {
+        client.connect(trial.listener().address());
+        client.write(ByteBuffer.allocate(1));
+        assertThat(client.read(ByteBuffer.allocate(1))).isOne();
+      }
+
+      Set<Integer> accepted = sockets();
+      accepted.removeAll(before);
+      assertThat(accepted)
+          .filteredOn(descriptor -> descriptor % 64 == 63)
+          .isNotEmpty()
+          .noneMatch(descriptor -> accepted.contains(descriptor + 1));
+    } finally {
+      for (SocketChannel client : clients) {
+        client.close();
       }
     }
-    connections.add(FileDescriptor.from("/dev/null"));
+  }
 
-    assertThat(before % 64).isEqualTo(63);
-    assertThat(connections).extracting(FileDescriptor::intValue).doesNotContain(before + 1);
-    for (FileDescriptor connection : connections) {
-      connection.close();
+  private static Set<Integer> sockets() throws IOException {
+    Set<Integer> sockets = new TreeSet<>();
+    try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+      for (Path descriptor : descriptors) {
+        if (Files.isSymbolicLink(descriptor)
+            && Files.readSymbolicLink(descriptor).toString().startsWith("socket:")) {
+          sockets.add(Integer.valueOf(descriptor.getFileName().toString()));
+        }
+      }
     }
+    return sockets;
   }
 }

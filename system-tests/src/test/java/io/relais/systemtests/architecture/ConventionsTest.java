@@ -13,14 +13,27 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /// Conventions of CONTRIBUTING.md that hold for every class.
 class ConventionsTest {
+  /// What scripts start, and what libraries find as services.
+  private static final List<String> ENTRY_POINTS =
+      List.of("io.relais.cli.Main", "io.relais.cli.Training", "io.relais.server.log.StderrLog");
+
+  private static final Pattern CLASS_NAME = Pattern.compile("io/relais/[\\w/$]+");
+
   @Test
   void type_names_have_no_words_that_say_nothing() {
     var rule =
@@ -75,6 +88,41 @@ class ConventionsTest {
 
   private static JavaClass outermost(JavaClass type) {
     return type.getEnclosingClass().map(ConventionsTest::outermost).orElse(type);
+  }
+
+  @Test
+  void no_class_is_used_only_by_tests() throws IOException {
+    Set<JavaClass> used = new HashSet<>();
+    Deque<JavaClass> open = new ArrayDeque<>();
+    ENTRY_POINTS.forEach(name -> open.add(Product.CLASSES.get(name)));
+
+    while (!open.isEmpty()) {
+      JavaClass type = open.pop();
+      if (type.getName().startsWith("io.relais.") && used.add(type)) {
+        open.addAll(mentionedBy(type));
+      }
+    }
+
+    assertThat(Product.CLASSES)
+        .filteredOn(type -> type.isTopLevelClass() && !used.contains(type))
+        .extracting(JavaClass::getName)
+        .filteredOn(name -> !name.endsWith(".package-info"))
+        .as("classes that no entry point of the program reaches")
+        .isEmpty();
+  }
+
+  /// Reads the class file, because ArchUnit does not see constants that the compiler has copied.
+  private static List<JavaClass> mentionedBy(JavaClass type) throws IOException {
+    String file = "/" + type.getName().replace('.', '/') + ".class";
+    try (InputStream in = ConventionsTest.class.getResourceAsStream(file)) {
+      return CLASS_NAME
+          .matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1))
+          .results()
+          .map(name -> name.group().replace('/', '.'))
+          .filter(Product.CLASSES::contain)
+          .map(Product.CLASSES::get)
+          .toList();
+    }
   }
 
   @Test
