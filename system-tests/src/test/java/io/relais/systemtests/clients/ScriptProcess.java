@@ -9,18 +9,14 @@ import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An interpreter that runs one of the client scripts under `src/test`; all clients of that kind
@@ -28,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread; commands are written under a lock, a thread reads the answers.
 final class ScriptProcess {
-  private static final String NPM = "npm/package/bin/npm-cli.js";
-
   private static @Nullable ScriptProcess node;
   private static @Nullable ScriptProcess python;
 
@@ -60,74 +54,12 @@ final class ScriptProcess {
   /// MQTT.js; its packages are installed under `target`, at the versions of the lock file.
   static synchronized ScriptProcess node() {
     if (node == null) {
-      Path tools = toolsOfTheDashboard();
-      Path fetched = tools.resolve("node/package/bin/node");
-      Path interpreter =
-          Files.exists(fetched) ? fetched.toAbsolutePath() : Tool.require("node", "nodejs");
-      Path home =
-          Path.of("target", "node" + System.getProperty("relais.test.fork", "")).toAbsolutePath();
-      install(interpreter, tools.resolve(NPM).toAbsolutePath(), home);
-      node = new ScriptProcess("node", List.of(interpreter.toString(), "client.mjs"), home);
+      NodePackage client = NodePackage.install("node");
+      node =
+          new ScriptProcess(
+              "node", List.of(client.interpreter().toString(), "client.mjs"), client.home());
     }
     return node;
-  }
-
-  /// The build of the dashboard fetched npm, and Node where it knows the platform, so the machine
-  /// needs neither. Of several versions the last is meant.
-  private static Path toolsOfTheDashboard() {
-    Path target = Path.of("..", "dashboard", "target");
-    try (Stream<Path> folders = Files.list(target)) {
-      return folders
-          .filter(folder -> Files.exists(folder.resolve(NPM)))
-          .max(Comparator.comparingLong(folder -> folder.toFile().lastModified()))
-          .orElseThrow(() -> new NoSuchFileException(target + "/*/" + NPM));
-    } catch (IOException e) {
-      throw new AssertionError(
-          "MQTT.js is installed by the npm that the dashboard is built with; build that first:"
-              + " ./mvnw -pl dashboard process-classes",
-          e);
-    }
-  }
-
-  private static void install(Path interpreter, Path npm, Path home) {
-    Path sources = Path.of("src", "test", "node");
-    try {
-      Files.createDirectories(home);
-      Files.copy(
-          sources.resolve("client.mjs"),
-          home.resolve("client.mjs"),
-          StandardCopyOption.REPLACE_EXISTING);
-      Path lock = home.resolve("package-lock.json");
-      Path wanted = sources.resolve("package-lock.json");
-      // npm writes this file last, so an interrupted installation is done again.
-      if (Files.exists(home.resolve("node_modules/.package-lock.json"))
-          && Files.exists(lock)
-          && Files.mismatch(lock, wanted) < 0) {
-        return;
-      }
-      Files.copy(
-          sources.resolve("package.json"),
-          home.resolve("package.json"),
-          StandardCopyOption.REPLACE_EXISTING);
-      Files.copy(wanted, lock, StandardCopyOption.REPLACE_EXISTING);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    Tool.Outcome outcome =
-        Tool.run(
-            List.of(
-                interpreter.toString(),
-                npm.toString(),
-                "ci",
-                "--ignore-scripts",
-                "--no-audit",
-                "--no-fund"),
-            home,
-            new byte[0],
-            Duration.ofMinutes(2));
-    if (outcome.exitCode() != 0) {
-      throw new AssertionError("npm could not install MQTT.js:\n" + outcome.output());
-    }
   }
 
   /// Debian's paho-mqtt, which Debian's own python3 sees.

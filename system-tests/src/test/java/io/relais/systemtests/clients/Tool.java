@@ -29,10 +29,10 @@ public final class Tool {
                         .formatted(name, debianPackage)));
   }
 
-  record Outcome(int exitCode, String output) {}
+  public record Outcome(int exitCode, String output) {}
 
   /// Runs a program to its end, at most for this long.
-  static Outcome run(List<String> command, Path directory, byte[] input, Duration within) {
+  public static Outcome run(List<String> command, Path directory, byte[] input, Duration within) {
     Path output = null;
     try {
       output = Files.createTempFile("relais-tool", ".txt");
