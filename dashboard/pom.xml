@@ -21,6 +21,11 @@
     <node.registry>https://registry.npmjs.org</node.registry>
   </properties>
 
+  <build>
+    <!-- Checked and unchecked builds make the same files here. -->
+    <directory>${project.basedir}/target</directory>
+  </build>
+
   <profiles>
     <profile>
       <!-- -Dweb.skip builds the program without its dashboard. -->

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs the launcher of the repository from a copy, in which a wrapper that writes its arguments
 /// stands for Maven's, and JDKs are folders with a `release` file: what is tested is what the
@@ -36,9 +38,9 @@ class LauncherTest {
       #!/bin/sh
       echo "built $*" >> built
       echo "[INFO] Building relais-protocol 0.1.0-SNAPSHOT             [2/10]"
-      mkdir -p cli/target/lib
-      touch cli/target/relais-cli-1.jar cli/target/lib/other.jar
-      echo other.jar > cli/target/dependencies
+      mkdir -p cli/target/unchecked/lib
+      touch cli/target/unchecked/relais-cli-1.jar cli/target/unchecked/lib/other.jar
+      echo other.jar > cli/target/unchecked/dependencies
       exit "$(cat result)"
       """;
 
@@ -65,7 +67,14 @@ class LauncherTest {
   void copyTheLauncher() throws IOException {
     repository = Files.createDirectories(folder.toRealPath().resolve("a repository"));
     Files.createDirectories(repository.resolve("packaging"));
-    for (String file : List.of("relais", "packaging/train", "packaging/jvm.options")) {
+    packages();
+    for (String file :
+        List.of(
+            "relais",
+            "packaging/train",
+            "packaging/jvm.options",
+            "system-tests/run",
+            "system-tests/install-packages")) {
       Files.copy(Path.of("..", file), repository.resolve(file));
     }
     script(repository.resolve("mvnw"), MVNW);
@@ -135,7 +144,8 @@ class LauncherTest {
     Ran ran = launch(folder, "bin/twice", "x");
 
     assertThat(ran.code()).isEqualTo(7);
-    assertThat(ran.out()).contains(repository.resolve("cli/target/lib/other.jar").toString());
+    assertThat(ran.out())
+        .contains(repository.resolve("cli/target/unchecked/lib/other.jar").toString());
   }
 
   @Test
@@ -221,6 +231,21 @@ class LauncherTest {
   }
 
   @Test
+  void only_the_first_command_for_a_cluster_waits_for_its_cache()
+      throws IOException, InterruptedException {
+    jdk("new", "25.0.1");
+    launch(repository, "./relais", "start");
+    assertThat(repository.resolve("cli/target/cluster.aot")).doesNotExist();
+
+    Ran first = launch(repository, "./relais", "cluster", "try");
+    Ran second = launch(repository, "./relais", "manager");
+
+    assertThat(first.err()).isEqualTo("relais: making the startup cache of a cluster\n");
+    assertThat(second.err()).isEmpty();
+    assertThat(repository.resolve("cli/target/cluster.aot")).exists();
+  }
+
+  @Test
   void warnings_of_the_jvm_are_no_answers_of_the_program()
       throws IOException, InterruptedException {
     String jdk = "RELAIS_JAVA_HOME=" + System.getProperty("java.home");
@@ -253,7 +278,7 @@ class LauncherTest {
     Ran ran = launch(repository, "./relais", "package", "--deb");
 
     assertThat(ran.out())
-        .isEqualTo(repository + "/cli/target/lib/relais-cli-1.jar:other.jar --deb\n");
+        .isEqualTo(repository + "/cli/target/unchecked/lib/relais-cli-1.jar:other.jar --deb\n");
   }
 
   @Test
@@ -266,7 +291,42 @@ class LauncherTest {
     assertThat(ran.code()).isEqualTo(5);
     assertThat(ran.out()).contains("FAILED (exit code 5)");
     assertThat(Files.readString(repository.resolve("built")))
-        .isEqualTo("built -B verify -Dtest=ATest\n");
+        .isEqualTo("built -B -T 2 verify -Dtest=ATest\n");
+  }
+
+  @Test
+  void relais_test_has_a_quick_tier_and_new_seeds() throws IOException, InterruptedException {
+    jdk("new", "25.0.1");
+
+    Ran ran = launch(repository, "./relais", "test", "--quick", "-Da=b c", "--new-seed");
+
+    String seed = ran.err().replaceAll("(?s).*--seed (\\d+).*", "$1");
+    assertThat(Files.readString(repository.resolve("built")))
+        .endsWith(" verify -Pquick -Da=b c -Drelais.seed=" + seed + "\n");
+  }
+
+  @Test
+  void a_skipped_test_fails_the_run_only_in_ci() throws IOException, InterruptedException {
+    jdk("new", "25.0.1");
+    Path reports = Files.createDirectories(repository.resolve("cli/target/surefire-reports"));
+    String report =
+        """
+        <testsuite name="ATest" time="0.1" tests="2" errors="0" skipped="1" failures="0">
+          <testcase name="runs" classname="ATest" time="0.1"/>
+          <testcase name="needs_root" classname="ATest" time="0.0">
+            <skipped type="org.opentest4j.TestAbortedException"/>
+          </testcase>
+        </testsuite>
+        """;
+    inTheFuture(Files.writeString(reports.resolve("TEST-ATest.xml"), report));
+
+    Ran local = launch(repository, "./relais", "test");
+    Ran ci = launch(repository, "env", "CI=true", "./relais", "test");
+
+    assertThat(local.code()).isZero();
+    assertThat(local.out()).contains("2 tests, 0 failed, 0 in error, 1 skipped", "all is well");
+    assertThat(ci.code()).isEqualTo(1);
+    assertThat(ci.out()).contains("Skipped: ATest needs_root", "no test may be skipped");
   }
 
   @Test
@@ -277,8 +337,7 @@ class LauncherTest {
     launch(repository, "./relais", "test", "--crashes", "--rounds", "500", "--seed", "7");
 
     assertThat(Files.readString(repository.resolve("built")))
-        .contains(
-            " -Dtest=ChaosTest,LivesTest ", " -Drelais.chaos.rounds=500 -Drelais.chaos.seed=7\n");
+        .contains(" -Dtest=ChaosTest,LivesTest ", " -Drelais.chaos.rounds=500 -Drelais.seed=7\n");
     assertThat(launch(repository, "./relais", "test", "--crashes", "--rounds", "many").err())
         .contains("--rounds wants a number");
   }
@@ -334,6 +393,28 @@ class LauncherTest {
     assertThat(ran.err()).hasLineCount(1).contains("sudo apt-get install").endsWith(" one two\n");
     assertThat(repository.resolve("apt")).doesNotExist();
     assertThat(repository.resolve("built")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"y, 0", "n, 1"})
+  void on_a_terminal_relais_test_offers_to_run_sudo(String answer, int code)
+      throws IOException, InterruptedException {
+    jdk("new", "25.0.1");
+    packages("one command -v one");
+    apt("1000");
+    script(Path.of(pathWithoutJava(), "sudo"), "#!/bin/sh\necho asked > sudo\nexec \"$@\"\n");
+
+    Ran ran =
+        launch(
+            repository,
+            "sh",
+            "-c",
+            "echo " + answer + " | script --quiet --return --command './relais test' /dev/null");
+
+    assertThat(ran.code()).as(ran.out()).isEqualTo(code);
+    assertThat(ran.out()).contains("sudo apt-get install --no-install-recommends one", "[y/N]");
+    assertThat(Files.exists(repository.resolve("sudo"))).isEqualTo(code == 0);
+    assertThat(Files.exists(repository.resolve("built"))).isEqualTo(code == 0);
   }
 
   private void packages(String... lines) throws IOException {
@@ -407,7 +488,8 @@ class LauncherTest {
               "date",
               "awk",
               "sed",
-              "xargs",
+              "od",
+              "script",
               "tail",
               "touch",
               "tr",
