@@ -110,8 +110,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These tests mostly wait. The longest ones come first in this order, so that both JVMs end together. -->
-          <forkCount>2</forkCount>
+          <!-- While one test waits, two others keep the processors busy. The longest come first in this order, so that all end together. -->
+          <forkCount>3</forkCount>
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <relais.test.fork>0${surefire.forkNumber}</relais.test.fork>

@@ -20,7 +20,7 @@ class ListOrderTest {
 
   @Test
   void page_after_page_brings_each_item_once() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("relais.seed", 1);
     var random = new Random(seed);
     for (int round = 0; round < 500; round++) {
       List<TreeSet<String>> nodes =

@@ -65,7 +65,7 @@ class WindowTest {
 
   @Test
   void it_behaves_like_a_map_from_ids_to_sequences_over_random_histories() {
-    long seed = Long.getLong("relais.seed", System.nanoTime());
+    long seed = Long.getLong("relais.seed", 1);
     var random = new Random(seed);
     Map<Integer, Long> model = new HashMap<>();
     long next = 60_000;

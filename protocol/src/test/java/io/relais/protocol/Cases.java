@@ -16,7 +16,7 @@ public final class Cases {
   private Cases() {}
 
   public static void run(int count, Body body) {
-    long first = Long.getLong(SEED, System.nanoTime());
+    long first = Long.getLong(SEED, 1);
     for (long seed = first; seed < first + count; seed++) {
       try {
         body.check(new Random(seed));

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ class RestartTest {
   }
 
   @Test
+  @Tag("slow")
   void a_restarted_state_is_the_same_on_disk(@TempDir Path folder)
       throws MalformedPacket, InvalidItem {
     for (int seed = 1_000; seed < 1_010; seed++) {

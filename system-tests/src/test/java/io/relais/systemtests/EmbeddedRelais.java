@@ -259,7 +259,7 @@ public final class EmbeddedRelais
 
     @Override
     public BrokerUnderTest startCluster() {
-      return new MemoryCluster(System.nanoTime());
+      return new MemoryCluster(Long.getLong("relais.seed", 1));
     }
   }
 }

@@ -59,7 +59,7 @@ public final class Commands {
   }
 
   /// Tests run in the folder of their module.
-  static Path inRepository(String path) {
+  public static Path inRepository(String path) {
     return Path.of("..", path).toAbsolutePath().normalize();
   }
 }

@@ -453,7 +453,7 @@ public final class FaultyDisk {
   }
 
   /// Treats everything that exists now as safely stored.
-  private void adopt() throws IOException {
+  public void adopt() throws IOException {
     erase(image);
     Files.createDirectories(image.resolve("files"));
     Files.createDirectories(image.resolve("dirs"));

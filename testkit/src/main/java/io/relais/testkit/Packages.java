@@ -82,6 +82,7 @@ public final class Packages {
             classPath,
             folder.resolve("work").toString(),
             option,
+            "--fast",
             "--output",
             folder.toString());
     return Path.of(output.lines().toList().getLast());

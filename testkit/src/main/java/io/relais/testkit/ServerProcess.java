@@ -6,8 +6,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -16,10 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,15 +24,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread; the kept output is guarded by its own lock. Keeps the last 400 lines.
 public final class ServerProcess implements AutoCloseable {
-  private static final int PORTS = 3_000;
-
-  /// Each of the two JVMs that run tests has its own range.
-  private static final int FIRST_PORT =
-      20_000 + Integer.getInteger("relais.test.fork", 0) % 2 * 2 * PORTS;
-
-  private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
-
   private static final int LINES_MAX = 400;
 
   /// Long enough for a machine that has many other things to do.
@@ -190,21 +177,6 @@ public final class ServerProcess implements AutoCloseable {
   /// are below the ports that the system gives to others, so they stay free while a server
   /// restarts.
   public static int freePort() {
-    for (int tried = 0; tried < PORTS; tried++) {
-      int next = NEXT_PORT.getAndIncrement() % PORTS;
-      int port = FIRST_PORT + next / 100 * 200 + next % 100;
-      if (isFree(port) && isFree(port + 100)) {
-        return port;
-      }
-    }
-    throw new IllegalStateException("No port from " + FIRST_PORT + " on is free");
-  }
-
-  private static boolean isFree(int port) {
-    try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return true;
-    } catch (IOException inUse) {
-      return false;
-    }
+    return PortRange.OWN.next();
   }
 }

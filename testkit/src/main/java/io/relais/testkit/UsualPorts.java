@@ -7,8 +7,8 @@ import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// For test classes whose nodes take 1883 and the ports after it. Tests run in two JVMs, and only
-/// one of these classes runs at a time.
+/// For test classes whose nodes take 1883 and the ports after it. Tests run in several JVMs, and
+/// only one of these classes runs at a time.
 public final class UsualPorts implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) throws IOException {

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +139,7 @@ class RevocationListsTest {
   }
 
   @Test
+  @Tag("slow")
   void a_list_that_ends_while_it_is_in_force_shuts_certificates_out() throws IOException {
     Instant soon = Instant.now().plusSeconds(4);
     Files.writeString(crl(), Authority.pem(authority.revoked(soon)));
@@ -151,6 +153,7 @@ class RevocationListsTest {
   }
 
   @Test
+  @Tag("slow")
   void a_list_that_becomes_unreadable_shuts_certificates_out_and_is_logged_once()
       throws IOException {
     Files.writeString(crl(), Authority.pem(authority.revoked(tomorrow)));

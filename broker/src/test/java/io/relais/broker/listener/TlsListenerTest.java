@@ -26,6 +26,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -299,6 +300,7 @@ class TlsListenerTest {
   }
 
   @Test
+  @Tag("slow")
   void a_broken_new_file_keeps_the_old_one_and_is_logged_once() throws IOException {
     Issued good = authority.issue("localhost", "EC");
     Issued better = authority.issue("localhost", "EC");

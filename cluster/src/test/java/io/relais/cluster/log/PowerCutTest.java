@@ -46,12 +46,14 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// One Raft log, with the files that a power cut or a bad disk leaves.
+@Tag("slow")
 class PowerCutTest {
   private static final UUID CLUSTER = UUID.randomUUID();
   private static final int PAGE = 4_096;

@@ -38,10 +38,19 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.ResourceLockTarget;
 
 /// Three logs in one process, each with a replica that only remembers its entries.
+@Execution(ExecutionMode.CONCURRENT)
+@ResourceLock(value = "heap", mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
+@Tag("slow")
 class RaftLogTest {
   private static final Duration ELECTION = Duration.ofMillis(300);
   private static final UUID CLUSTER = UUID.randomUUID();
@@ -254,6 +263,7 @@ class RaftLogTest {
   }
 
   @Test
+  @ResourceLock("heap")
   void entries_that_a_slow_node_has_not_applied_wait_on_its_disk() {
     closeAll();
     logs.clear();

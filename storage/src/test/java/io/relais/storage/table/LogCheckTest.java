@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class LogCheckTest {
   }
 
   @Test
+  @Tag("slow")
   void a_log_that_is_cut_anywhere_is_no_damage() throws IOException {
     for (int length = whole.length; length > whole.length - 2048; length--) {
       Files.write(log, Arrays.copyOf(whole, length));

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +110,7 @@ class CtlTest {
   }
 
   @Test
+  @Tag("slow")
   void a_rule_is_tried_and_set_and_its_values_are_queried_exported_and_deleted() throws Exception {
     Api api = Api.ready(relais);
     var key = Map.of("RELAIS_KEY", String.valueOf(api.token()));
@@ -257,6 +259,7 @@ class CtlTest {
   }
 
   @Test
+  @Tag("slow")
   void an_operator_bans_a_client_and_lets_it_in_again() throws Exception {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
@@ -274,6 +277,7 @@ class CtlTest {
   }
 
   @Test
+  @Tag("slow")
   void an_operator_sees_what_is_subscribed_counted_and_waiting() throws Exception {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
@@ -297,6 +301,7 @@ class CtlTest {
   }
 
   @Test
+  @Tag("slow")
   void the_configuration_is_changed_shown_and_taken_back() throws Exception {
     Api.ready(relais).close();
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
@@ -346,6 +351,7 @@ class CtlTest {
   }
 
   @Test
+  @Tag("slow")
   void the_status_gives_up_on_a_frozen_node() throws Exception {
     try (var frozen = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       String url = "http://127.0.0.1:" + frozen.getLocalPort();

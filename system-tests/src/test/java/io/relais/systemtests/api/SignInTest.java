@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,7 @@ class SignInTest {
   }
 
   @Test
+  @Tag("slow")
   void a_viewer_ends_no_session_but_its_own_and_leaves_streams_to_others() throws Exception {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais)) {
@@ -208,6 +210,7 @@ class SignInTest {
   }
 
   @Test
+  @Tag("slow")
   void many_sign_ins_at_once_keep_nobody_out_at_the_same_address() throws IOException {
     List<Socket> strangers = new ArrayList<>();
     try (EmbeddedRelais relais = EmbeddedRelais.start();

@@ -3,11 +3,13 @@ package io.relais.systemtests.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a server does wrong, the report says, to the message.
+@Tag("slow")
 class WrongServerTest {
   @ParameterizedTest
   @CsvSource({"0, 0", "1, 1", "2, 1"})

@@ -34,7 +34,7 @@ import tools.jackson.databind.JsonNode;
 
 /// A change that an administrator makes on one node takes effect on all nodes.
 class AdministrationTest {
-  private static final MemoryLog LOG = new MemoryLog(System.nanoTime());
+  private static final MemoryLog LOG = new MemoryLog(Long.getLong("relais.seed", 1));
   private static final MemoryBus BUS = new MemoryBus(Set.of("n1", "n2", "n3"));
   private static List<EmbeddedRelais> nodes = List.of();
   private static Api here;

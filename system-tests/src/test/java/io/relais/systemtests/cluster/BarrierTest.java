@@ -26,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,7 +37,7 @@ class BarrierTest {
   private static final int AT_ONCE = 40;
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private final long seed = Long.getLong("relais.chaos.seed", new Random().nextInt(1_000_000));
+  private final long seed = Long.getLong("relais.seed", 1);
   private final MemoryCluster cluster = new MemoryCluster(seed);
 
   @AfterEach
@@ -59,6 +60,7 @@ class BarrierTest {
   }
 
   @Test
+  @Tag("slow")
   void a_subscriber_misses_nothing_while_links_break_and_nodes_lag() throws Exception {
     System.out.println("seed " + seed);
     List<CompletableFuture<Void>> pairs = new ArrayList<>();

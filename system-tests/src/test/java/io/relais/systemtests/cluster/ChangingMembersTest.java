@@ -25,11 +25,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Operators add, drain and remove the nodes of a running cluster. Nodes take seconds to start, so
 /// each test has several steps.
+@Tag("slow")
 class ChangingMembersTest {
   private static final String REMOVED = "This node was removed from its cluster";
 

@@ -13,10 +13,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Nodes find each other like the pods of a headless service. A hosts file stands in for DNS.
+@Tag("slow")
 class DiscoveryTest {
   private static final String SERVICE = "relais.test";
 

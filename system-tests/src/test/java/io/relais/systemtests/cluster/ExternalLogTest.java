@@ -15,11 +15,13 @@ import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.Jedis;
 
 /// What operators see of a cluster whose log is in another server. Redis stands for all three here.
+@Tag("slow")
 class ExternalLogTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 

@@ -27,10 +27,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes with a log on disk create a cluster, join it, lose their data, and are refused.
+@Tag("slow")
 class JoiningTest {
   private static final Duration STORE_MAX = Duration.ofSeconds(15); // silent at first
   private static final String TOPIC = "kept";

@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// Each node shows operators the state of all nodes.
+@Tag("slow")
 class MembersTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 

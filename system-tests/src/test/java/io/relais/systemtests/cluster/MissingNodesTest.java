@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the API does while nodes do not answer.
+@Tag("slow")
 class MissingNodesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -10,9 +10,11 @@ import io.relais.systemtests.api.Api;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("slow")
 class NonVotingTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 

@@ -74,7 +74,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   }
 
   /// Lets later starts use the `relais` command of another build; null: this build.
-  void useBuild(@Nullable Path command) {
+  public void useBuild(@Nullable Path command) {
     launcher = command;
   }
 
@@ -102,7 +102,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
         name, Map.of(), Stream.concat(Stream.of(members(members)), shared.stream()).toList());
   }
 
-  ServerProcess launch(String name, Map<String, String> variables, List<String> settings) {
+  public ServerProcess launch(String name, Map<String, String> variables, List<String> settings) {
     Map<String, String> environment = new TreeMap<>(variables);
     environment.put("RELAIS_ADMIN_PASSWORD", Api.PASSWORD);
     List<String> all = new ArrayList<>(settings);
@@ -171,6 +171,11 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
             .group(1));
   }
 
+  /// The address of the API of a node.
+  public String url(String name) {
+    return "http://127.0.0.1:" + apiPort(name);
+  }
+
   public Api api(String name) {
     return apis.computeIfAbsent(
         name,
@@ -199,7 +204,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   String ctl(String name, String... arguments) {
     List<String> all = new ArrayList<>(List.of("ctl", "cluster"));
     all.addAll(List.of(arguments));
-    all.addAll(List.of("--url", "http://127.0.0.1:" + apiPort(name)));
+    all.addAll(List.of("--url", url(name)));
     var output = new AtomicReference<>("");
     await()
         .pollInSameThread()
@@ -209,7 +214,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   }
 
   /// Runs a command of `relais` that must succeed.
-  String run(String... arguments) {
+  public String run(String... arguments) {
     try (var command =
         ServerProcess.start(
             "relais",

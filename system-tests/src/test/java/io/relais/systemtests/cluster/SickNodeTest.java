@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Nodes that run, but have wrong data or are too slow.
+@Tag("slow")
 class SickNodeTest {
   private static final String[] ALL = {"n1", "n2", "n3"};
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ThreeNodesTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
-  private final MemoryLog log = new MemoryLog(System.nanoTime());
+  private final MemoryLog log = new MemoryLog(Long.getLong("relais.seed", 1));
   private final MemoryBus bus = new MemoryBus(Set.copyOf(NAMES));
   private final List<EmbeddedRelais> nodes = new ArrayList<>();
   private final List<Clients> clients = new ArrayList<>();

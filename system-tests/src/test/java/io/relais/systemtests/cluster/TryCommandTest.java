@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `relais cluster try` does what it prints.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @ExtendWith(UsualPorts.class)
+@Tag("slow")
 class TryCommandTest {
   @TempDir private Path folder;
 

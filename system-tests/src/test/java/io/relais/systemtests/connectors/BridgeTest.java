@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -214,6 +215,7 @@ class BridgeTest {
   }
 
   @Test
+  @Tag("slow")
   void qos_2_crosses_exactly_once_in_both_directions_although_relais_is_killed()
       throws IOException {
     int count = 1_500;
@@ -374,6 +376,7 @@ class BridgeTest {
   }
 
   @Test
+  @Tag("slow")
   void a_broker_that_talks_but_reads_nothing_gets_no_more_than_a_window_and_is_given_up()
       throws Exception {
     int count = 60;
@@ -473,6 +476,7 @@ class BridgeTest {
   }
 
   @Test
+  @Tag("slow")
   void in_a_cluster_the_next_leader_continues() throws IOException {
     startMosquitto();
     nodes.create("n1", "n2", "n3");

@@ -48,6 +48,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -435,6 +436,7 @@ class DirectoriesTest {
 
   @ParameterizedTest
   @EnumSource(names = "LDAP_DIRECT", mode = EnumSource.Mode.EXCLUDE)
+  @Tag("slow")
   void logins_fail_closed_while_the_server_is_dead_and_then_work_again(Kind kind) throws Exception {
     Map<String, Boolean> seen = new ConcurrentHashMap<>();
     var isOver = new AtomicBoolean();
@@ -559,6 +561,7 @@ class DirectoriesTest {
   }
 
   @Test
+  @Tag("slow")
   void relais_starts_without_its_server_and_has_an_alarm_until_it_is_back() {
     slapd.kill();
     try (var relais = relais(Kind.LDAP_DIRECT)) {

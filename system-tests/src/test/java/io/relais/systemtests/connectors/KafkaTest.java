@@ -42,11 +42,13 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sinks and sources with the real Kafka.
+@Tag("slow")
 class KafkaTest {
   @TempDir static Path folder;
   private static final int SECURE_PORT = ServerProcess.freePort();

@@ -25,11 +25,13 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sinks and sources with the real RabbitMQ.
+@Tag("slow")
 class RabbitMqTest {
   @TempDir static Path folder;
   private static final int SECURE_PORT = ServerProcess.freePort();

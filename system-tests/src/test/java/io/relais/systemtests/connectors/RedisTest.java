@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class RedisTest {
   }
 
   @Test
+  @Tag("slow")
   void nothing_is_lost_when_redis_and_relais_are_killed() {
     RoundTrip.assertThatNothingIsLost(
         nodes, server, "type=redis stream=trip username=plant password=secret");
@@ -150,6 +152,7 @@ class RedisTest {
   }
 
   @Test
+  @Tag("slow")
   void entries_that_are_larger_than_the_heap_are_rejected() {
     try (var redis = new Jedis("127.0.0.1", server.port(), 60_000)) {
       for (int i = 0; i < 10; i++) {

@@ -16,12 +16,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A beginner's first minutes: the lessons, the sample home, and the lines for devices.
 @ExtendWith(Chromium.class)
+@Tag("slow")
 class FirstStepsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// From a message to a stored curve, and the pages for the history, rules and sinks.
 @ExtendWith(Chromium.class)
+@Tag("slow")
 class HistoryPagesTest {
   @Test
   void a_new_node_keeps_the_history_of_a_topic_and_has_the_curve_after_a_restart(

@@ -11,12 +11,14 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Devices can choose any name. The dashboard shows it as text, and the layout stays whole.
 @ExtendWith(Chromium.class)
+@Tag("slow")
 class HostileNamesTest {
   private static final String MARKUP = "<img src=x onerror=\"window.broken=1\"><b>bold</b>";
   private static final String TURNED =

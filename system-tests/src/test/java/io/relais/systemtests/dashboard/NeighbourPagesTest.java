@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The pages of bridges, sources, queues and streams, and the sinks for other brokers.
 @ExtendWith(Chromium.class)
+@Tag("slow")
 class NeighbourPagesTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Api api = Api.ready(relais);

@@ -9,12 +9,14 @@ import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.LoopbackCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The dashboard of one node shows the whole cluster, and says what is wrong with it.
 @ExtendWith(Chromium.class)
+@Tag("slow")
 class NodesPageTest {
   @Test
   void an_operator_watches_a_cluster_lose_its_majority(@TempDir Path data) {

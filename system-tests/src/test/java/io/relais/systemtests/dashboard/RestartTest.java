@@ -7,12 +7,14 @@ import io.relais.systemtests.api.Api;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node that goes and comes back under a page that is open.
 @ExtendWith(Chromium.class)
+@Tag("slow")
 class RestartTest {
   /// That of the last page is fetched last.
   private static final String ALL_CODE_IS_THERE =

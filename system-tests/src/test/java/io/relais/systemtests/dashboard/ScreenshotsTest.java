@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// into a folder, counted from the repository's root, and with `-Drelais.screenshots.all=true` every
 /// page in both themes, three languages and two widths.
 @ExtendWith(Chromium.class)
+@Tag("slow")
 class ScreenshotsTest {
   private static final Path ROOT = Path.of("..");
   private static final Path FOLDER =

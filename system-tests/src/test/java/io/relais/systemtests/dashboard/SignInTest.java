@@ -5,12 +5,14 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The first sign-in to a new node, sessions, and signing out.
 @ExtendWith(Chromium.class)
+@Tag("slow")
 class SignInTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
 

@@ -6,17 +6,17 @@ import io.relais.systemtests.durability.Chaos.Crash;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kills and power cuts under load. `./relais test --crashes --rounds 500` runs many more; a
 /// failure prints the seed and where the round's history is.
+@Tag("slow")
 class ChaosTest {
   private static final int ROUNDS = Integer.getInteger("relais.chaos.rounds", 8);
-  private static final long SEED =
-      Long.getLong("relais.chaos.seed", new Random().nextInt(1_000_000));
+  private static final long SEED = Long.getLong("relais.seed", 1);
 
   /// What was promised is missing, or what is left is no store that a node starts on.
   private static final Pattern LOSS =

@@ -8,17 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes of a cluster that die, are cut off and come back under load. `./relais test --crashes
 /// --cluster --rounds 500` runs many more; a failure prints the seed and where the round's history
 /// is.
+@Tag("slow")
 class ClusterChaosTest {
-  private static final long SEED =
-      Long.getLong("relais.chaos.seed", new Random().nextInt(1_000_000));
+  private static final long SEED = Long.getLong("relais.seed", 1);
 
   /// No round begins after this time.
   private static final long SECONDS = Long.getLong("relais.chaos.seconds", Integer.MAX_VALUE);

@@ -13,10 +13,12 @@ import io.relais.testkit.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The log of a cluster on a disk that loses its power. One node is enough to show this.
+@Tag("slow")
 class ClusterLogTest {
   private final int port = ServerProcess.freePort();
 

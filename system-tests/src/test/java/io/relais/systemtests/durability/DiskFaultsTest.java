@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Disks that fail and disks that are slow. After a failed write or sync nobody knows what is
 /// durable, so the process ends rather than acknowledge again.
+@Tag("slow")
 class DiskFaultsTest {
   private static final Duration END_MAX = Duration.ofSeconds(15);
   private static final String TOPIC = Consumer.ORDERED + "p/q1";

@@ -33,11 +33,13 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The rounds of [ClusterChaosTest] on a cluster whose log is in Kafka, RabbitMQ or Redis. The
 /// first round kills that server under load.
+@Tag("slow")
 class ExternalLogChaosTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

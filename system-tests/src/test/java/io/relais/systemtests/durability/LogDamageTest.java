@@ -21,12 +21,14 @@ import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The newest log of a store that was killed, cut off at some byte or changed at one. A cut is what
 /// crashes leave: the start gives everything up to it. A change before the end is damage: the start
 /// says where.
+@Tag("slow")
 class LogDamageTest {
   private static final int MESSAGES = 40;
   private static final int TAIL_BYTES = 4_096;
@@ -84,7 +86,7 @@ class LogDamageTest {
   @Test
   void a_log_that_is_cut_off_gives_all_that_was_acknowledged_before_the_cut() throws IOException {
     Path log = fill(100);
-    long seed = new Random().nextInt(1_000_000);
+    long seed = Long.getLong("relais.seed", 1);
     Random random = new Random(seed);
     long length = lengths.getLast();
     SortedSet<Long> cuts = new TreeSet<>();

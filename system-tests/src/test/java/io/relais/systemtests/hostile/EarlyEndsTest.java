@@ -90,7 +90,7 @@ class EarlyEndsTest {
 
   @Test
   void whatever_stage_a_connection_ends_at_it_gives_back_what_it_held() throws Exception {
-    long seed = Long.getLong("relais.seed", System.nanoTime());
+    long seed = Long.getLong("relais.seed", 1);
     System.out.println("-Drelais.seed=" + seed);
     Random random = new Random(seed);
     List<Stage> stages = new ArrayList<>();

@@ -49,12 +49,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One broker takes all of this, one family after another. Meanwhile a healthy pair of clients must
 /// notice nothing, and afterwards the process holds no more memory than before.
+@Tag("slow")
 class HostileInputTest {
   private static final int HELD_MEBIBYTES_MAX = 64;
   private static final int PATIENCE_MILLIS = 10_000;
@@ -237,7 +239,7 @@ class HostileInputTest {
 
   @Test
   void five_hundred_connections_of_random_bytes_end() throws Exception {
-    long seed = Long.getLong("relais.seed", System.nanoTime());
+    long seed = Long.getLong("relais.seed", 1);
     System.out.println("-Drelais.seed=" + seed);
     Random random = new Random(seed);
     for (int i = 0; i < 500; i++) {

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of a few clients on the broker, each session held against [SessionModel].
 ///
-/// `-Drelais.seed=N` replays the history that a failure names; `-Drelais.histories=N` runs that
+/// `-Drelais.seed=N` begins with the history that a failure names; `-Drelais.histories=N` runs that
 /// many, whatever time it takes.
+@Tag("slow")
 class SessionModelTest {
   private static final Duration TIME_MAX = Duration.ofSeconds(40);
   private static final int HISTORIES = 300;
@@ -25,11 +27,10 @@ class SessionModelTest {
 
   @Test
   void every_session_equals_its_model_over_random_histories() {
-    Long replayed = Long.getLong("relais.seed");
     Integer asked = Integer.getInteger("relais.histories");
-    long first = replayed != null ? replayed : System.nanoTime();
+    long first = Long.getLong("relais.seed", 1);
     long end = System.nanoTime() + TIME_MAX.toNanos();
-    int count = replayed != null ? 1 : asked != null ? asked : HISTORIES;
+    int count = asked != null ? asked : HISTORIES;
 
     try (BrokerUnderTest broker = BrokerUnderTest.start()) {
       for (int i = 0; i < count && (asked != null || System.nanoTime() < end); i++) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Runs the archives on this machine. The packages have only a part of the JDK and of the native
 /// libraries, so these tests look for what is missing.
 @ExtendWith(UsualPorts.class)
+@Tag("slow")
 class ArchiveTest {
   private static final String PASSWORD = "secret-of-the-test";
 

@@ -7,8 +7,10 @@ import io.relais.testkit.Commands;
 import io.relais.testkit.Hosts;
 import io.relais.testkit.Hosts.Host;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class HostsTest {
   @Test
   void hosts_are_separate_machines_that_can_fail_and_leave_nothing_behind() {

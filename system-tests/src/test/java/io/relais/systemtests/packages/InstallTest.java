@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Installs the packages on a bare Debian. The commands for the service come from docs/install.md.
+@Tag("slow")
 class InstallTest {
   /// Installing Debian for the first host leaves a processor free for the packages.
   @BeforeAll

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// Checks the chart without a Kubernetes. The scripts in system-tests/kubernetes use a real one.
+@Tag("slow")
 class KubernetesTest {
   private static final Path PLAIN = Path.of("../deploy/kubernetes/relais.yaml");
   private static final String OWN_SECRETS =

@@ -12,10 +12,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A process that is killed while a shared group works, and starts again over the same data.
+@Tag("slow")
 class SharedQueueRestartTest {
   private static final int EACH_ROUND = 4_000;
   private static final int ROUNDS = 3;

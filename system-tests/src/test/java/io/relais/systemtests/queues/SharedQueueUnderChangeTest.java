@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Shared groups whose members come and go while messages flow: each message to exactly one of
@@ -49,7 +50,7 @@ class SharedQueueUnderChangeTest {
   @Test
   void each_message_goes_to_one_member_however_they_come_and_go() throws Exception {
     int count = 10_000;
-    long seed = System.nanoTime();
+    long seed = Long.getLong("relais.seed", 1);
     var random = new Random(seed);
     System.out.println("seed " + seed);
     try (EmbeddedRelais relais = EmbeddedRelais.start();
@@ -150,6 +151,7 @@ class SharedQueueUnderChangeTest {
   }
 
   @Test
+  @Tag("slow")
   void a_large_backlog_is_drained_by_two_members() throws Exception {
     int count = 100_000;
     try (EmbeddedRelais relais = EmbeddedRelais.start("limits.queue-messages=" + count);

@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Real processes that are killed, lose their power, or fill their disk while they record.
+@Tag("slow")
 class HistoryFaultsTest {
   private static final String RULE = "telemetry.rules.plant.filter=plant/{kind}";
   private static final int WINDOW = 50;
@@ -74,7 +76,7 @@ class HistoryFaultsTest {
 
   @Test
   void kills_and_power_cuts_neither_lose_nor_double_a_point() throws IOException {
-    long seed = Long.getLong("relais.chaos.seed", 18);
+    long seed = Long.getLong("relais.seed", 18);
     System.out.println("seed " + seed);
     var random = new Random(seed);
     var disk = new FaultyDisk(Files.createDirectory(nodes.home().resolve("disk")));

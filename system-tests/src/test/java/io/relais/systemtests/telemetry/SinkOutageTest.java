@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// From MQTT to real databases that fail.
+@Tag("slow")
 class SinkOutageTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int BURST = 200;

@@ -195,7 +195,7 @@ class PointReaderTest {
 
   @Test
   void random_payloads_give_valid_points_or_a_failure() {
-    long seed = Long.getLong("seed", 1);
+    long seed = Long.getLong("relais.seed", 1);
     Random random = new Random(seed);
     List<String> samples =
         List.of(

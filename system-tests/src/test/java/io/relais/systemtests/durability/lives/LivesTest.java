@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What clients may believe holds over many short lives of a broker. `./relais test --crashes
 /// --rounds 500` runs as many; a failure prints the seed and the last steps.
+@Tag("slow")
 class LivesTest {
   private static final long SECONDS = Long.getLong("relais.chaos.seconds", Long.MAX_VALUE);
   private static final int ROUNDS =
       Integer.getInteger("relais.chaos.rounds", SECONDS == Long.MAX_VALUE ? 3 : Integer.MAX_VALUE);
-  private static final long SEED =
-      Long.getLong("relais.chaos.seed", new Random().nextInt(1_000_000));
+  private static final long SEED = Long.getLong("relais.seed", 1);
 
   /// Of one history; more rounds make more histories, with the next seeds.
   private static final int LIVES_MAX = 40;
@@ -58,7 +58,7 @@ class LivesTest {
       Path file = lives.history().write(Path.of("target", "lives-" + seed + ".txt"));
       assertThat(violations)
           .as(
-              "what must not happen, in %s%n(-Drelais.chaos.seed=%d; all steps are in %s)%n%s%n%s",
+              "what must not happen, in %s%n(-Drelais.seed=%d; all steps are in %s)%n%s%n%s",
               lives,
               seed,
               file.toAbsolutePath(),
