@@ -48,7 +48,7 @@ final class Cloud {
     this.steps = steps;
     folder = files.folder().resolve("terraform");
     known = known(files);
-    terraform = new TerraformProgram(folder);
+    terraform = new TerraformProgram(folder, steps.surroundings.terraform());
   }
 
   private static Path notes(GroupFiles files) {
@@ -82,7 +82,11 @@ final class Cloud {
 
   /// The host key is pinned for the machine, not for its address, because clouds reuse addresses.
   static Host host(
-      GroupFiles files, Group group, String name, Supplier<@Nullable String> sudoPassword)
+      GroupFiles files,
+      Group group,
+      String name,
+      Surroundings surroundings,
+      Supplier<@Nullable String> sudoPassword)
       throws IOException {
     JsonNode machine = known(files).path(name);
     if (machine.isMissingNode()) {
@@ -101,7 +105,7 @@ final class Cloud {
             "CheckHostIP=no",
             "-o",
             "HostKeyAlias=relais-" + PackageCache.hash(id(machine))));
-    return new SshHost(
+    return surroundings.ssh(
         machine.path("host").asString(""), options, files.knownHosts(), sudoPassword);
   }
 
@@ -271,7 +275,7 @@ final class Cloud {
   }
 
   private boolean answers(String name) {
-    try (Host host = host(files, group, name, () -> null)) {
+    try (Host host = host(files, group, name, steps.surroundings, () -> null)) {
       return host.run(new Script("true", null, Installation.SHORT), false, _ -> {}).code() == 0;
     } catch (IOException e) {
       steps.log(name + ": " + e.getMessage());
@@ -427,7 +431,7 @@ final class Cloud {
         "wait for the machine",
         () -> {
           // If the time runs out, the call says why the machine does not answer.
-          var _ = Steps.await(patience, () -> answers(one.name()));
+          var _ = steps.await(patience, () -> answers(one.name()));
           one.callLong(
               null, "await_boot", Objects.requireNonNullElse(one.instance.clusterAddress(), ""));
           Home.touch(booted);

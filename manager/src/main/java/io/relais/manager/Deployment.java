@@ -212,7 +212,7 @@ final class Deployment {
           fleet.all.size() == 1 ? "send a test message" : "send a test message over every pair",
           () -> {
             fleet.awaitReady(fleet.all);
-            Probes.exchangeMessages(fleet.all);
+            Probes.exchangeMessages(fleet.all, steps);
           });
     } catch (IOException e) {
       if (single != null) {
@@ -256,7 +256,7 @@ final class Deployment {
           one,
           "connect to " + one.instance.mqtt() + " from here",
           () -> {
-            if (Probes.connect(one.instance.address(), one.instance.ports().mqtt())
+            if (steps.surroundings.connect(one.instance.address(), one.instance.ports().mqtt())
                 && group.provider() != Group.Provider.LOCAL) {
               steps.dialog.tell(
                   "warning: " + one.instance.mqtt() + " accepts clients without a password");

@@ -119,18 +119,18 @@ final class Fleet {
 
   /// Gives up early if the process of one of these nodes has failed.
   private void await(List<Installation> watched, Late late) throws IOException {
-    long[] looked = {System.nanoTime()};
+    long[] looked = {steps.surroundings.nanos()};
     boolean isThere =
-        Steps.await(
+        steps.await(
             patience,
             () -> {
-              if (System.nanoTime() - looked[0] > PROCESS_LOOK_NANOS) {
+              if (steps.surroundings.nanos() - looked[0] > PROCESS_LOOK_NANOS) {
                 for (Installation one : watched) {
                   if (one.ask("process").endsWith("failed")) {
                     throw one.failure("does not start");
                   }
                 }
-                looked[0] = System.nanoTime();
+                looked[0] = steps.surroundings.nanos();
               }
               return late.find() == null;
             });
@@ -247,7 +247,7 @@ final class Fleet {
   private void change(String method, String path, @Nullable Object body) throws IOException {
     var refusal = new AtomicReference<>("");
     boolean isDone =
-        Steps.await(
+        steps.await(
             Duration.ofSeconds(15),
             () -> {
               awaitAny();
@@ -319,7 +319,7 @@ final class Fleet {
               one,
               "send test messages",
               () -> {
-                Probes.exchangeMessages(all);
+                Probes.exchangeMessages(all, steps);
                 one.call("point", "good", release);
               });
         }

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -47,23 +46,20 @@ final class Installation implements AutoCloseable {
 
   private final String library;
   private final Secrets secrets;
+  private final Surroundings surroundings;
   private final Consumer<String> log;
   private volatile Survey seen = Survey.parse("");
   private @Nullable ApiClient api;
   private @Nullable URI apiUrl;
-  private long trustedUntilNanos = System.nanoTime();
+  private long trustedUntilNanos;
 
-  Installation(
-      GroupFiles files,
-      Group group,
-      Instance instance,
-      Secrets secrets,
-      Supplier<@Nullable String> sudoPassword,
-      Consumer<String> log)
+  Installation(GroupFiles files, Group group, Instance instance, Secrets secrets, Steps steps)
       throws IOException {
     this.instance = instance;
     this.secrets = secrets;
-    this.log = line -> log.accept("  " + instance.name() + "> " + line);
+    surroundings = steps.surroundings;
+    trustedUntilNanos = surroundings.nanos();
+    this.log = line -> steps.log("  " + instance.name() + "> " + line);
     String identity = instance.name() + "." + secrets.id();
     String programs;
     OtherBroker other = group.otherBroker();
@@ -79,12 +75,12 @@ final class Installation implements AutoCloseable {
     } else {
       host =
           group.provider().isCloud()
-              ? Cloud.host(files, group, instance.name(), sudoPassword)
-              : new SshHost(
+              ? Cloud.host(files, group, instance.name(), surroundings, steps.dialog::sudoPassword)
+              : surroundings.ssh(
                   requireNonNull(instance.host()),
                   group.sshOptions(),
                   files.knownHosts(),
-                  sudoPassword);
+                  steps.dialog::sudoPassword);
       base = "/etc/relais";
       data = "/var/lib/relais";
       programs = "/opt/relais-manager";
@@ -169,7 +165,7 @@ final class Installation implements AutoCloseable {
   /// @throws IOException if the host cannot be reached
   String health() throws IOException {
     if (!isRelais) {
-      return Probes.speaksMqtt(host.reach(instance.ports().mqtt()))
+      return Probes.speaksMqtt(surroundings, host.reach(instance.ports().mqtt()))
               && ask("process").endsWith("running")
           ? READY
           : SILENT;
@@ -196,7 +192,7 @@ final class Installation implements AutoCloseable {
   /// Secrets must go only to Relais. The answer counts for a moment, because asking takes a command
   /// on the host.
   private synchronized boolean ownsPort() throws IOException {
-    if (System.nanoTime() - trustedUntilNanos < 0) {
+    if (surroundings.nanos() - trustedUntilNanos < 0) {
       return true;
     }
     boolean owns =
@@ -207,7 +203,7 @@ final class Installation implements AutoCloseable {
             .orFail()
             .strip()
             .endsWith("yes");
-    trustedUntilNanos = System.nanoTime() + (owns ? TimeUnit.SECONDS.toNanos(1) : 0);
+    trustedUntilNanos = surroundings.nanos() + (owns ? TimeUnit.SECONDS.toNanos(1) : 0);
     return owns;
   }
 

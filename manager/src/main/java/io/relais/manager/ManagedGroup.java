@@ -46,9 +46,13 @@ public final class ManagedGroup implements AutoCloseable {
   private boolean isDraft; // the group exists only for a dry run
 
   public ManagedGroup(GroupFiles files, Dialog dialog, Options options) {
+    this(files, dialog, options, new Surroundings.Real());
+  }
+
+  ManagedGroup(GroupFiles files, Dialog dialog, Options options, Surroundings surroundings) {
     this.files = files;
     this.options = options;
-    this.steps = new Steps(dialog, files.log(), options.isDry);
+    this.steps = new Steps(dialog, files.log(), options.isDry, surroundings);
     this.secrets = new Secrets(files);
   }
 
@@ -86,7 +90,7 @@ public final class ManagedGroup implements AutoCloseable {
   /// @param count how many instances to add on this machine or in the cloud
   /// @param hosts on which to add one each
   public void create(Group first, int count, List<String> hosts) throws IOException {
-    Group made = new NewInstances(files, steps.dialog).addTo(first, count, hosts);
+    Group made = new NewInstances(files, steps).addTo(first, count, hosts);
     if (made.provider().isCloud()) { // a copied file names the machines of another group
       made =
           made.withInstances(
@@ -111,7 +115,7 @@ public final class ManagedGroup implements AutoCloseable {
   public void add(int count, List<String> hosts) throws IOException {
     lock();
     beforeAdd = group();
-    save(new NewInstances(files, steps.dialog).addTo(group(), count, hosts));
+    save(new NewInstances(files, steps).addTo(group(), count, hosts));
   }
 
   /// Sets variables of Terraform in the file. The others stay.
@@ -547,9 +551,7 @@ public final class ManagedGroup implements AutoCloseable {
     List<Installation> found = new ArrayList<>();
     for (Instance one : group().instances()) {
       if (!installations.containsKey(one)) {
-        installations.put(
-            one,
-            new Installation(files, group(), one, secrets, steps.dialog::sudoPassword, steps::log));
+        installations.put(one, new Installation(files, group(), one, secrets, steps));
       }
       if (names.isEmpty() || names.contains(one.name())) {
         found.add(installations.get(one));

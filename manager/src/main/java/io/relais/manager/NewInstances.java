@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 /// Chooses the names, addresses and ports of new instances.
-record NewInstances(GroupFiles files, Dialog dialog) {
+record NewInstances(GroupFiles files, Steps steps) {
   Group addTo(Group from, int count, List<String> hosts) throws IOException {
     boolean isLocal = from.provider() == Group.Provider.LOCAL;
     if (from.provider() == Group.Provider.SSH) {
@@ -35,7 +35,7 @@ record NewInstances(GroupFiles files, Dialog dialog) {
             new Instance(
                 nextName(all),
                 host,
-                SshHost.hostName(host, from.sshOptions()),
+                steps.surroundings.hostName(host, from.sshOptions()),
                 null,
                 Instance.Ports.USUAL,
                 null));
@@ -66,7 +66,7 @@ record NewInstances(GroupFiles files, Dialog dialog) {
           group.instances().forEach(one -> taken.addAll(one.ports().all()));
         }
       } catch (IOException e) {
-        dialog.tell("warning: " + e.getMessage());
+        steps.dialog.tell("warning: " + e.getMessage());
       }
     }
     return taken;

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -24,6 +26,7 @@ final class Probes {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int ANSWER_MILLIS = 10_000;
+  private static final int TRAVEL_MILLIS = 100;
   private static final int CONNACK = 0x20;
 
   /// MQTT 3.1.1, with a clean session and no client ID.
@@ -32,10 +35,11 @@ final class Probes {
   private Probes() {}
 
   /// Sends a QoS 1 message from each node to each node.
-  static void exchangeMessages(List<Installation> all) throws IOException {
+  static void exchangeMessages(List<Installation> all, Steps steps) throws IOException {
     String run = "/" + UUID.randomUUID();
     Set<String> missing = new ConcurrentSkipListSet<>();
     all.forEach(from -> all.forEach(to -> missing.add(from.name() + " to " + to.name())));
+    var allArrived = new CountDownLatch(missing.size());
     var problem = new AtomicReference<>("");
     List<Thread> listeners = new ArrayList<>();
     for (Installation to : all) {
@@ -45,13 +49,17 @@ final class Probes {
                   () ->
                       listen(
                           to,
-                          payload -> missing.remove(payload.replace(run, " to " + to.name())),
+                          payload -> {
+                            if (missing.remove(payload.replace(run, " to " + to.name()))) {
+                              allArrived.countDown();
+                            }
+                          },
                           problem)));
     }
     try {
       // Again and again, because nothing tells when the listeners are there.
       boolean arrived =
-          Steps.await(
+          steps.await(
               PATIENCE,
               () -> {
                 for (Installation from : all) {
@@ -65,13 +73,21 @@ final class Probes {
                     problem.set("; " + e.getMessage());
                   }
                 }
-                return missing.isEmpty();
+                return arrive(allArrived);
               });
       if (!arrived) {
         throw new IOException("no message came from " + String.join(", ", missing) + problem.get());
       }
     } finally {
       listeners.forEach(Thread::interrupt);
+    }
+  }
+
+  private static boolean arrive(CountDownLatch messages) throws IOException {
+    try {
+      return messages.await(TRAVEL_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      throw Programs.interrupted();
     }
   }
 
@@ -89,9 +105,9 @@ final class Probes {
   }
 
   /// Whether a broker answers on this port of loopback.
-  static boolean speaksMqtt(int port) {
+  static boolean speaksMqtt(Surroundings surroundings, int port) {
     try {
-      var _ = connect("127.0.0.1", port);
+      var _ = surroundings.connect("127.0.0.1", port);
       return true;
     } catch (IOException silent) {
       return false;

@@ -17,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// Runs steps, shows them, and logs them. In a dry run it only shows them, so the plan and the work
@@ -42,10 +41,12 @@ final class Steps {
 
   final boolean isDry;
   final Dialog dialog;
+  final Surroundings surroundings;
   private final Path log;
   private boolean canLog = true;
 
-  Steps(Dialog dialog, Path log, boolean isDry) {
+  Steps(Dialog dialog, Path log, boolean isDry, Surroundings surroundings) {
+    this.surroundings = surroundings;
     this.dialog = dialog;
     this.log = log;
     this.isDry = isDry;
@@ -126,14 +127,14 @@ final class Steps {
   }
 
   /// @return false if the time is up
-  static boolean await(Duration limit, Condition condition) throws IOException {
-    long end = System.nanoTime() + limit.toNanos();
+  boolean await(Duration limit, Condition condition) throws IOException {
+    long end = surroundings.nanos() + limit.toNanos();
     while (!condition.holds()) {
-      if (System.nanoTime() - end > 0) {
+      if (surroundings.nanos() - end > 0) {
         return false;
       }
       try {
-        TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN.toMillis());
+        surroundings.pause(LOOK_AGAIN);
       } catch (InterruptedException _) {
         throw Programs.interrupted();
       }

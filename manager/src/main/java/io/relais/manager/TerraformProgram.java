@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,14 +25,25 @@ import tools.jackson.databind.JsonNode;
 /// Owner: the thread of the command.
 final class TerraformProgram {
   private static final Duration PATIENCE = Duration.ofMinutes(45);
+  private static final Duration READ_AGAIN = Duration.ofMillis(200);
   private static final int QUOTED_LINES = 12;
 
-  private final Path folder;
-  private final String program;
+  /// Starts the program.
+  interface Launcher {
+    /// @param output a file that exists, for all that the program prints
+    Process start(Path folder, List<String> arguments, Path output) throws IOException;
+  }
 
-  TerraformProgram(Path folder) throws IOException {
+  private final Path folder;
+  private final Launcher launcher;
+
+  TerraformProgram(Path folder, Launcher launcher) {
     this.folder = folder;
-    program =
+    this.launcher = launcher;
+  }
+
+  static Launcher onPath() throws IOException {
+    String program =
         Programs.run(Installation.SHORT, "sh", "-c", "command -v terraform || command -v tofu")
             .out()
             .strip();
@@ -39,6 +51,28 @@ final class TerraformProgram {
       throw new IOException(
           "This group needs Terraform or OpenTofu, and neither is on the PATH. Get one from https://developer.hashicorp.com/terraform/install or https://opentofu.org");
     }
+    return (folder, arguments, output) -> start(program, folder, arguments, output);
+  }
+
+  private static Process start(String program, Path folder, List<String> arguments, Path output)
+      throws IOException {
+    var builder =
+        new ProcessBuilder(
+            "sh", "-c", "umask 077; trap '' HUP; exec \"$0\" \"$@\" </dev/null", program);
+    builder.command().addAll(arguments);
+    // These are meant for the user's other projects.
+    builder
+        .environment()
+        .keySet()
+        .removeIf(name -> name.matches("TF_(DATA_DIR|WORKSPACE|CLI_ARGS(?!_init).*)"));
+    builder
+        .environment()
+        .putAll(Map.of("TF_IN_AUTOMATION", "1", "TF_INPUT", "0", "CHECKPOINT_DISABLE", "1"));
+    return builder
+        .directory(folder.toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(output.toFile())
+        .start();
   }
 
   /// The file with the last output of a command.
@@ -50,34 +84,16 @@ final class TerraformProgram {
   String run(Consumer<String> lines, String command, String... arguments) throws IOException {
     Path output = output(command);
     Files.deleteIfExists(output); // an interrupted run may still write to it
-    var builder =
-        new ProcessBuilder(
-            "sh",
-            "-c",
-            "umask 077; trap '' HUP; exec \"$0\" \"$@\" </dev/null",
-            program,
-            command,
-            "-no-color");
-    builder.command().addAll(List.of(arguments));
-    // These are meant for the user's other projects.
-    builder
-        .environment()
-        .keySet()
-        .removeIf(name -> name.matches("TF_(DATA_DIR|WORKSPACE|CLI_ARGS(?!_init).*)"));
-    builder
-        .environment()
-        .putAll(Map.of("TF_IN_AUTOMATION", "1", "TF_INPUT", "0", "CHECKPOINT_DISABLE", "1"));
-    Process process =
-        builder
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(Home.touch(output).toFile())
-            .start();
+    List<String> words = new ArrayList<>(List.of(command, "-no-color"));
+    words.addAll(List.of(arguments));
+    Process process = launcher.start(folder, words, Home.touch(output));
     var said = new StringJoiner("\n");
     try {
       follow(process, output, lines.andThen(said::add));
     } finally {
-      process.toHandle().destroy(); // asks it to stop, if it still runs
+      if (process.isAlive()) {
+        process.toHandle().destroy(); // asks it to stop
+      }
     }
     if (process.exitValue() != 0) {
       throw new IOException(explain(said.toString()) + "\nAll that Terraform said is in " + output);
@@ -88,24 +104,23 @@ final class TerraformProgram {
   private static void follow(Process process, Path output, Consumer<String> lines)
       throws IOException {
     var line = new ByteArrayOutputStream();
+    long end = System.nanoTime() + PATIENCE.toNanos();
     try (InputStream in = Files.newInputStream(output)) {
-      boolean hasEnded =
-          Steps.await(
-              PATIENCE,
-              () -> {
-                boolean isLast = !process.isAlive();
-                for (byte next : in.readAllBytes()) {
-                  line.write(next);
-                  if (next == '\n') {
-                    lines.accept(Programs.printable(line));
-                    line.reset();
-                  }
-                }
-                return isLast;
-              });
-      if (!hasEnded) {
-        throw new IOException("it did not finish within " + PATIENCE.toMinutes() + " minutes");
+      for (boolean hasEnded = false; !hasEnded; ) {
+        if (System.nanoTime() - end > 0) {
+          throw new IOException("it did not finish within " + PATIENCE.toMinutes() + " minutes");
+        }
+        hasEnded = process.waitFor(READ_AGAIN);
+        for (byte next : in.readAllBytes()) {
+          line.write(next);
+          if (next == '\n') {
+            lines.accept(Programs.printable(line));
+            line.reset();
+          }
+        }
       }
+    } catch (InterruptedException _) {
+      throw Programs.interrupted();
     }
   }
 
