@@ -266,6 +266,10 @@ public final class ManagedGroup implements AutoCloseable {
     steps.each(
         chosen.stream().filter(one -> !one.seen().isRunning()).toList(),
         one -> steps.step(one, "start", () -> one.call("activate", one.seen().current())));
+    awaitStarted(fleet, chosen);
+  }
+
+  private void awaitStarted(Fleet fleet, List<Installation> chosen) throws IOException {
     if (2 * fleet.all.stream().filter(one -> one.seen().isRunning() || chosen.contains(one)).count()
         > group().instances().size()) {
       steps.step("wait until ready", () -> fleet.awaitReady(chosen));
@@ -308,10 +312,12 @@ public final class ManagedGroup implements AutoCloseable {
       steps.each(
           down,
           one -> steps.step(one, "restart", () -> one.call("activate", one.seen().current())));
-      steps.step("wait until ready", () -> fleet.awaitReady(down));
+      awaitStarted(fleet, down);
     }
-    fleet.ensureKey();
-    fleet.roll(up, "restart");
+    if (!up.isEmpty()) {
+      fleet.ensureKey();
+      fleet.roll(up, "restart");
+    }
   }
 
   /// Takes an instance out of the cluster, and deletes it with its copy of the data.
