@@ -224,6 +224,10 @@ public record Group(
         all);
   }
 
+  Group without(String name) {
+    return withInstances(instances.stream().filter(one -> !one.name().equals(name)).toList());
+  }
+
   Group withVariables(ObjectNode changed) {
     ObjectNode all =
         terraform == null || terraform.variables() == null

@@ -325,8 +325,7 @@ public final class ManagedGroup implements AutoCloseable {
   /// @param force also if its host cannot be reached, or it is not in the file
   public void remove(String name, boolean force) throws IOException {
     lock();
-    List<Instance> rest =
-        group().instances().stream().filter(one -> !one.name().equals(name)).toList();
+    List<Instance> rest = group().without(name).instances();
     Group.require(!rest.isEmpty(), name + " is the last instance; use `relais manager destroy`");
     List<Installation> leaving =
         force && rest.equals(group().instances()) ? List.of() : chosen(List.of(name));
@@ -359,13 +358,16 @@ public final class ManagedGroup implements AutoCloseable {
   }
 
   private void forget(String name) throws IOException {
-    Group rest =
-        group()
-            .withInstances(
-                group().instances().stream().filter(one -> !one.name().equals(name)).toList());
+    Group rest = group().without(name);
     if (!options.isDry) {
       secrets.forget(name);
-      files.keepCopy(rest);
+      // The file may have edits that the hosts have not seen.
+      files.keepCopy(
+          files
+              .installed()
+              .map(installed -> installed.without(name))
+              .filter(installed -> !installed.instances().isEmpty())
+              .orElse(rest));
     }
     save(rest);
   }
