@@ -80,6 +80,17 @@ final class PackageCache {
 
   private String versionIn(Path file) throws IOException {
     boolean isImage = group.software() == Group.Software.DOCKER && !isArchive(file);
+    String usual = isImage ? "manifest.json" : "relais/VERSION";
+    Programs.Result found =
+        Programs.run(PATIENCE, "tar", isImage ? "-xOf" : "-xzOf", file.toString(), usual);
+    String text = (found.code() == 0 ? found.out() : searchVersion(file, isImage)).strip();
+    return isImage
+        ? text.replaceFirst("(?s).*\"RepoTags\"\\s*:\\s*\\[\\s*\"[^\"]*:([^\"]*)\".*", "$1")
+        : text;
+  }
+
+  /// For a package that somebody has packed again. This reads it twice, which takes seconds.
+  private static String searchVersion(Path file, boolean isImage) throws IOException {
     Programs.Result listed =
         Programs.run(PATIENCE, "tar", isImage ? "-tf" : "-tzf", file.toString());
     Optional<String> member =
@@ -93,11 +104,7 @@ final class PackageCache {
           "%s is damaged, or is not what this group needs: the file that `relais package %s` makes"
               .formatted(file, isImage ? "--image" : "--archive"));
     }
-    String text =
-        Programs.run(PATIENCE, "tar", "-xOf", file.toString(), member.get()).orFail().strip();
-    return isImage
-        ? text.replaceFirst("(?s).*\"RepoTags\"\\s*:\\s*\\[\\s*\"[^\"]*:([^\"]*)\".*", "$1")
-        : text;
+    return Programs.run(PATIENCE, "tar", "-xOf", file.toString(), member.get()).orFail();
   }
 
   private String keep(Path file, String version, String hash) throws IOException {
