@@ -1,0 +1,252 @@
+package io.relais.manager;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.relais.api.Json;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// The nodes on the fake hosts: what they share, and the calls of their API that the manager uses.
+///
+/// Owner: its lock. Tests change it between commands.
+final class FakeNodes {
+  private static final String SESSION = "a-session";
+  private static final String NODES = "/api/v1/nodes";
+
+  /// Their addresses by name. Empty until a cluster has formed.
+  final Map<String, String> members = new TreeMap<>();
+
+  final Set<String> keys = new HashSet<>();
+
+  /// Members that have been restarted without a drain while the others were serving clients.
+  final List<String> restartedWithClients = new ArrayList<>();
+
+  /// How many entries a member is behind.
+  final Map<String, Integer> lags = new HashMap<>();
+
+  String leader = "lyon-1";
+
+  /// Of `admin`; null: the first one.
+  @Nullable String password;
+
+  /// How many changes of the members it still refuses.
+  int refusals;
+
+  /// Messages do not reach nodes of this version.
+  String deafVersion = "";
+
+  /// Calls that have carried a key or a password.
+  int secretsReceived;
+
+  private final FakeSurroundings surroundings;
+  private final Map<FakeHost, HttpExchange> listeners = new HashMap<>();
+  private final Map<FakeHost, String> lastPayloads = new HashMap<>();
+
+  FakeNodes(FakeSurroundings surroundings) {
+    this.surroundings = surroundings;
+  }
+
+  private List<FakeHost> running() {
+    return surroundings.hosts().stream().filter(FakeHost::isRunning).toList();
+  }
+
+  boolean runsAt(String address) {
+    return running().stream().anyMatch(host -> host.address.equals(address));
+  }
+
+  void onStop(FakeHost host) {
+    if (host.hasJoined && state(host).equals("ready")) {
+      restartedWithClients.add(host.name());
+    }
+  }
+
+  /// A new cluster forms when all its nodes run.
+  void onStart(FakeHost host) {
+    List<FakeHost> clustered = running().stream().filter(FakeHost::isClustered).toList();
+    if (members.isEmpty()
+        && host.isClustered()
+        && clustered.stream()
+            .map(FakeHost::name)
+            .toList()
+            .containsAll(host.listedMembers().propertyNames())) {
+      clustered.forEach(
+          one -> members.put(one.name(), one.listedMembers().path(one.name()).asString()));
+    }
+    admitMembers();
+  }
+
+  private void admitMembers() {
+    running().forEach(one -> one.hasJoined |= members.containsKey(one.name()));
+  }
+
+  private String state(FakeHost host) {
+    if (!host.isRunning() || (host.isClustered() && !host.hasJoined)) {
+      return "gone";
+    }
+    if (host.hasJoined
+        && 2 * running().stream().filter(one -> members.containsKey(one.name())).count()
+            <= members.size()) {
+      return "no-quorum";
+    }
+    return host.isDraining ? "draining" : "ready";
+  }
+
+  synchronized void answer(FakeHost host, HttpExchange exchange) throws IOException {
+    byte[] request = exchange.getRequestBody().readAllBytes();
+    String call = exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
+    String token =
+        Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Authorization"), "")
+            .replace("Bearer ", "");
+    String state = state(host);
+    if (state.equals("gone")) {
+      exchange.close();
+    } else if (call.equals("GET /health/ready")) {
+      boolean isReady = state.equals("ready");
+      send(
+          exchange,
+          isReady ? 200 : 503,
+          Map.of("status", isReady ? "up" : state, "node", host.name()));
+    } else {
+      secretsReceived++;
+      JsonNode body = Json.MAPPER.readTree(request);
+      if (call.equals("POST /api/v1/session")) {
+        signIn(host, body.path("password").asString(), exchange);
+      } else if (token.equals(SESSION) || keys.contains(token)) {
+        serve(host, call, body, exchange);
+      } else {
+        refuse(exchange, 401, "Unauthorized");
+      }
+    }
+  }
+
+  private void signIn(FakeHost host, String given, HttpExchange exchange) throws IOException {
+    if (password == null
+        ? host.file("environment").contains("PASSWORD=" + given + "\n")
+        : password.equals(given)) {
+      send(exchange, 200, Map.of("token", SESSION));
+    } else {
+      refuse(exchange, 401, "Wrong password");
+    }
+  }
+
+  private void serve(FakeHost host, String call, JsonNode body, HttpExchange exchange)
+      throws IOException {
+    switch (call) {
+      case "POST /api/v1/keys" -> {
+        String key = "secret-key-" + secretsReceived;
+        keys.add(key);
+        send(exchange, 201, Map.of("key", key));
+      }
+      case "DELETE /api/v1/session" -> send(exchange, 200, Map.of());
+      case "GET /api/v1/store/backup" -> send(exchange, 200, "written by " + host.version());
+      case "GET " + NODES -> send(exchange, 200, Map.of("items", seenFrom(host)));
+      case "GET /api/v1/subscribe" -> subscribe(host, exchange);
+      case "POST /api/v1/publish" -> {
+        String payload = body.path("payload").asString();
+        lastPayloads.put(host, payload);
+        List.copyOf(listeners.keySet()).forEach(to -> deliver(payload, to));
+        send(exchange, 200, Map.of());
+      }
+      default -> changeMembers(call, body, exchange);
+    }
+  }
+
+  private List<Map<String, Object>> seenFrom(FakeHost host) {
+    if (!host.hasJoined) {
+      return List.of(describe(host.name(), "single", ""));
+    }
+    return members.entrySet().stream()
+        .map(
+            one ->
+                describe(
+                    one.getKey(),
+                    one.getKey().equals(leader) ? "leader" : "follower",
+                    one.getValue()))
+        .toList();
+  }
+
+  private Map<String, Object> describe(String name, String role, String address) {
+    Map<String, Object> node = new HashMap<>(Map.of("id", name, "role", role, "address", address));
+    node.putAll(Map.of("state", "gone", "lag", lags.getOrDefault(name, 0), "connections", 5));
+    named(name).forEach(one -> node.putAll(Map.of("state", state(one), "version", one.version())));
+    return node;
+  }
+
+  private List<FakeHost> named(String name) {
+    return running().stream().filter(one -> one.name().equals(name)).toList();
+  }
+
+  /// Repeats the last messages, so that no test depends on whether its listeners came first.
+  private void subscribe(FakeHost host, HttpExchange exchange) throws IOException {
+    exchange.sendResponseHeaders(200, 0);
+    HttpExchange before = listeners.put(host, exchange);
+    if (before != null) {
+      before.close();
+    }
+    lastPayloads.values().forEach(payload -> deliver(payload, host));
+  }
+
+  private void deliver(String payload, FakeHost to) {
+    HttpExchange listener = listeners.get(to);
+    if (to.version().equals(deafVersion)) {
+      surroundings.pause(Installation.SHORT); // nothing will come, however long the manager waits
+    } else if (listener != null) {
+      try {
+        listener
+            .getResponseBody()
+            .write("data: {\"payload\": \"%s\"}\n\n".formatted(payload).getBytes(UTF_8));
+        listener.getResponseBody().flush();
+      } catch (IOException hasLeft) {
+        listeners.remove(to);
+      }
+    }
+  }
+
+  private void changeMembers(String call, JsonNode body, HttpExchange exchange) throws IOException {
+    String name = call.replaceFirst(".*" + NODES + "/?([^/]*).*", "$1");
+    if (refusals > 0) {
+      refusals--;
+      refuse(exchange, 503, "There is no leader");
+      return;
+    }
+    switch (name.isEmpty() ? call : call.replace(name, "*")) {
+      case "POST " + NODES -> {
+        members.put(body.path("id").asString(), body.path("address").asString());
+        admitMembers();
+      }
+      case "DELETE " + NODES + "/*" -> {
+        members.remove(name);
+        named(name).forEach(one -> one.process = "stopped");
+      }
+      case "PUT " + NODES + "/*/drain" -> named(name).forEach(one -> one.isDraining = true);
+      case "DELETE " + NODES + "/*/drain" -> named(name).forEach(one -> one.isDraining = false);
+      default -> {
+        refuse(exchange, 400, "No such call: " + call);
+        return;
+      }
+    }
+    send(exchange, 200, Map.of());
+  }
+
+  private static void refuse(HttpExchange exchange, int status, String title) throws IOException {
+    send(exchange, status, Map.of("type", "about:blank", "title", title, "status", status));
+  }
+
+  private static void send(HttpExchange exchange, int status, Object answer) throws IOException {
+    try (exchange) {
+      byte[] bytes = Json.MAPPER.writeValueAsBytes(answer);
+      exchange.sendResponseHeaders(status, bytes.length);
+      exchange.getResponseBody().write(bytes);
+    }
+  }
+}

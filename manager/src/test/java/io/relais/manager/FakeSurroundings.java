@@ -1,0 +1,84 @@
+package io.relais.manager;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Hosts that exist as soon as somebody names them, a cloud, and a clock that only pauses move.
+///
+/// Owner: any thread.
+final class FakeSurroundings implements Surroundings, AutoCloseable {
+  final FakeNodes nodes = new FakeNodes(this);
+  final FakeTerraform cloud = new FakeTerraform(this);
+  private final Map<String, FakeHost> hosts = new ConcurrentHashMap<>();
+  private final AtomicLong nanos = new AtomicLong();
+
+  FakeHost host(String address) {
+    return hosts.computeIfAbsent(
+        address,
+        _ -> {
+          try {
+            return new FakeHost(address, nodes);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  List<FakeHost> hosts() {
+    return List.copyOf(hosts.values());
+  }
+
+  @Override
+  public Host ssh(
+      String destination,
+      List<String> options,
+      Path knownHosts,
+      Supplier<@Nullable String> sudoPassword) {
+    return host(hostName(destination, options));
+  }
+
+  @Override
+  public String hostName(String destination, List<String> options) {
+    return destination.substring(destination.indexOf('@') + 1);
+  }
+
+  @Override
+  public boolean connect(String address, int port) throws IOException {
+    for (FakeHost host : hosts()) {
+      if (host.isRunning()
+          && (host.address.equals(address) ? !host.hasFirewall : host.isAt(port))) {
+        return host.file("settings.conf").contains("allow_anonymous true");
+      }
+    }
+    throw new IOException("Connection refused");
+  }
+
+  @Override
+  public TerraformProgram.Launcher terraform() {
+    return cloud;
+  }
+
+  @Override
+  public long nanos() {
+    return nanos.get();
+  }
+
+  /// Longer than asked, so that a timeout takes few attempts.
+  @Override
+  public void pause(Duration time) {
+    nanos.addAndGet(time.plusSeconds(1).toNanos());
+  }
+
+  @Override
+  public void close() {
+    hosts().forEach(FakeHost::dispose);
+  }
+}

@@ -1,0 +1,178 @@
+package io.relais.manager;
+
+import io.relais.api.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+
+/// Terraform with a module that has one machine for each name. A machine's ID is also its address.
+///
+/// Owner: the thread of the command.
+final class FakeTerraform implements TerraformProgram.Launcher {
+  private record Change(String name, List<String> actions) {}
+
+  /// The IDs of the machines in its state, by name.
+  final Map<String, String> machines = new TreeMap<>();
+
+  final Set<String> tainted = new HashSet<>();
+  int quota = Group.INSTANCES_MAX;
+
+  private final FakeSurroundings surroundings;
+  private final List<Change> plan = new ArrayList<>();
+  private String zone = ""; // in another one, all machines must be replaced
+  private String plannedZone = "";
+  private int created;
+
+  FakeTerraform(FakeSurroundings surroundings) {
+    this.surroundings = surroundings;
+  }
+
+  @Override
+  public Process start(Path folder, List<String> arguments, Path output) throws IOException {
+    String said =
+        switch (arguments.getFirst()) {
+          case "init" -> "";
+          case "plan" -> plan(folder, arguments.contains("-destroy=true"));
+          case "show" -> show();
+          case "apply" -> apply(folder);
+          case "output" -> output();
+          default -> throw new AssertionError("no such command: " + arguments);
+        };
+    Files.writeString(output, said + "\n");
+    return new Ended(said.contains("Error: ") ? 1 : 0);
+  }
+
+  private String plan(Path folder, boolean destroys) throws IOException {
+    JsonNode module =
+        Json.MAPPER
+            .readTree(Files.readString(folder.resolve("main.tf.json")))
+            .at("/module/machines");
+    List<String> wanted =
+        destroys ? List.of() : module.path("names").valueStream().map(JsonNode::asString).toList();
+    plannedZone = module.path("zone").asString("");
+    Set<String> all = new TreeSet<>(wanted);
+    all.addAll(machines.keySet());
+    plan.clear();
+    all.forEach(name -> plan.add(new Change(name, actions(name, wanted.contains(name)))));
+    return "";
+  }
+
+  private List<String> actions(String name, boolean isWanted) {
+    if (!isWanted || !machines.containsKey(name)) {
+      return List.of(isWanted ? "create" : "delete");
+    }
+    return tainted.contains(name) || !zone.equals(plannedZone)
+        ? List.of("delete", "create")
+        : List.of("no-op");
+  }
+
+  private String show() {
+    var json = Json.MAPPER.createObjectNode();
+    var changes = json.putArray("resource_changes");
+    for (Change one : plan) {
+      var resource = changes.addObject().put("address", address(one.name));
+      var change = resource.putObject("change");
+      one.actions.forEach(change.putArray("actions")::add);
+      if (machines.containsKey(one.name)) {
+        change.putObject("before").put("id", machines.get(one.name));
+      }
+      if (tainted.contains(one.name) && one.actions.size() > 1) {
+        resource.put("action_reason", "replace_because_tainted");
+      }
+    }
+    return json.toString();
+  }
+
+  private static String address(String name) {
+    return "module.machines.server[\"" + name + "\"]";
+  }
+
+  private String apply(Path folder) throws IOException {
+    Files.writeString(folder.resolve("terraform.tfstate"), "{}");
+    zone = plannedZone;
+    var said = new StringJoiner("\n");
+    for (Change one : plan) {
+      if (one.actions.contains("delete")) {
+        lose(one.name);
+        said.add(address(one.name) + ": Destruction complete");
+      }
+    }
+    for (Change one : plan) {
+      if (one.actions.contains("create")) {
+        if (machines.size() >= quota) {
+          return said + "\nError: servers have reached their quota (%d/%d)".formatted(quota, quota);
+        }
+        machines.put(one.name, "machine-" + ++created);
+        said.add(address(one.name) + ": Creation complete");
+      }
+    }
+    return said.toString();
+  }
+
+  /// Deletes a machine, as the console of a cloud would.
+  void lose(String name) {
+    FakeHost host = surroundings.host(String.valueOf(machines.remove(name)));
+    tainted.remove(name);
+    host.wipe();
+    host.isReachable = false;
+  }
+
+  private String output() {
+    var json = Json.MAPPER.createObjectNode();
+    machines.forEach(
+        (name, id) ->
+            json.putObject(name)
+                .put("id", id)
+                .put("host", "root@" + id)
+                .put("address", id)
+                .put("cluster_address", name + ".internal"));
+    return json.toString();
+  }
+
+  private static final class Ended extends Process {
+    private final int code;
+
+    Ended(int code) {
+      this.code = code;
+    }
+
+    @Override
+    public OutputStream getOutputStream() {
+      return OutputStream.nullOutputStream();
+    }
+
+    @Override
+    public InputStream getInputStream() {
+      return InputStream.nullInputStream();
+    }
+
+    @Override
+    public InputStream getErrorStream() {
+      return InputStream.nullInputStream();
+    }
+
+    @Override
+    public int waitFor() {
+      return code;
+    }
+
+    @Override
+    public int exitValue() {
+      return code;
+    }
+
+    @Override
+    public void destroy() {}
+  }
+}

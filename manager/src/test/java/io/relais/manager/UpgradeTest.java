@@ -1,0 +1,252 @@
+package io.relais.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Other packages and settings for a group that is running, and the way back.
+class UpgradeTest {
+  @RegisterExtension final User user = new User();
+
+  @Test
+  void nodes_are_drained_and_restarted_one_at_a_time_after_a_backup_with_the_leader_last()
+      throws IOException {
+    user.installs("a", "b", "c");
+    user.nodes.leader = "lyon-2";
+
+    String said = user.runs(user.upgrade("2.0"));
+
+    assertThat(said)
+        .containsSubsequence(
+            "install Relais 2.0",
+            "back up the data",
+            "over every pair",
+            "lyon-1: send its clients",
+            "lyon-1: restart with Relais 2.0",
+            "lyon-1: wait until it has caught up",
+            "lyon-1: send test messages",
+            "lyon-3: send its clients",
+            "lyon-3: send test messages",
+            "lyon-2: send its clients")
+        .doesNotContain("warning", "FAILED");
+    assertThat(user.nodes.restartedWithClients).isEmpty();
+    assertThat(user.versions()).containsExactly("2.0", "2.0", "2.0");
+    assertThat(user.backups()).hasSize(1);
+    assertThat(user.backups().getFirst()).content().contains("written by 1.0");
+  }
+
+  @Test
+  void a_broken_version_reaches_one_node_which_goes_back() throws IOException {
+    user.installs("a", "b", "c");
+    Group before = user.files.read();
+    user.surroundings.hosts().forEach(host -> host.fatal.add("2.0-"));
+
+    String said = user.fails(user.upgrade("2.0"));
+
+    assertThat(said)
+        .contains("relais: cannot start", "are running again on lyon-2.")
+        .containsOnlyOnce("restart with Relais");
+    assertThat(user.versions()).containsOnly("1.0");
+    assertThat(user.states()).containsOnly("running");
+    assertThat(user.files.read()).isEqualTo(before);
+  }
+
+  @Test
+  void apply_takes_back_the_nodes_that_a_failed_upgrade_has_reached() throws IOException {
+    user.installs("a", "b", "c");
+    user.host("c").fatal.add("2.0-");
+    user.fails(user.upgrade("2.0"));
+    assertThat(user.versions()).containsExactly("1.0", "2.0", "1.0");
+
+    String said = user.runs(ManagedGroup::apply);
+
+    assertThat(said).containsOnlyOnce("restart").doesNotContain("back up");
+    assertThat(user.versions()).containsOnly("1.0");
+  }
+
+  @Test
+  void a_version_that_runs_but_passes_no_messages_goes_back() throws IOException {
+    user.installs("a", "b", "c");
+    user.nodes.deafVersion = "2.0";
+
+    String said = user.fails(user.upgrade("2.0"));
+
+    assertThat(said)
+        .contains("no message came from", "lyon-1 to lyon-2", "running again on lyon-2");
+    assertThat(user.versions()).containsOnly("1.0");
+  }
+
+  @Test
+  void no_node_is_restarted_while_another_is_behind() throws IOException {
+    user.installs("a", "b", "c");
+    user.nodes.lags.put("lyon-3", 51);
+
+    String said = user.fails(user.upgrade("2.0"));
+
+    assertThat(said).contains("lyon-3 is not ready after 5 s", "ports 7883 and 7983");
+    assertThat(user.surroundings.hosts()).allMatch(host -> host.starts == 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "back up",
+        "lyon-2: restart",
+        "lyon-2: send test",
+        "lyon-1: send its",
+        "lyon-1: wait"
+      })
+  void an_interrupted_upgrade_is_continued_without_a_second_restart(String step)
+      throws IOException {
+    user.installs("a", "b", "c");
+    user.kills(user.upgrade("2.0"), step);
+
+    user.runs(user.upgrade("2.0"));
+
+    assertThat(user.versions()).containsOnly("2.0");
+    assertThat(user.states()).containsOnly("running");
+    assertThat(user.surroundings.hosts()).allMatch(host -> host.starts == 2);
+    assertThat(user.nodes.restartedWithClients).isEmpty();
+    assertThat(user.backups().getLast()).content().contains("written by 1.0");
+  }
+
+  @Test
+  void a_broken_version_goes_back_even_if_the_first_attempt_was_interrupted() throws IOException {
+    user.installs("a", "b", "c");
+    user.host("b").fatal.add("2.0-");
+    user.kills(user.upgrade("2.0"), "lyon-2: wait");
+
+    String said = user.fails(user.upgrade("2.0"));
+
+    assertThat(said).contains("running again on lyon-2.");
+    assertThat(user.versions()).containsOnly("1.0");
+    assertThat(user.files.read().packageId()).startsWith("1.0-");
+  }
+
+  @Test
+  void a_node_that_an_interrupted_upgrade_has_drained_accepts_clients_again() throws IOException {
+    user.installs("a", "b", "c");
+    user.kills(user.upgrade("2.0"), "lyon-2: restart");
+    assertThat(user.states()).containsExactly("running", "draining", "running");
+
+    String said = user.runs(user.upgrade("1.0"));
+
+    assertThat(said).contains("lyon-2: accept clients again").doesNotContain("restart");
+    assertThat(user.states()).containsOnly("running");
+  }
+
+  @Test
+  void a_way_back_that_fails_is_reported_too() throws IOException {
+    user.installs("a");
+    user.host("a").fatal.add("relais.yaml");
+
+    String said = user.fails(user.upgrade("2.0"));
+
+    assertThat(said)
+        .contains("lyon-1 does not start", "The way back has failed too")
+        .doesNotContain("running again");
+  }
+
+  @Test
+  void settings_that_one_host_refuses_restart_no_node() throws IOException {
+    user.installs("a", "b", "c");
+    user.edits(text -> text + "settings: {limits: {payload-byte: 2MiB}}\n");
+    user.host("c").failures.put("configure", "did you mean limits.payload-bytes?");
+
+    String said = user.fails(ManagedGroup::apply);
+
+    assertThat(said)
+        .contains("lyon-3: write configuration and certificate: did you mean")
+        .doesNotContain("restart");
+    assertThat(user.host("a").file("relais.yaml")).doesNotContain("payload-byte");
+  }
+
+  @Test
+  void settings_with_which_a_node_does_not_start_are_taken_back() throws IOException {
+    user.installs("a");
+    user.host("a").fatal.add("NoSuchOption");
+    user.edits(text -> text + "jvm-options: -XX:+NoSuchOption\n");
+
+    String said = user.fails(ManagedGroup::apply);
+
+    assertThat(said).contains("running again on lyon-1").doesNotContain("back up");
+    assertThat(user.host("a").file("environment")).doesNotContain("NoSuchOption");
+    assertThat(user.states()).containsExactly("running");
+  }
+
+  @Test
+  void the_settings_of_one_instance_restart_only_that_one_and_add_to_those_of_the_group()
+      throws IOException {
+    user.creates("a", "b", "c");
+    user.edits(text -> text + "settings: {log: {level: warn, format: json}}\n");
+    user.runs(user.upgrade("1.0"));
+    user.edits(
+        text -> text.replace("address: \"b\"", "address: b\n  settings: {log: {level: debug}}"));
+
+    String said = user.runs(ManagedGroup::apply);
+
+    assertThat(said).containsOnlyOnce("restart").contains("lyon-2: restart");
+    assertThat(user.host("b").file("relais.yaml")).contains("debug", "json").doesNotContain("warn");
+  }
+
+  @Test
+  void the_last_three_backups_and_the_users_own_files_are_kept() throws IOException {
+    user.installs("a");
+    Path backups = Files.createDirectory(user.files.folder().resolve("backups"));
+    for (String name :
+        List.of("2001-01-01T00-00-00Z", "2002-01-01T00-00-00Z", "2003-01-01T00-00-00Z", "1-mine")) {
+      Files.createFile(backups.resolve(name + ".zip"));
+    }
+
+    user.runs(user.upgrade("2.0"));
+
+    assertThat(user.backups())
+        .hasSize(4)
+        .contains(backups.resolve("1-mine.zip"))
+        .doesNotContain(backups.resolve("2001-01-01T00-00-00Z.zip"));
+  }
+
+  @Test
+  void a_stopped_group_is_not_upgraded_because_it_can_make_no_backup() throws IOException {
+    user.installs("a");
+    user.runs(group -> group.stop(List.of()));
+
+    String said = user.fails(user.upgrade("2.0"));
+
+    assertThat(said).contains("no backup can be made");
+    assertThat(user.versions()).containsExactly("1.0");
+  }
+
+  @Test
+  void a_package_that_is_cut_off_is_refused() throws IOException {
+    user.installs("a");
+    byte[] whole = Files.readAllBytes(user.folder.resolve("1.0.tar.gz"));
+    Path file =
+        Files.write(user.folder.resolve("cut.tar.gz"), Arrays.copyOf(whole, whole.length - 8));
+
+    String said = user.fails(group -> group.upgrade(file));
+
+    assertThat(said).contains("cut.tar.gz is damaged", "relais package --archive");
+  }
+
+  @Test
+  void the_folder_in_a_package_can_have_another_name() throws IOException {
+    user.installs("a");
+    Files.writeString(Files.createDirectory(user.folder.resolve("mine")).resolve("VERSION"), "2.0");
+    Path file = user.folder.resolve("mine.tar.gz");
+    Programs.run(Installation.SHORT, "tar", "-czf", "" + file, "-C", "" + user.folder, "mine")
+        .orFail();
+
+    user.runs(group -> group.upgrade(file));
+
+    assertThat(user.versions()).containsExactly("2.0");
+  }
+}

@@ -1,0 +1,208 @@
+package io.relais.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/// Somebody who manages the group `lyon` in [FakeSurroundings]. Each command gets a manager of its
+/// own, as on the command line.
+///
+/// Owner: the thread of the test. Any thread may call the [Dialog].
+final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  interface Command {
+    void run(ManagedGroup group) throws IOException;
+  }
+
+  /// Ends a command where it is: the manager catches nothing of this kind.
+  private static final class Killed extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  final FakeSurroundings surroundings = new FakeSurroundings();
+  final FakeNodes nodes = surroundings.nodes;
+  final Path folder = Path.of("target", "homes", UUID.randomUUID().toString()).toAbsolutePath();
+  final GroupFiles files =
+      new GroupFiles(new Home(folder.resolve("state"), folder.resolve("cache")), "lyon");
+  boolean agrees = true;
+  @Nullable String adminPassword;
+
+  private final List<String> said = new CopyOnWriteArrayList<>();
+  private volatile @Nullable String lastStep;
+
+  @Override
+  public void beforeEach(ExtensionContext context) throws IOException {
+    Files.createDirectories(folder);
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) throws IOException {
+    surroundings.close();
+    Home.delete(folder);
+  }
+
+  FakeHost host(String address) {
+    return surroundings.host(address);
+  }
+
+  /// Creates the group with an instance on each of these hosts.
+  void creates(String... addresses) throws IOException {
+    creates(Group.of(Group.Provider.SSH, null, Group.Software.PACKAGE, null), addresses);
+  }
+
+  void creates(Group first, String... addresses) throws IOException {
+    runs(group -> group.create(first, 0, destinations(addresses)));
+  }
+
+  private static List<String> destinations(String... addresses) {
+    return Stream.of(addresses).map(address -> "root@" + address).toList();
+  }
+
+  /// The same, and installs version 1.0.
+  void installs(String... addresses) throws IOException {
+    creates(addresses);
+    runs(upgrade("1.0"));
+  }
+
+  /// Also the first installation of a package.
+  Command upgrade(String version) throws IOException {
+    Path archive = folder.resolve(version + ".tar.gz");
+    if (!Files.exists(archive)) {
+      Files.writeString(
+          Files.createDirectories(folder.resolve("relais")).resolve("VERSION"), version);
+      Programs.run(Installation.SHORT, "tar", "-czf", "" + archive, "-C", "" + folder, "relais")
+          .orFail();
+    }
+    return group -> group.upgrade(archive);
+  }
+
+  static Command add(String... addresses) {
+    return group -> {
+      group.add(0, destinations(addresses));
+      group.apply();
+    };
+  }
+
+  /// @return the steps and what else the manager has told, one on each line
+  String runs(Command command) throws IOException {
+    return run(command, false);
+  }
+
+  /// A dry run.
+  String plans(Command command) throws IOException {
+    return run(command, true);
+  }
+
+  /// @return the same, and then the message of the failure
+  String fails(Command command) {
+    Throwable failure = catchThrowable(() -> run(command, false));
+    assertThat(failure).as("%s", said).isInstanceOfAny(IOException.class, WrongInput.class);
+    return String.join("\n", said) + "\n" + failure.getMessage();
+  }
+
+  /// Ends the manager when a step begins whose title starts like this.
+  void kills(Command command, String step) {
+    lastStep = step;
+    Throwable failure = catchThrowable(() -> run(command, false));
+    lastStep = null;
+    assertThat(failure).as("%s", said).isNotNull();
+    assertThat(failure instanceof Killed ? failure : failure.getCause()).isInstanceOf(Killed.class);
+  }
+
+  private String run(Command command, boolean isDry) throws IOException {
+    said.clear();
+    try (ManagedGroup group = manager(isDry)) {
+      command.run(group);
+    }
+    return String.join("\n", said);
+  }
+
+  ManagedGroup manager(boolean isDry) {
+    return new ManagedGroup(
+        files, this, new ManagedGroup.Options("1.0", PATIENCE, isDry), surroundings);
+  }
+
+  List<GroupStatus.Entry> status() throws IOException {
+    try (ManagedGroup group = manager(false)) {
+      return group.status().instances();
+    }
+  }
+
+  List<String> states() throws IOException {
+    return status().stream().map(GroupStatus.Entry::state).toList();
+  }
+
+  List<String> versions() throws IOException {
+    return status().stream().map(one -> String.valueOf(one.version())).toList();
+  }
+
+  List<String> names() throws IOException {
+    return files.read().instances().stream().map(Instance::name).toList();
+  }
+
+  List<Path> backups() throws IOException {
+    return Home.list(files.folder().resolve("backups"));
+  }
+
+  void edits(UnaryOperator<String> change) throws IOException {
+    String before = Files.readString(files.file());
+    assertThat(change.apply(before)).isNotEqualTo(before);
+    Files.writeString(files.file(), change.apply(before));
+  }
+
+  /// Deletes an instance from the group's file.
+  void strikesOut(String name) throws IOException {
+    files.write(files.read().without(name));
+  }
+
+  @Override
+  public void begins(String step) {
+    String last = lastStep;
+    if (last != null && step.startsWith(last)) {
+      throw new Killed();
+    }
+    said.add(step);
+  }
+
+  @Override
+  public void ended(String step, boolean succeeded, Duration took) {
+    if (!succeeded) {
+      said.add("FAILED " + step);
+    }
+  }
+
+  @Override
+  public void tell(String line) {
+    said.add(line);
+  }
+
+  @Override
+  public boolean approves(List<String> plan) {
+    said.addAll(plan);
+    return agrees;
+  }
+
+  @Override
+  public @Nullable String sudoPassword() {
+    return null;
+  }
+
+  @Override
+  public @Nullable String adminPassword() {
+    return adminPassword;
+  }
+}
