@@ -60,7 +60,8 @@ final class LiveConfiguration implements RunningConfiguration {
       Pattern.compile(
           "(bridges|queues|streams|telemetry\\.sources)\\."
               + "|(limits\\.queues|limits\\.stream-bytes|log\\.levels\\.connectors)="
-              + "|telemetry\\.sinks\\.[^.]+\\.type=(kafka|rabbitmq|redis)");
+              + "|telemetry\\.sinks\\.[^.]+\\.(type=(kafka|rabbitmq|redis)"
+              + "|(topic|exchange|queue|stream|key|partition|format|max-length|sasl)=)");
 
   static final String UNFIT =
       "Revision {} of the configuration, which holds on all nodes, does not fit this one and has no"
@@ -267,15 +268,30 @@ final class LiveConfiguration implements RunningConfiguration {
   @Override
   public synchronized Plan plan(long revision, Map<String, JsonNode> values) throws Unfit {
     Plan plan = plan(stored(isShared(), revision, values));
-    for (ConfigurationChange change : plan.changes()) {
-      if (!broker.administration().store().isFinalized()
-          && change.after() != null
-          && NEW_SETTINGS.matcher(change.key() + "=" + change.after()).lookingAt()) {
-        throw new Unfit(
-            List.of(new FieldError(change.key(), "cannot be set: " + Store.NOT_FINALIZED)));
+    Store store = broker.administration().store();
+    if (!store.isFinalized()) {
+      // Not the plan's changes: a value that equals the default changes nothing, but is stored.
+      Map<String, JsonNode> before = stored(store).values();
+      for (Map.Entry<String, JsonNode> one : values.entrySet()) {
+        if (!one.getValue().equals(before.get(one.getKey()))) {
+          refuseNewSettings(one.getKey(), one.getValue());
+        }
       }
     }
     return plan;
+  }
+
+  /// The API stores a list or a named entry as one value, so this looks at every key within.
+  private static void refuseNewSettings(String key, JsonNode value) throws Unfit {
+    if (NEW_SETTINGS.matcher(key + "=" + value.asString("")).lookingAt()) {
+      throw new Unfit(List.of(new FieldError(key, "cannot be set: " + Store.NOT_FINALIZED)));
+    }
+    for (Map.Entry<String, JsonNode> field : value.properties()) {
+      refuseNewSettings(key + "." + field.getKey(), field.getValue());
+    }
+    for (int i = 0; value.isArray() && i < value.size(); i++) {
+      refuseNewSettings(key + "." + i, value.get(i));
+    }
   }
 
   /// The values that the API has set.

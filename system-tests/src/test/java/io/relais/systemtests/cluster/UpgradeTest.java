@@ -8,12 +8,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.protocol.Properties;
 import io.relais.protocol.ReasonCode;
+import io.relais.server.config.KnownKey;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +52,7 @@ class UpgradeTest {
     assertThat(subscribeToQueue(first)).isEqualTo(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
     cluster.connect(first, "worker", Connecting::persistent).unsubscribe("$queue/jobs/t");
     refusesWhatOldNodesCannotRead(cluster.api(first));
+    refusesNewKeysThatChangeNothing(cluster.api(first));
     restart(first, PREVIOUS);
     restart(first, null);
     restart(order.get(1), null);
@@ -92,6 +95,21 @@ class UpgradeTest {
       assertThat(answer.body()).contains("relais ctl cluster finalize");
     }
     change(api, "'limits.topic-alias': 7").is(200);
+  }
+
+  /// An old node stumbles over the name of a key, whatever its value is.
+  private static void refusesNewKeysThatChangeNothing(Api api) {
+    String sink = "'telemetry.sinks.h': {'type': 'http', 'url': 'http://127.0.0.1:1'";
+    List<String> settings = new ArrayList<>();
+    settings.add(sink + ", 'max-length': 0}");
+    for (String key : List.of("limits.queues", "limits.stream-bytes")) {
+      settings.add("'%s': '%s'".formatted(key, KnownKey.of(key).orElseThrow().standard()));
+    }
+
+    assertThat(settings)
+        .allSatisfy(
+            one -> assertThat(change(api, one).body()).contains("relais ctl cluster finalize"));
+    change(api, sink + "}").is(200);
   }
 
   private static Api.Answer change(Api api, String setting) {
