@@ -30,7 +30,7 @@ final class WrongUsage implements IParameterExceptionHandler {
     }
     err.println("See " + command.getCommandSpec().qualifiedName() + " --help");
     err.flush();
-    return CODE;
+    return command.getCommandSpec().exitCodeOnInvalidInput();
   }
 
   private static String unexpected(String word, CommandSpec command) {

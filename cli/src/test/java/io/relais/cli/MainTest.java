@@ -70,7 +70,8 @@ class MainTest {
       String arguments, String reason, String command) {
     Ran ran = Ran.relais(arguments.split(" "));
 
-    assertThat(ran.code()).isEqualTo(2);
+    // For the clients, as for those of mosquitto, 2 is the code of a CONNACK.
+    assertThat(ran.code()).isEqualTo(command.matches("pub|sub|rr") ? 1 : 2);
     assertThat(ran.err())
         .startsWith("relais: ")
         .contains(reason)
