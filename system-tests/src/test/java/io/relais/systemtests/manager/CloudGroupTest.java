@@ -1,6 +1,7 @@
 package io.relais.systemtests.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.testkit.Commands;
 import io.relais.testkit.Hosts;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The manager with the real Terraform, which creates Debian hosts in network namespaces.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class CloudGroupTest {
-  private Shell shell;
+  @AutoClose private Shell shell;
   private Path home;
   private Path terraform;
 
@@ -45,58 +47,23 @@ class CloudGroupTest {
                   "zone=here",
                   "--var",
                   "before=. " + home.resolve("before"),
+                  "--software",
+                  "package",
                   "--install"))
           .contains("create  terraform_data.host[\"lyon-1\"]", "confirm this plan with --yes");
       assertThat(hosts.folder().resolve("host-0")).doesNotExist();
 
       interruptAndContinue();
-      assertThat(hosts.host(0).run("docker ps --format '{{.Names}}'")).isEqualTo("relais");
-      assertThat(hosts.host(0).run("relais --version")).contains(Packages.version());
-      exceedQuota();
       refuseToLoseAMachine();
-
-      // A real provider notices by itself that the machine is gone.
-      Commands.run("./hosts", "delete", hosts.folder().toString(), "0");
-      Shell.terraform(terraform, "state rm module.machines.terraform_data.host");
-      Files.writeString(home.resolve("before"), "true");
-      shell.edit(text -> text.replaceFirst("software: .*", "software: package")); // faster
-      assertThat(shell.works("apply", "--yes", "--package", Packages.archive()))
-          .contains("lyon-1 gets a new machine. The data of the old one is lost")
-          .containsPattern("lyon-1 +running");
+      replaceTheMachine();
+      survive(hosts.host(0));
+      exceedQuota();
       assertThat(Commands.run("find", shell.state.toString(), "-perm", "/077")).isEmpty();
 
       assertThat(shell.works("destroy", "--yes"))
           .contains("delete  terraform_data.host[\"lyon-1\"]", "Destruction complete");
       assertThat(hosts.folder().resolve("host-0")).doesNotExist();
       assertThat(shell.state).isEmptyDirectory();
-    }
-  }
-
-  @Test
-  void removing_one_instance_never_costs_another_machine() throws IOException {
-    try (Hosts hosts = Hosts.start(0)) {
-      shell.fails(
-          "create",
-          "--module",
-          Path.of("terraform").toAbsolutePath(),
-          "--var",
-          "folder=" + hosts.folder(),
-          "--var",
-          "before=test $NUMBER != 2",
-          "--instances",
-          3,
-          "--install",
-          "--yes");
-      assertThat(shell.works("remove", "lyon-3", "--yes")).containsOnlyOnce("Destruction complete");
-
-      Shell.terraform(terraform, "taint 'module.machines.terraform_data.host[\"lyon-1\"]'");
-      assertThat(shell.fails("remove", "lyon-2", "--yes")).contains("lyon-1 needs a new machine");
-      assertThat(terraform.resolve("main.tf.json")).content().contains("lyon-2");
-
-      Files.move(shell.state.resolve("lyon.d"), home.resolve("elsewhere"));
-      assertThat(shell.fails("destroy", "--yes")).contains("Restore that folder");
-      assertThat(hosts.folder().resolve("host-0")).exists();
-      assertThat(hosts.folder().resolve("host-1")).exists();
     }
   }
 
@@ -110,26 +77,16 @@ class CloudGroupTest {
       Shell.awaitOutput(first, "held");
       ProcessHandle.of(first.pid()).orElseThrow().destroyForcibly();
       first.awaitEnd(Shell.PATIENCE);
-      try (ServerProcess second =
-          shell.begin("install", "--yes", "--package", Packages.archive())) {
+      try (ServerProcess second = shell.begin("install", "--yes")) {
         Shell.awaitOutput(second, "An earlier run of Terraform has not finished");
         Files.createFile(home.resolve("go"));
         second.awaitEnd(Shell.PATIENCE);
+        // Without a package, it gets no further. Only the next machine is worth an installation.
         assertThat(second.output())
-            .containsPattern("lyon-1 +running")
+            .contains("lyon-1: wait for the machine", "give one with --package")
             .doesNotContain("Creating", "FAILED");
       }
     }
-  }
-
-  private void exceedQuota() throws IOException {
-    Files.writeString(
-        home.resolve("before"),
-        "echo 'quota exceeded(s): instances_servers has reached its quota (1/1)'; false");
-    assertThat(shell.fails("add", "--yes"))
-        .contains("(1/1)", "Raise the quota", "manager apply --group lyon --yes");
-    assertThat(shell.column("state")).containsExactly("running", "not-installed");
-    assertThat(shell.works("remove", "--yes")).containsPattern("lyon-1 +running");
   }
 
   private void refuseToLoseAMachine() throws IOException {
@@ -139,12 +96,45 @@ class CloudGroupTest {
     shell.edit(text -> text.replace("zone: there", "zone: here"));
 
     Path state = terraform.resolve("terraform.tfstate");
-    Files.move(state, home.resolve("state"));
-    assertThat(shell.fails("destroy", "--yes")).contains("Terraform's state is missing");
-    Files.copy(home.resolve("state"), state, StandardCopyOption.REPLACE_EXISTING);
+    Files.copy(state, home.resolve("state"));
     Shell.terraform(terraform, "state rm module.machines.terraform_data.host");
     assertThat(shell.fails("apply", "--yes"))
         .contains("is running, but Terraform does not find it");
     Files.move(home.resolve("state"), state, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /// The new one has the address of the old one, and another host key.
+  private void replaceTheMachine() throws IOException {
+    Shell.terraform(terraform, "taint 'module.machines.terraform_data.host[\"lyon-1\"]'");
+    assertThat(shell.works("apply", "--yes", "--package", Packages.archive()))
+        .contains("lyon-1 gets a new machine. The data of the old one is lost")
+        .containsPattern("lyon-1 +running")
+        .doesNotContain("FAILED");
+  }
+
+  /// A broken version and a power cut. What systemd does then is the same in a cluster.
+  private void survive(Hosts.Host host) throws IOException {
+    assertThat(shell.fails("upgrade", "--package", Packages.brokenArchive()))
+        .contains("this version is broken", "are running again");
+
+    host.kill();
+    host.boot();
+
+    await()
+        .atMost(Shell.PATIENCE)
+        .until(() -> host.run("systemctl is-active relais || true").equals("active"));
+    assertThat(shell.works("apply", "--yes")).doesNotContain("start");
+    assertThat(shell.column("version")).containsExactly(Packages.version());
+  }
+
+  private void exceedQuota() throws IOException {
+    Files.writeString(
+        home.resolve("before"),
+        "echo 'quota exceeded(s): instances_servers has reached its quota (1/1)'; false");
+    assertThat(shell.fails("add", "--yes"))
+        .contains("(1/1)", "Raise the quota", "manager apply --group lyon --yes");
+    assertThat(shell.works("remove", "--yes"))
+        .containsOnlyOnce("Destruction complete")
+        .containsPattern("lyon-1 +running");
   }
 }

@@ -8,17 +8,15 @@ import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
 import io.relais.testkit.UsualPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @ExtendWith(UsualPorts.class)
 class LocalGroupTest {
-  private Shell shell;
+  @AutoClose private Shell shell;
 
   @BeforeEach
   void create(@TempDir Path home) {
@@ -47,8 +45,43 @@ class LocalGroupTest {
   void a_single_node_is_installed_and_grows_into_a_cluster_with_its_data() throws IOException {
     assertThat(shell.works("install", "--dry-run"))
         .contains("lyon-1: start", "nothing was changed");
-    assertThat(shell.column("state")).containsExactly("not-installed");
-    String password = Shell.find("password: (\\S+)", shell.works("install"));
+    aSecondManagerIsRefusedAndTheFirstIsInterrupted();
+    String said = shell.works("install");
+    assertThat(said).containsPattern("lyon-1 +running");
+    String password = Shell.find("password: (\\S+)", said);
+    publishAndChangeThePassword(password);
+    wrongSettingsLeaveItRunning();
+    assertThat(shell.works("stop", "lyon-1")).containsPattern("lyon-1 +stopped");
+    assertThat(shell.works("start")).containsPattern("lyon-1 +running");
+    assertThat(shell.works("restart")).contains("lyon-1: restart");
+
+    assertThat(shell.works("add", "--instances", 1)).doesNotContain(password);
+    assertThat(shell.works("add")).contains("lyon-3: join the cluster").doesNotContain("restart");
+    shell.works("remove", "lyon-1");
+
+    assertThat(shell.column("state")).containsExactly("running", "running");
+    try (MqttSocket client = Shell.open(shell.column("mqtt").getLast())) {
+      client.connect("late");
+      assertThat(MqttSocket.text(client.subscribe("kept", 1).receive())).isEqualTo("early");
+    }
+    shell.works("stop");
+    secretsStayPrivate(password);
+    assertThat(shell.ends(2, "destroy")).contains("--yes");
+  }
+
+  private void aSecondManagerIsRefusedAndTheFirstIsInterrupted() {
+    try (ServerProcess first = shell.begin("install")) {
+      Shell.awaitOutput(first, "check the machine");
+      Commands.run("sh", "-c", "kill -STOP " + first.pid());
+      assertThat(shell.ends(3, "stop")).contains("process " + first.pid());
+      Commands.run("sh", "-c", "kill -TERM $0; kill -CONT $0", "" + first.pid());
+      first.awaitEnd(Shell.PATIENCE);
+      assertThat(first.output())
+          .contains("Interrupted", "To continue, run: relais manager install --group lyon");
+    }
+  }
+
+  private void publishAndChangeThePassword(String password) throws IOException {
     try (var api =
         new ApiClient(URI.create(Shell.find("Dashboard: (\\S+)", shell.works("open"))))) {
       api.signIn("admin", password);
@@ -61,50 +94,6 @@ class LocalGroupTest {
           "/api/v1/session/password",
           Map.of("current", password, "new", "a password of my own"));
     }
-    assertThat(shell.works("install")).doesNotContain(password, "start", "write");
-    wrongSettingsLeaveItRunning();
-    aFailedAdditionLeavesItRunning();
-
-    shell.works("add", "--instances", 2);
-    assertThat(shell.works("add")).contains("lyon-4: join the cluster").doesNotContain("restart");
-    shell.works("remove", "lyon-1");
-    assertThat(shell.works("stop", "lyon-2")).containsPattern("lyon-2 +stopped");
-    assertThat(shell.fails("restart", "lyon-3")).contains("lyon-2 is not running");
-    shell.works("start");
-
-    assertThat(shell.column("state")).containsExactly("running", "running", "running");
-    try (MqttSocket client = Shell.open(shell.column("mqtt").getLast())) {
-      client.connect("late");
-      assertThat(MqttSocket.text(client.subscribe("kept", 1).receive())).isEqualTo("early");
-    }
-    shell.works("stop");
-    try (Stream<Path> all = Files.walk(shell.state)) {
-      assertThat(all.filter(file -> !Files.isSymbolicLink(file)))
-          .allSatisfy(
-              file ->
-                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                      .as("%s", file)
-                      .isEqualTo(Files.isDirectory(file) ? "rwx------" : "rw-------"));
-    }
-    assertThat(shell.state.resolve("lyon.d/log"))
-        .content()
-        .contains("lyon-4")
-        .doesNotContain(password, "PRIVATE KEY");
-  }
-
-  private void aFailedAdditionLeavesItRunning() throws IOException {
-    shell.edit(text -> text.replace("lyon-1", "other"));
-    assertThat(shell.fails("destroy", "--yes")).contains("lyon-1 is installed");
-    String astray =
-        "- {name: astray, address: 127.0.0.1, cluster-address: nowhere.invalid, ports: {mqtt: %d, websocket: %d, dashboard: %d, cluster: %d}}"
-            .formatted(Stream.generate(ServerProcess::freePort).limit(4).toArray());
-    shell.edit(
-        text -> text.replace("other", "lyon-1").replace("instances:", "instances:\n" + astray));
-    assertThat(shell.fails("apply"))
-        .contains("astray does not start")
-        .doesNotContain("lyon-1: start");
-    assertThat(shell.fails("remove", "lyon-1")).contains("Only lyon-1 has the data");
-    assertThat(shell.works("remove", "astray")).containsPattern("lyon-1 +running");
   }
 
   private void wrongSettingsLeaveItRunning() throws IOException {
@@ -120,33 +109,18 @@ class LocalGroupTest {
     shell.edit(text -> text.replace("-XX:+NoSuchOption", "-Xmx512m"));
   }
 
-  @Test
-  void a_second_manager_is_refused_and_an_interrupted_one_is_continued() {
-    try (ServerProcess first = shell.begin("install")) {
-      Shell.awaitOutput(first, "check the machine");
-      Commands.run("sh", "-c", "kill -STOP " + first.pid());
-      assertThat(shell.ends(3, "stop")).contains("process " + first.pid());
-      Commands.run("sh", "-c", "kill -TERM $0; kill -CONT $0", "" + first.pid());
-      first.awaitEnd(Shell.PATIENCE);
-      assertThat(first.output())
-          .contains("Interrupted", "To continue, run: relais manager install --group lyon");
+  private void secretsStayPrivate(String password) throws IOException {
+    try (Stream<Path> all = Files.walk(shell.state)) {
+      assertThat(all.filter(file -> !Files.isSymbolicLink(file)))
+          .allSatisfy(
+              file ->
+                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                      .as("%s", file)
+                      .isEqualTo(Files.isDirectory(file) ? "rwx------" : "rw-------"));
     }
-
-    assertThat(shell.works("install")).contains("password: ").containsPattern("lyon-1 +running");
-    assertThat(shell.works("restart")).contains("lyon-1: restart");
-  }
-
-  @Test
-  void a_damaged_file_and_a_taken_port_are_named() throws IOException {
-    shell.edit(text -> text.replace("instances:", "instances: ["));
-    Path copy = Path.of(Shell.find("last one that worked: (.*)", shell.fails("install")));
-    Files.copy(copy, shell.state.resolve("lyon.yaml"), StandardCopyOption.REPLACE_EXISTING);
-    assertThat(shell.ends(2, "destroy")).contains("--yes");
-
-    try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      shell.edit(text -> text.replaceFirst("mqtt: \\d+", "mqtt: " + taken.getLocalPort()));
-      assertThat(shell.fails("install"))
-          .contains("port " + taken.getLocalPort() + " is taken", "choose another port");
-    }
+    assertThat(shell.state.resolve("lyon.d/log"))
+        .content()
+        .contains("lyon-3")
+        .doesNotContain(password, "PRIVATE KEY");
   }
 }

@@ -151,13 +151,14 @@ class ScalewayModuleTest {
   @Test
   void without_credentials_it_says_where_to_get_them(@TempDir Path home) {
     Shell.terraform(home, "version");
-    var shell = new Shell(home);
-    shell.environment.putAll(
-        Map.of("SCW_SECRET_KEY", "", "SCW_CONFIG_PATH", home.resolve("none").toString()));
+    try (var shell = new Shell(home)) {
+      shell.environment.putAll(
+          Map.of("SCW_SECRET_KEY", "", "SCW_CONFIG_PATH", home.resolve("none").toString()));
 
-    assertThat(shell.fails("create", "--provider", "scaleway", "--install"))
-        .contains("no credentials", "scw init", "manager install --group lyon");
-    shell.works("destroy", "--yes");
-    assertThat(shell.state).isEmptyDirectory();
+      assertThat(shell.fails("create", "--provider", "scaleway", "--install"))
+          .contains("no credentials", "scw init", "manager install --group lyon");
+      shell.works("destroy", "--yes");
+      assertThat(shell.state).isEmptyDirectory();
+    }
   }
 }

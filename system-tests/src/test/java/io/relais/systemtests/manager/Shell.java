@@ -23,15 +23,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
 /// Runs `relais manager` for the group `lyon`, as a user without a terminal does.
-final class Shell {
+final class Shell implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(6);
 
   final Path state;
   final Map<String, String> environment = new HashMap<>();
   private final Path home;
+  private @Nullable WarmProgram program;
 
   Shell(Path home) {
     this.home = home;
@@ -46,26 +48,36 @@ final class Shell {
             "true"));
   }
 
+  /// In a process of its own, which a test can watch and kill.
   ServerProcess begin(String command, Object... arguments) {
-    String[] all =
-        Stream.concat(
-                Stream.of("manager", command, "--group", "lyon"),
-                Stream.of(arguments).map(Object::toString))
-            .toArray(String[]::new);
+    String[] all = words(command, arguments).toArray(String[]::new);
     return ServerProcess.start(
         "manager", RelaisProcess.command(List.of(), all), home, environment, _ -> false);
+  }
+
+  private static List<String> words(String command, Object... arguments) {
+    return Stream.concat(
+            Stream.of("manager", command, "--group", "lyon"),
+            Stream.of(arguments).map(Object::toString))
+        .toList();
   }
 
   /// @return what it has printed
   String ends(int code, String command, Object... arguments) {
     long begun = System.nanoTime();
-    try (ServerProcess manager = begin(command, arguments)) {
-      int found = manager.awaitEnd(PATIENCE);
+    try {
+      if (program == null || !program.environment.equals(environment)) {
+        close();
+        program = new WarmProgram(home, environment);
+      }
+      WarmProgram.Ended ended = program.run(words(command, arguments), PATIENCE);
       System.out.printf(
           "%s took %d ms:%n%s%n",
-          command, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), manager.output());
-      assertThat(found).as("%s", manager.output()).isEqualTo(code);
-      return manager.output();
+          command, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), ended.output());
+      assertThat(ended.code()).as("%s", ended.output()).isEqualTo(code);
+      return ended.output();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -130,5 +142,12 @@ final class Shell {
         "cd \"$1\" && umask 077 && CHECKPOINT_DISABLE=1 \"$0\" " + arguments,
         program,
         folder.toString());
+  }
+
+  @Override
+  public void close() {
+    if (program != null) {
+      program.close();
+    }
   }
 }

@@ -15,19 +15,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The manager with booted Debian hosts. Each test is one story, because hosts and packages take
-/// long to prepare.
+/// long to prepare. The tests of the module `manager` cover the decisions; these cover the hosts.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class SshGroupTest {
   /// Three nodes share the processors of one machine.
   private static final String QUICK = "jvm-options: -XX:TieredStopAtLevel=1\n";
 
-  private Shell shell;
+  @AutoClose private Shell shell;
 
   @BeforeEach
   void open(@TempDir Path home) {
@@ -52,8 +53,7 @@ class SshGroupTest {
       assertThat(b.run("runuser -u ann -- /usr/local/bin/relais --version"))
           .contains(Packages.version());
 
-      upgradeUnderLoad();
-      repair(a, b);
+      repairAndUpgradeUnderLoad(b);
 
       shell.environment.remove("RELAIS_SUDO_PASSWORD");
       assertThat(shell.column("state")).as("without sudo").containsOnly("running");
@@ -105,7 +105,10 @@ class SshGroupTest {
     a.run("systemd-run --unit squatter --socket-property ListenStream=1883 /bin/true");
     b.run("mkdir /var/lib/relais; mount -t tmpfs -o size=20m none /var/lib/relais");
     assertThat(installFails())
-        .contains("port 1883 is taken by systemd", "20 MiB are free on the disk of /var/lib/relais")
+        .contains(
+            "port 1883 is taken by systemd",
+            "choose another port",
+            "20 MiB are free on the disk of /var/lib/relais")
         .doesNotContain("install Relais");
 
     a.run("systemctl stop squatter.socket");
@@ -135,36 +138,23 @@ class SshGroupTest {
     }
   }
 
-  private void upgradeUnderLoad() {
+  /// One command does both, which saves a start. A follower and the leader are left to restart.
+  private void repairAndUpgradeUnderLoad(Hosts.Host wiped) throws IOException {
     Path next = Packages.archiveWithVersion("9.0.0");
-    Path broken = Packages.brokenArchive();
+    List<String> addresses = shell.column("mqtt");
+    wiped.run(
+        "systemctl stop relais; rm -r /etc/relais /var/lib/relais /opt/* /etc/systemd/system/relais.service; systemctl daemon-reload");
 
-    assertThat(shell.fails("upgrade", "--package", broken))
-        .contains("this version is broken", "are running again")
-        .containsOnlyOnce("restart with Relais");
-    assertThat(shell.column("version")).containsOnly(Packages.version());
-
-    try (var traffic = new Traffic(shell.column("mqtt"))) {
-
+    try (var traffic = new Traffic(addresses)) {
       assertThat(shell.works("upgrade", "--package", next))
-          .contains("back up the data")
-          .doesNotContain("warning", "FAILED");
+          .contains("back up the data", "lyon-2: start", "lyon-1: restart", "lyon-3: restart")
+          .doesNotContain("FAILED")
+          .doesNotContainPattern("warning(?!: lyon-2: )"); // its machine is checked as a new one
 
       traffic.hasLostNothing();
     }
     assertThat(shell.column("version")).containsExactly("9.0.0", "9.0.0", "9.0.0");
     assertThat(shell.state.resolve("lyon.d/backups")).isDirectoryContaining("glob:**.zip");
-  }
-
-  private void repair(Hosts.Host rebooted, Hosts.Host wiped) {
-    rebooted.kill();
-    rebooted.boot();
-    wiped.run(
-        "systemctl stop relais; rm -r /etc/relais /var/lib/relais /opt/* /etc/systemd/system/relais.service; systemctl daemon-reload");
-
-    assertThat(shell.works("apply"))
-        .contains("lyon-2: install Relais 9.0.0")
-        .doesNotContain("lyon-1: start", "lyon-3: start");
   }
 
   @Test
@@ -194,6 +184,11 @@ class SshGroupTest {
           .content()
           .contains(host.run("dpkg-query -W -f '${Version}' docker.io"));
       assertThat(host.run("apt-mark showhold")).isEqualTo("docker.io");
+      assertThat(shell.works("upgrade", "--package", Packages.archive()))
+          .contains("restart with Relais")
+          .doesNotContain("FAILED");
+      assertThat(host.run("docker ps --format '{{.Names}}'")).isEqualTo("relais");
+      assertThat(host.run("relais --version")).contains(Packages.version());
       shell.edit(text -> text + "jvm-options: -XX:+NoSuchOption\n");
       assertThat(shell.fails("apply"))
           .contains("Unrecognized VM option", "running again on lyon-1");
