@@ -1,0 +1,101 @@
+package io.relais.systemtests.releases;
+
+import static io.relais.systemtests.releases.Interfaces.REQUIRES;
+
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+
+/// The commands with their options and parameters. They come from the parser's model, because the
+/// help leaves out hidden names.
+///
+/// Owner: one listing, in [InsideBuild].
+final class CommandFacts {
+  private static final String UNKNOWN = "--no-such-option";
+
+  private final List<String> facts = new ArrayList<>();
+
+  private CommandFacts() {}
+
+  static List<String> of(CommandLine root) throws Exception {
+    var commands = new CommandFacts();
+    commands.addCommand("relais", root.setErr(new PrintWriter(Writer.nullWriter())));
+    return commands.facts;
+  }
+
+  private void addCommand(String name, CommandLine command) throws Exception {
+    String subject = "command " + name;
+    CommandSpec spec = command.getCommandSpec();
+    facts.add(subject);
+    for (OptionSpec option : spec.options()) {
+      for (String one : option.names()) {
+        addArgument(subject + " option " + one, option);
+        if (option.negatable()) {
+          String negative = spec.negatableOptionTransformer().makeNegative(one, spec);
+          addArgument(subject + " option " + negative, option);
+        }
+      }
+      if (isRequired(option)) {
+        // The first name, so that a further one does not look like another required option.
+        facts.add(subject + REQUIRES + option.names()[0]);
+      }
+    }
+    for (PositionalParamSpec parameter : spec.positionalParameters()) {
+      String place = "parameter " + (parameter.index().min() + 1);
+      addArgument(subject + " " + place, parameter);
+      if (isRequired(parameter)) {
+        facts.add(subject + REQUIRES + place);
+      }
+    }
+    addWrongUsage(name, command);
+    for (var below : command.getSubcommands().entrySet()) { // aliases too
+      addCommand(name + " " + below.getKey(), below.getValue());
+    }
+  }
+
+  private void addArgument(String subject, ArgSpec argument) {
+    if (argument.isPositional()) {
+      facts.add(subject);
+    } else {
+      if (argument.arity().min() == 0) {
+        facts.add(subject + " alone");
+      }
+      if (argument.arity().max() > 0) {
+        facts.add(subject + " with a value");
+      }
+    }
+    if (argument.isMultiValue()) {
+      facts.add(subject + " repeats");
+    }
+    Iterable<String> values = argument.completionCandidates();
+    if (values != null) {
+      values.forEach(one -> facts.add(subject + " value " + one.toLowerCase(Locale.ROOT)));
+    }
+  }
+
+  /// In a group, "required" only means that the others of the group need it.
+  private static boolean isRequired(ArgSpec argument) {
+    return argument.required() && argument.group() == null;
+  }
+
+  /// Only parses, so that a command which takes any word does not run.
+  private void addWrongUsage(String name, CommandLine command) throws Exception {
+    try {
+      command.parseArgs(UNKNOWN);
+    } catch (ParameterException wrong) {
+      int code =
+          command
+              .getParameterExceptionHandler()
+              .handleParseException(wrong, new String[] {UNKNOWN});
+      facts.add("exit " + name + ", unknown option: " + code);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.relais.systemtests.releases;
+
+import io.relais.testkit.Commands;
+import java.io.File;
+import java.lang.reflect.Method;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+
+/// A JVM with the classes of a build and those of the tests. It reads the model of the commands,
+/// and runs many commands for the price of one start.
+final class InsideBuild {
+  /// Tells the results from what the commands print.
+  private static final String MARK = "fact: ";
+
+  private InsideBuild() {}
+
+  /// Returns the facts of [CommandFacts], and an exit code for each situation.
+  ///
+  /// @param situations each with the arguments of `relais`, separated by spaces
+  static List<String> facts(
+      Build build, Map<String, String> environment, Map<String, String> situations) {
+    List<String> command = new ArrayList<>(List.of("env"));
+    environment.forEach((name, value) -> command.add(name + "=" + value));
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"));
+    command.add(build.classPath() + File.pathSeparator + ownClasses());
+    command.add(InsideBuild.class.getName());
+    situations.forEach((situation, arguments) -> command.addAll(List.of(situation, arguments)));
+    return Commands.run(command.toArray(String[]::new))
+        .lines()
+        .filter(line -> line.startsWith(MARK))
+        .map(line -> line.substring(MARK.length()))
+        .toList();
+  }
+
+  private static Path ownClasses() {
+    try {
+      return Path.of(InsideBuild.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    } catch (URISyntaxException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  public static void main(String[] situations) throws Exception {
+    CommandLine root = relais();
+    List<String> facts = new ArrayList<>(CommandFacts.of(root));
+    for (int i = 0; i < situations.length; i += 2) {
+      String[] arguments = situations[i + 1].split(" ");
+      if (root.getSubcommands().containsKey(arguments[0])) {
+        facts.add(ExitCodeFacts.fact(situations[i], relais(arguments).execute(arguments)));
+      }
+    }
+    System.out.println();
+    facts.forEach(fact -> System.out.println(MARK + fact));
+    System.exit(0); // the clients leave threads behind
+  }
+
+  /// The command line that `Main.main` executes for these arguments.
+  private static CommandLine relais(String... arguments) throws ReflectiveOperationException {
+    Method create =
+        Class.forName("io.relais.cli.Main").getDeclaredMethod("commandLine", String[].class);
+    create.setAccessible(true);
+    return (CommandLine) create.invoke(null, (Object) arguments);
+  }
+}

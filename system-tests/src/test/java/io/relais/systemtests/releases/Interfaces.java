@@ -1,0 +1,71 @@
+package io.relais.systemtests.releases;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// What a build offers to programs, as sorted lines with one fact each.
+///
+/// A later build may add lines, but not lose one. The exception is `SUBJECT requires NAME`, which
+/// is a duty of the caller: it may go, but a subject that is a line itself must not gain one.
+record Interfaces(NavigableSet<String> facts) {
+  static final String REQUIRES = " requires ";
+
+  static Interfaces of(Collection<String> facts) {
+    return new Interfaces(new TreeSet<>(facts));
+  }
+
+  /// Runs the build to find out.
+  ///
+  /// @param directory an empty one, for the files of nodes and commands
+  static Interfaces of(Build build, Path directory) throws IOException {
+    NavigableSet<String> facts = new TreeSet<>(KeyFacts.of(build));
+    // Bound but not listening: connections are refused, and nobody else can take the port.
+    try (var nobody = new Socket()) {
+      nobody.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      int deadPort = nobody.getLocalPort();
+      try (var node = ProbedNode.single(build, directory.resolve("single"), facts, deadPort);
+          var member =
+              facts.contains("key cluster")
+                  ? ProbedNode.clustered(build, directory.resolve("member"))
+                  : null) {
+        facts.addAll(RouteFacts.of(node.api()));
+        facts.addAll(TopicFacts.of(node));
+        facts.addAll(MetricFacts.of(node, facts));
+        if (member != null) {
+          facts.addAll(MetricFacts.of(member.api()));
+        }
+        facts.addAll(ExitCodeFacts.ofCommands(build, node, deadPort));
+        facts.addAll(ExitCodeFacts.ofProcesses(build, node));
+      }
+    }
+    return new Interfaces(facts);
+  }
+
+  void write(Path file) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.write(file, facts);
+  }
+
+  /// What a program that was written against these interfaces stumbles over in the later ones.
+  List<String> brokenBy(Interfaces later) {
+    Stream<String> gone =
+        facts.stream()
+            .filter(fact -> !fact.contains(REQUIRES) && !later.facts.contains(fact))
+            .map(fact -> "gone: " + fact);
+    Stream<String> demanded =
+        later.facts.stream()
+            .filter(fact -> fact.contains(REQUIRES) && !facts.contains(fact))
+            .filter(fact -> facts.contains(fact.substring(0, fact.indexOf(REQUIRES))))
+            .map(fact -> "new: " + fact);
+    return Stream.concat(gone, demanded).toList();
+  }
+}

@@ -1,0 +1,66 @@
+package io.relais.systemtests.releases;
+
+import static io.relais.systemtests.releases.Interfaces.REQUIRES;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The keys of the configuration, from `relais config reference`, which prints the schema that a
+/// node reads its configuration with.
+final class KeyFacts {
+  private static final Pattern SECTION = Pattern.compile("## `(.+)`");
+  private static final Pattern ROW = Pattern.compile("\\| `([^`]+)` \\| (.+?) \\| (.+?) \\|(.*)");
+  private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
+  private static final Set<String> NO_DEFAULT = Set.of("required", "must be given");
+
+  /// Keys of the type text whose description lists the allowed values.
+  private static final Pattern LISTED_IN_WORDS =
+      Pattern.compile("webhooks\\[]\\.events|bridges\\.NAME\\.protocol");
+
+  private KeyFacts() {}
+
+  static List<String> of(Build build) {
+    List<String> facts = new ArrayList<>();
+    String reference = build.output("config reference");
+    for (String line : reference.substring(reference.indexOf("## Keys")).lines().toList()) {
+      Matcher section = SECTION.matcher(line);
+      Matcher row = ROW.matcher(line);
+      if (section.matches()) {
+        facts.add("key " + section.group(1));
+        facts.add("key " + section.group(1).replaceFirst("(\\[]|\\.NAME)$", ""));
+      } else if (row.matches()) {
+        addKey(row.group(1), row.group(2), row.group(3), row.group(4), facts);
+      }
+    }
+    return facts;
+  }
+
+  private static void addKey(
+      String key, String type, String standard, String rest, List<String> facts) {
+    String subject = "key " + key;
+    facts.add(subject);
+    if (type.startsWith("list of ")) {
+      facts.add(subject + " is a list");
+    }
+    String element = type.replace("list of ", "");
+    if (element.startsWith("`")) {
+      addValues(subject, element, facts);
+    } else if (!element.equals("see below")) {
+      facts.add(subject + " type " + element);
+    }
+    if (LISTED_IN_WORDS.matcher(key).matches()) {
+      addValues(subject, rest, facts);
+    }
+    int dot = key.lastIndexOf('.');
+    if (NO_DEFAULT.contains(standard) && dot > 0) {
+      facts.add("key " + key.substring(0, dot) + REQUIRES + key.substring(dot + 1));
+    }
+  }
+
+  private static void addValues(String subject, String text, List<String> facts) {
+    QUOTED.matcher(text).results().forEach(one -> facts.add(subject + " value " + one.group(1)));
+  }
+}

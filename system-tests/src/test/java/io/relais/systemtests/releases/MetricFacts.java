@@ -1,0 +1,74 @@
+package io.relais.systemtests.releases;
+
+import static org.awaitility.Awaitility.await;
+
+import io.relais.systemtests.api.Api;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.awaitility.core.ConditionTimeoutException;
+import tools.jackson.databind.JsonNode;
+
+/// The metrics that a node shows to Prometheus, and the names of its figures in the API.
+final class MetricFacts {
+  private static final Pattern TYPE = Pattern.compile("# TYPE (\\w+) (\\w+)");
+  private static final Pattern SAMPLE = Pattern.compile("(\\w+)\\{(.*)} .*");
+  private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
+
+  /// Labels whose values depend on the build, or are the names in [ProbedNode].
+  private static final Set<String> FREE_LABELS =
+      Set.of("version", "java", "webhook", "rule", "sink", "source", "bridge");
+
+  /// The metrics of connectors appear some seconds after the start, and this one last.
+  private static final String LATEST = "metric relais_bridge_backlog_messages type gauge";
+
+  private MetricFacts() {}
+
+  /// @param keys the facts of [KeyFacts]
+  static Set<String> of(ProbedNode node, Set<String> keys) {
+    Api api = node.api();
+    if (!keys.contains("key bridges")) {
+      return of(api);
+    }
+    try {
+      return await()
+          .pollDelay(Duration.ZERO)
+          .atMost(ProbedNode.PATIENCE)
+          .until(() -> of(api), facts -> facts.contains(LATEST));
+    } catch (ConditionTimeoutException missing) {
+      return of(api);
+    }
+  }
+
+  static Set<String> of(Api api) {
+    Set<String> facts = new HashSet<>();
+    for (String line : api.get("/metrics").body().lines().toList()) {
+      Matcher type = TYPE.matcher(line);
+      Matcher sample = SAMPLE.matcher(line);
+      if (type.matches()) {
+        facts.add("metric " + type.group(1) + " type " + type.group(2));
+      } else if (sample.matches()) {
+        addLabels("metric " + sample.group(1), sample.group(2), facts);
+      }
+    }
+    JsonNode overview = api.get("/api/v1/metrics").content();
+    for (String kind : List.of("counters", "gauges")) {
+      overview.path(kind).propertyNames().forEach(one -> facts.add("figure " + kind + "." + one));
+    }
+    return facts;
+  }
+
+  private static void addLabels(String metric, String labels, Set<String> facts) {
+    Matcher label = LABEL.matcher(labels);
+    while (label.find()) {
+      String subject = metric + " label " + label.group(1);
+      facts.add(subject);
+      if (!FREE_LABELS.contains(label.group(1))) {
+        facts.add(subject + " value " + label.group(2));
+      }
+    }
+  }
+}

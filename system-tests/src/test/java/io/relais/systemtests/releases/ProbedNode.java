@@ -1,0 +1,146 @@
+package io.relais.systemtests.releases;
+
+import io.relais.protocol.ProtocolVersion;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.clients.Certificates;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.Link;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// A node of any build, with one of everything that has metrics or topics of its own.
+///
+/// Owner: the test's thread.
+final class ProbedNode implements AutoCloseable {
+  /// How long to wait for something before it counts as missing.
+  static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /// The name of the alarm of [#raiseAlarm].
+  static final String ALARM = "certificate-expires";
+
+  /// One section a line. `DEAD` is an address where nobody listens.
+  private static final String SECTIONS =
+      """
+      mqtt: {sys-interval: 1s}
+      alarms: {certificate: 365d}
+      webhooks: [{name: probe, url: "http://DEAD/", events: [message.published], topics: [unused]}]
+      streams: {probe: {filter: "past/#"}}
+      bridges: {probe: {url: "mqtt://DEAD", topics: [{filter: unused}]}}
+      telemetry: {rules: {probe: {filter: unused, to: [probe]}}, \
+      sinks: {probe: {type: http, url: "http://DEAD/"}}, \
+      sources: {probe: {type: redis, url: "redis://DEAD", stream: probe, to: unused}}}
+      """;
+
+  final Path directory;
+  final int port = ServerProcess.freePort();
+
+  /// A listener that refuses anonymous clients.
+  final int guardedPort = ServerProcess.freePort();
+
+  final int apiPort = ServerProcess.freePort();
+  private final List<String> sections;
+  private final ServerProcess process;
+  private final List<MqttSocket> clients = new ArrayList<>();
+  private @Nullable Api api;
+
+  /// @param keys the facts of [KeyFacts]. Sections that the build does not have are left out
+  static ProbedNode single(Build build, Path directory, Set<String> keys, int deadPort)
+      throws IOException {
+    return new ProbedNode(
+        build,
+        directory,
+        SECTIONS
+            .replace("DEAD", "127.0.0.1:" + deadPort)
+            .lines()
+            .filter(line -> keys.contains("key " + line.substring(0, line.indexOf(':'))))
+            .toList());
+  }
+
+  /// The only member of a cluster.
+  static ProbedNode clustered(Build build, Path directory) throws IOException {
+    String address = "\"127.0.0.1:" + ServerProcess.freePort() + "\"";
+    return new ProbedNode(
+        build,
+        directory,
+        List.of("cluster: {bind: %s, members: {probe: %s}}".formatted(address, address)));
+  }
+
+  private ProbedNode(Build build, Path directory, List<String> sections) throws IOException {
+    this.directory = Files.createDirectories(directory);
+    this.sections = sections;
+    configure("");
+    process =
+        build.start(
+            directory, Map.of("RELAIS_ADMIN_PASSWORD", Api.PASSWORD), "start -c relais.yaml");
+  }
+
+  private void configure(String moreListeners) throws IOException {
+    String own =
+        """
+        node: {id: probe}
+        admin: {bind: "127.0.0.1:%d"}
+        listeners: [{bind: "127.0.0.1:%d"}, {bind: "127.0.0.1:%d", allow-anonymous: false}%s]
+        """
+            .formatted(apiPort, port, guardedPort, moreListeners);
+    Files.writeString(directory.resolve("relais.yaml"), own + String.join("\n", sections));
+  }
+
+  /// Waits until the node is ready.
+  Api api() {
+    if (api == null) {
+      process.awaitReady();
+      api = Api.ready(new InetSocketAddress(InetAddress.getLoopbackAddress(), apiPort));
+    }
+    return api;
+  }
+
+  MqttSocket connect(String clientId, UnaryOperator<Connecting> how) throws IOException {
+    Link link = Link.tcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    MqttSocket client = new MqttSocket(clientId, link, ProtocolVersion.MQTT_5).patience(PATIENCE);
+    clients.add(client);
+    client.connect(clientId, how);
+    return client;
+  }
+
+  /// Opens a listener whose certificate expires soon. No other alarm comes and goes in a second.
+  void raiseAlarm() throws IOException {
+    Certificates files = Certificates.make(directory.resolve("certificates"));
+    configure(
+        ", {bind: \"127.0.0.1:%d\", transport: tls, tls: {certificate: \"%s\", key: \"%s\"}}"
+            .formatted(ServerProcess.freePort(), files.certificate(), files.key()));
+    api().send("POST", "/api/v1/configuration/reload", null).is(200);
+  }
+
+  void clearAlarm() throws IOException {
+    configure("");
+    api().send("POST", "/api/v1/configuration/reload", null).is(200);
+  }
+
+  /// Sends SIGTERM.
+  ///
+  /// @return the exit code; null: it had to be killed
+  @Nullable Integer terminate() {
+    return process.terminate();
+  }
+
+  @Override
+  public void close() {
+    clients.forEach(MqttSocket::close);
+    if (api != null) {
+      api.close();
+    }
+    process.kill();
+  }
+}

@@ -1,0 +1,145 @@
+package io.relais.systemtests.releases;
+
+import static io.relais.testkit.MqttSocket.subscription;
+import static io.relais.testkit.MqttSocket.text;
+
+import io.relais.api.Json;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/// The topics with a meaning, from what a node does with them. A probe that fails leaves its fact
+/// out.
+///
+/// Owner: one listing.
+final class TopicFacts {
+  private static final int SMALL_PACKET_BYTES = 100;
+
+  private final ProbedNode node;
+  private final MqttSocket publisher;
+  private final Set<String> facts = new HashSet<>();
+  private int subscribers;
+
+  private TopicFacts(ProbedNode node) throws IOException {
+    this.node = node;
+    this.publisher = node.connect("publisher", how -> how);
+  }
+
+  static Set<String> of(ProbedNode node) throws IOException {
+    var topics = new TopicFacts(node);
+    topics.probePrefixes();
+    topics.probeReports();
+    return topics.facts;
+  }
+
+  private void probePrefixes() throws IOException {
+    probe("$share/GROUP/FILTER", "$share/group/shared", "shared", "shared");
+    probe("$queue/NAME/FILTER", "$queue/name/queued", "queued", "queued");
+    probe("$delayed/SECONDS/TOPIC", "delayed", "$delayed/1/delayed", "delayed");
+    probe("$exclusive/FILTER", "$exclusive/single", "single", "single");
+    ReasonCode second = subscribe(subscriber(), "$exclusive/single");
+    facts.add("topic $exclusive/FILTER answers a second subscriber with " + hex(second));
+
+    publisher.publish("past/message", "x", 1);
+    probeReplay("DURATION", "10m");
+    probeReplay("TIME", "2020-01-01T00:00:00Z");
+    probeReplay("OFFSET", "0");
+  }
+
+  private void probe(String form, String filter, String publishedTo, String arrivesAt)
+      throws IOException {
+    MqttSocket subscriber = subscriber();
+    if (subscribe(subscriber, filter) == ReasonCode.granted(1)) {
+      publisher.sendPublish(publishedTo, "x", 1, publisher.nextPacketId());
+      publisher.expect(Packet.Puback.class);
+      expect(subscriber, arrivesAt, form);
+    }
+  }
+
+  private void probeReplay(String form, String from) throws IOException {
+    MqttSocket subscriber = subscriber();
+    if (subscribe(subscriber, "$replay/" + from + "/past/#") == ReasonCode.granted(1)) {
+      expect(subscriber, "past/message", "$replay/" + form + "/FILTER");
+    }
+  }
+
+  private void expect(MqttSocket subscriber, String topic, String form) {
+    if (next(subscriber).filter(message -> message.topic().equals(topic)).isPresent()) {
+      facts.add("topic " + form);
+    }
+  }
+
+  private MqttSocket subscriber() throws IOException {
+    return node.connect("subscriber-" + subscribers++, Connecting::persistent);
+  }
+
+  private static ReasonCode subscribe(MqttSocket client, String filter) {
+    return client.suback(Properties.NONE, subscription(filter, 1)).reasons().getFirst();
+  }
+
+  private static String hex(ReasonCode reason) {
+    return "0x%02X".formatted(reason.code());
+  }
+
+  /// Causes each event once. `$SYS` comes by itself.
+  private void probeReports() throws IOException {
+    MqttSocket watcher = node.connect("watcher", how -> how);
+    watcher.subscribe(Properties.NONE, subscription("$events/#", 0), subscription("$SYS/#", 0));
+    MqttSocket visitor =
+        node.connect(
+            "visitor",
+            how -> how.property(Property.MAXIMUM_PACKET_SIZE, (long) SMALL_PACKET_BYTES));
+    visitor.subscribe("large", 0);
+    publisher.publish("large", "x".repeat(2 * SMALL_PACKET_BYTES), 0);
+    watch(watcher, "$events/message/dropped");
+    visitor.unsubscribe("large");
+    visitor.disconnect();
+    watch(watcher, "$events/client/disconnected");
+    node.raiseAlarm();
+    watch(watcher, "$events/alarm/raised");
+    node.clearAlarm();
+    watch(watcher, "$events/alarm/cleared");
+  }
+
+  /// Notes all messages until one with this topic has come.
+  private void watch(MqttSocket watcher, String last) {
+    Instant end = Instant.now().plus(ProbedNode.PATIENCE);
+    while (!facts.contains("topic " + last) && Instant.now().isBefore(end)) {
+      Optional<Packet.Publish> message = next(watcher);
+      if (message.isEmpty()) {
+        return;
+      }
+      note(message.get());
+    }
+  }
+
+  private void note(Packet.Publish message) {
+    if (message.topic().startsWith("$events/alarm/") && !text(message).contains(ProbedNode.ALARM)) {
+      return; // a busy machine raises others
+    }
+    String subject = "topic " + message.topic();
+    facts.add(subject);
+    if (message.topic().startsWith("$events/")) {
+      Json.MAPPER
+          .readTree(text(message))
+          .propertyNames()
+          .forEach(field -> facts.add(subject + " field " + field));
+    }
+  }
+
+  private static Optional<Packet.Publish> next(MqttSocket client) {
+    try {
+      return Optional.of(client.receive());
+    } catch (AssertionError nothingCame) {
+      return Optional.empty();
+    }
+  }
+}
