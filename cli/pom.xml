@@ -44,6 +44,13 @@
       <groupId>com.password4j</groupId>
       <artifactId>password4j</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-protocol</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <resources>

@@ -12,7 +12,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Other modules test with the table of packets, the random packets and the seeded cases. -->
+        <!-- Other modules test with the table of packets, the random packets, the seeded cases and FuzzTarget. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -20,65 +20,13 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <!-- Also with maven.test.skip, as the launcher builds: the other modules still resolve it. -->
+              <skip>false</skip>
+            </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Searches for inputs that the decoder does not answer as it should: see DecoderFuzzTest. -->
-      <id>fuzz</id>
-      <properties>
-    <test.budget.seconds>240</test.budget.seconds>
-        <fuzz.seconds>60</fuzz.seconds>
-      </properties>
-      <dependencies>
-        <dependency>
-          <groupId>com.code-intelligence</groupId>
-          <artifactId>jazzer</artifactId>
-          <version>0.30.0</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <version>3.6.4</version>
-            <executions>
-              <execution>
-                <id>fuzz</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <classpathScope>test</classpathScope>
-                  <arguments>
-                    <argument>-XX:+EnableDynamicAgentLoading</argument>
-                    <argument>--enable-native-access=ALL-UNNAMED</argument>
-                    <argument>--sun-misc-unsafe-memory-access=allow</argument>
-                    <argument>-cp</argument>
-                    <classpath/>
-                    <argument>com.code_intelligence.jazzer.Jazzer</argument>
-                    <argument>--target_class=io.relais.protocol.DecoderFuzz</argument>
-                    <argument>--instrumentation_includes=io.relais.**</argument>
-                    <argument>--reproducer_path=${project.build.directory}/fuzz</argument>
-                    <argument>-artifact_prefix=${project.build.directory}/fuzz/</argument>
-                    <argument>-max_total_time=${fuzz.seconds}</argument>
-                    <argument>${project.build.directory}/fuzz/corpus</argument>
-                    <argument>${project.build.directory}/fuzz/seeds</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -37,5 +37,12 @@
       <groupId>io.relais</groupId>
       <artifactId>relais-connectors</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-protocol</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -4,8 +4,8 @@ package io.relais.protocol;
 /// sender, the rest is the packet. Anything but a packet or a [MalformedPacket] is a finding, and
 /// so is a packet that does not survive the round trip.
 ///
-/// [DecoderFuzzTest] runs it over its seeds with every build, writes them for Jazzer, and tells how
-/// to search on from there.
+/// [DecoderFuzzTest] runs it over its seeds with every build. `system-tests/fuzz decoder` searches
+/// on from there.
 public final class DecoderFuzz {
   private DecoderFuzz() {}
 
