@@ -80,16 +80,7 @@ final class HttpConnection implements Runnable {
     try {
       socket.setTcpNoDelay(true);
       socket.setSendBufferSize(SEND_BUFFER_BYTES);
-      await(REQUEST_SECONDS, Reason.TIME);
-      stream = server.secured(socket);
-      in = stream.getInputStream();
-      out = new BufferedOutputStream(new Patient(stream.getOutputStream()));
-      boolean more = true;
-      while (more) {
-        more = serve();
-      }
-      await(DRAIN_SECONDS, null);
-      stream.close();
+      serveAll();
     } catch (IOException e) {
       LOG.debug("The connection of {} ended: {}", address, e.toString());
     } catch (RuntimeException e) {
@@ -99,6 +90,19 @@ final class HttpConnection implements Runnable {
       abort();
       server.budget().giveBack(buffer.length - BUFFER_BYTES);
     }
+  }
+
+  void serveAll() throws IOException {
+    await(REQUEST_SECONDS, Reason.TIME);
+    stream = server.secured(socket);
+    in = stream.getInputStream();
+    out = new BufferedOutputStream(new Patient(stream.getOutputStream()));
+    boolean more = true;
+    while (more) {
+      more = serve();
+    }
+    await(DRAIN_SECONDS, null);
+    stream.close();
   }
 
   /// @return whether the connection stays open
@@ -151,8 +155,12 @@ final class HttpConnection implements Runnable {
 
   /// @return the end of the head; -1 if the client has closed the connection
   private int headEnd() throws IOException, BadRequest {
-    while (from < to && (buffer[from] == '\r' || buffer[from] == '\n')) {
-      from++; // some send an empty line behind a body
+    while (from == to || buffer[from] == '\r' || buffer[from] == '\n') {
+      if (from < to) {
+        from++; // some send an empty line behind a body
+      } else if (!fill()) {
+        return -1;
+      }
     }
     int looked = from;
     while (true) {

@@ -109,7 +109,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
           || !codings.getFirst().toLowerCase(Locale.ROOT).equals("chunked")) {
         throw BadRequest.malformed(
             "Transfer-Encoding must be 'chunked' or left out, and must not be combined with"
-                + " Content-Length it");
+                + " Content-Length");
       }
       return CHUNKED;
     }

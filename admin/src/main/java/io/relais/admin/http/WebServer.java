@@ -46,13 +46,12 @@ public final class WebServer implements AutoCloseable {
   private final Places here = new Places(CONNECTIONS_MAX, Integer.MAX_VALUE);
   private final Places elsewhere = new Places(CONNECTIONS_MAX, OF_ADDRESS_MAX);
   private final ExecutorService connections = Executors.newVirtualThreadPerTaskExecutor();
-  private volatile Handler handler = _ -> {};
+  private volatile Handler handler;
 
   /// Opens the port. Connections wait until [#start].
   public WebServer(InetSocketAddress at, @Nullable ServerTls tls, Refusals refusals)
       throws IOException {
-    this.tls = tls;
-    this.refusals = refusals;
+    this(tls, refusals, _ -> {});
     try {
       socket.setReuseAddress(true);
       socket.bind(at, BACKLOG);
@@ -60,6 +59,13 @@ public final class WebServer implements AutoCloseable {
       socket.close();
       throw e;
     }
+  }
+
+  /// A server that has no port.
+  WebServer(@Nullable ServerTls tls, Refusals refusals, Handler handler) throws IOException {
+    this.tls = tls;
+    this.refusals = refusals;
+    this.handler = handler;
   }
 
   /// @param timer closes connections that are too slow
