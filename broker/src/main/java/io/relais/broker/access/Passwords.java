@@ -37,6 +37,8 @@ public final class Passwords implements AutoCloseable {
 
   private static final Pattern ASKED =
       Pattern.compile("\\$argon2id\\$v=\\d{1,9}\\$m=(\\d{1,9}),t=(\\d{1,9}),p=(\\d{1,9})\\$");
+  private static final Pattern SALT_AND_HASH =
+      Pattern.compile("[A-Za-z0-9+/]*={0,2}\\$[A-Za-z0-9+/]+={0,2}");
 
   /// Used for users that do not exist, so that their login takes as long as a real one.
   private static final String NOBODY =
@@ -101,19 +103,17 @@ public final class Passwords implements AutoCloseable {
     if (!asked.lookingAt()) {
       return "is not an Argon2id hash";
     }
-    // Check this before the hash is parsed, because parsing allocates the memory.
     if (Long.parseLong(asked.group(1)) > MEMORY_KIBIBYTES_MAX
         || Long.parseLong(asked.group(2)) > PASSES_MAX
         || Long.parseLong(asked.group(3)) > LANES_MAX) {
       return "needs more than %d KiB, %d passes or %d lanes"
           .formatted(MEMORY_KIBIBYTES_MAX, PASSES_MAX, LANES_MAX);
     }
-    try {
-      Argon2Function.getInstanceFromHash(hash);
-      return null;
-    } catch (RuntimeException _) { // its message quotes the hash
-      return "is not an Argon2id hash";
-    }
+    // The library must not parse it: that allocates the memory of the hash, and keeps it for good.
+    boolean hasLanes = Long.parseLong(asked.group(3)) > 0;
+    return hasLanes && SALT_AND_HASH.matcher(hash.substring(asked.end())).matches()
+        ? null
+        : "is not an Argon2id hash";
   }
 
   /// Whether the hash should be replaced with one of ours when the password is known.
