@@ -92,7 +92,10 @@ final class UserFile {
       all = Json.MAPPER.readTree(text);
     } catch (JacksonException e) { // its message quotes the text
       throw Failure.invalid(
-          "body", "is not valid JSON; see line %d".formatted(e.getLocation().getLineNr()));
+          "body",
+          e.getLocation() == null
+              ? "is nested too deeply, or has a value that is too long; send an array of users"
+              : "is not valid JSON; see line %d".formatted(e.getLocation().getLineNr()));
     }
     if (!all.isArray()) {
       throw Failure.invalid(

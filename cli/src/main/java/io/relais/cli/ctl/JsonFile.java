@@ -33,6 +33,12 @@ final class JsonFile {
     try {
       return Json.MAPPER.readTree(Files.readAllBytes(file));
     } catch (JacksonException e) {
+      if (e.getLocation() == null) {
+        throw new IOException(
+            file
+                + " is nested too deeply, or has a value that is too long; write it as --json prints it",
+            e);
+      }
       throw new IOException(
           "%s:%d:%d is not valid JSON: %s"
               .formatted(
