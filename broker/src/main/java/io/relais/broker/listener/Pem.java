@@ -26,6 +26,10 @@ public final class Pem {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
+  /// Three times the largest RSA key. The JDK's time for a key can grow with the square of its
+  /// size.
+  private static final int KEY_BYTES_MAX = 32 << 10;
+
   private record Block(String label, byte[] der) {}
 
   private Pem() {}
@@ -34,6 +38,13 @@ public final class Pem {
     List<X509Certificate> certificates = new ArrayList<>();
     for (Block block : blocks(file, content)) {
       if (block.label.equals("CERTIFICATE")) {
+        if (hasIndefiniteLength(block.der)) {
+          throw new IOException(
+              file
+                  + ": certificate "
+                  + (certificates.size() + 1)
+                  + " is damaged: a part of it has no length, which DER requires");
+        }
         try {
           certificates.add(
               (X509Certificate)
@@ -68,19 +79,16 @@ public final class Pem {
           }
           encoded = pkcs8(algorithm(publicKey), block.der);
         }
-        case "ENCRYPTED PRIVATE KEY" ->
-            throw new IOException(
-                file
-                    + ": the private key is encrypted; to remove the passphrase, use `openssl pkey"
-                    + " -in "
-                    + file.getFileName()
-                    + "`");
+        case "ENCRYPTED PRIVATE KEY" -> throw encrypted(file);
         default -> {
           continue; // EC PARAMETERS, or certificates in the same file
         }
       }
-      if (new String(content, StandardCharsets.ISO_8859_1).contains("Proc-Type: 4,ENCRYPTED")) {
-        throw new IOException(file + ": the private key is encrypted");
+      refuseEncrypted(file, content);
+      if (block.der.length > KEY_BYTES_MAX) {
+        throw new IOException(
+            "%s: the private key is damaged: it has %d bytes, but a key has at most %d"
+                .formatted(file, block.der.length, KEY_BYTES_MAX));
       }
       try {
         return KeyFactory.getInstance(publicKey.getAlgorithm())
@@ -92,8 +100,24 @@ public final class Pem {
                 + publicKey.getAlgorithm());
       }
     }
+    refuseEncrypted(file, content);
     throw new IOException(
         file + ": contains no private key (expected -----BEGIN PRIVATE KEY-----)");
+  }
+
+  /// An encrypted key of an old format has headers, so it is no [#BLOCK].
+  private static void refuseEncrypted(Path file, byte[] content) throws IOException {
+    if (new String(content, StandardCharsets.ISO_8859_1).contains("Proc-Type: 4,ENCRYPTED")) {
+      throw encrypted(file);
+    }
+  }
+
+  private static IOException encrypted(Path file) {
+    return new IOException(
+        file
+            + ": the private key is encrypted; to remove the passphrase, use `openssl pkey -in "
+            + file.getFileName()
+            + "`");
   }
 
   private static List<Block> blocks(Path file, byte[] content) throws IOException {
@@ -108,6 +132,23 @@ public final class Pem {
       }
     }
     return blocks;
+  }
+
+  /// The JDK accepts such lengths, in a time that grows with the square of their nesting. All other
+  /// mistakes are left to it.
+  private static boolean hasIndefiniteLength(byte[] der) {
+    for (int at = 0; at + 1 < der.length; ) {
+      if (der[at + 1] == (byte) 0x80) {
+        return true;
+      }
+      int content = contentAt(der, at);
+      if (content > der.length) {
+        return false;
+      }
+      boolean hasParts = (der[at] & 0x20) != 0;
+      at = content + (hasParts ? 0 : Math.clamp(contentLength(der, at), 0, der.length));
+    }
+    return false;
   }
 
   /// The first part of `SubjectPublicKeyInfo ::= SEQUENCE { AlgorithmIdentifier, BIT STRING }`.
