@@ -3,12 +3,14 @@ package io.relais.broker.listener;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.relais.broker.access.HeldMemory;
 import java.io.IOException;
@@ -73,7 +75,14 @@ public final class Listener implements AutoCloseable {
       RefusalLog refusals)
       throws IOException {
     return new Listener(
-        settings, acceptor, loops, connectionHandler, strangers, counters, refusals);
+        settings,
+        Sockets.serverChannels(acceptor, settings.transport()),
+        acceptor,
+        loops,
+        connectionHandler,
+        strangers,
+        counters,
+        refusals);
   }
 
   /// Checks the files of a listener without opening it.
@@ -91,8 +100,9 @@ public final class Listener implements AutoCloseable {
     }
   }
 
-  private Listener(
+  Listener(
       ListenerSettings settings,
+      ChannelFactory<ServerChannel> serverChannels,
       EventLoopGroup acceptor,
       EventLoopGroup loops,
       Function<Channel, ChannelHandler> connectionHandler,
@@ -114,7 +124,7 @@ public final class Listener implements AutoCloseable {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(acceptor, loops)
-            .channelFactory(Sockets.serverChannels(acceptor, settings.transport()))
+            .channelFactory(serverChannels)
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .handler(entrance)
             .childHandler(new Beginning())

@@ -16,6 +16,9 @@ final class RequestHead extends ChannelInboundHandlerAdapter {
 
   private final ByteBuf kept = Unpooled.buffer(0);
 
+  /// How many bytes before the request are known to be blank.
+  private int start;
+
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf in = (ByteBuf) message;
@@ -37,7 +40,6 @@ final class RequestHead extends ChannelInboundHandlerAdapter {
   /// Whether there is an empty line after another line. Empty lines before the request do not
   /// count.
   private boolean hasEnd(int from) {
-    int start = 0;
     while (start < kept.writerIndex() && kept.getByte(start) <= ' ') {
       start++;
     }
