@@ -359,6 +359,23 @@ public final class PacketDecoder {
     return new Packet.Will(topic, in.binary("The Will Payload"), qos, retain, properties);
   }
 
+  /// Checks properties from outside that should be what [PublishView#copyForwardable] writes.
+  public static void checkForwardable(byte[] encoded) throws MalformedPacket {
+    long seen =
+        Fields.checkProperties(
+            encoded, 0, encoded.length, PacketType.PUBLISH, false, Sender.SERVER, null);
+    for (Property own :
+        List.of(
+            Property.TOPIC_ALIAS,
+            Property.MESSAGE_EXPIRY_INTERVAL,
+            Property.SUBSCRIPTION_IDENTIFIER)) {
+      if ((seen & Fields.bit(own)) != 0) {
+        throw Fields.protocolError(
+            own + " is set for each receiver, and is not kept with a message");
+      }
+    }
+  }
+
   /// Reads what [PacketEncoder#properties] or [PublishView#copyForwardable] has written.
   public static Properties trustedProperties(byte[] encoded) {
     return Fields.trustedProperties(encoded, 0, encoded.length);

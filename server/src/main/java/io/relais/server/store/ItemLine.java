@@ -3,6 +3,7 @@ package io.relais.server.store;
 import io.relais.broker.access.Groups;
 import io.relais.broker.access.Passwords;
 import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
 import io.relais.storage.Command;
@@ -439,11 +440,24 @@ public final class ItemLine {
         topic,
         topic.getBytes(StandardCharsets.UTF_8),
         bytes,
-        properties == null ? new byte[0] : base64(properties, "encodedProperties"),
+        properties == null ? new byte[0] : properties(properties),
         from.small("messageQos", 0, 2),
         from.is("messageRetain"),
         from.numberOr("expiresAtMillis", 0),
         from.textOrNull("publisher"));
+  }
+
+  /// The broker trusts the properties of a stored message, and sends them as they are.
+  private static byte[] properties(String text) throws InvalidItem {
+    byte[] encoded = base64(text, "encodedProperties");
+    try {
+      PacketDecoder.checkForwardable(encoded);
+    } catch (MalformedPacket e) {
+      throw new InvalidItem(
+          "encodedProperties: %s; it is the properties of a PUBLISH of MQTT 5.0, without their length"
+              .formatted(e.getMessage()));
+    }
+    return encoded;
   }
 
   private static byte[] base64(String text, String name) throws InvalidItem {
