@@ -16,11 +16,15 @@ final class AccessFile {
   /// Stands for clients without a user name, as in the rules.
   private static final String ANONYMOUS = "";
 
+  /// Each rule repeats the name of its user, so a small file could become a huge one.
+  private static final int NAME_CHARS_MAX = 4 << 20;
+
   private final List<Map<String, Object>> denied = new ArrayList<>();
   private final List<Map<String, Object>> allowed = new ArrayList<>();
   private final List<Map<String, Object>> patternsDenied = new ArrayList<>();
   private final List<Map<String, Object>> patternsAllowed = new ArrayList<>();
   private final List<Note> notes;
+  private int nameChars;
 
   private AccessFile(List<Note> notes) {
     this.notes = notes;
@@ -52,7 +56,7 @@ final class AccessFile {
     return rules;
   }
 
-  private void add(Line line, String user, boolean pattern) {
+  private void add(Line line, String user, boolean pattern) throws IOException {
     String filter = line.value();
     String access = "readwrite";
     for (String word : List.of("readwrite", "read", "write", "deny")) {
@@ -88,6 +92,12 @@ final class AccessFile {
     if (pattern) {
       (denies ? patternsDenied : patternsAllowed).add(rule);
     } else {
+      nameChars += user.length();
+      if (nameChars > NAME_CHARS_MAX) {
+        throw new IOException(
+            line.where()
+                + ": the rules up to here repeat more than 4 MiB of user names, which no configuration can hold; use pattern lines with %u instead");
+      }
       rule.put("username", user);
       (denies ? denied : allowed).add(rule);
     }

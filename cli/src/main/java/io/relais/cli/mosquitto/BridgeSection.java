@@ -102,12 +102,15 @@ final class BridgeSection {
   }
 
   /// A name that Relais accepts, and that no other bridge has.
-  String name(Set<String> taken) {
+  ///
+  /// @param numbers for each name that was taken, the last number that was tried behind it
+  String name(Set<String> taken, Map<String, Integer> numbers) {
     String stem = connection.value().replaceAll("[^A-Za-z0-9_-]", "-");
     stem = stem.isEmpty() ? "bridge" : stem.substring(0, Math.min(stem.length(), 60));
     String name = stem;
-    for (int number = 2; taken.contains(name); number++) {
+    for (int number = numbers.getOrDefault(stem, 2); taken.contains(name); number++) {
       name = stem + "-" + number;
+      numbers.put(stem, number);
     }
     if (!name.equals(connection.value())) {
       say("has the name " + name + " here");

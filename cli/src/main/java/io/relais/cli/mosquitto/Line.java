@@ -1,9 +1,13 @@
 package io.relais.cli.mosquitto;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +17,8 @@ import java.util.List;
 /// @param value what follows the first word; empty: nothing
 record Line(Path file, int number, String key, String value) {
   private static final int FILES_MAX = 1_000;
-  private static final long FILE_BYTES_MAX = 4 << 20;
+  private static final int FILE_BYTES_MAX = 4 << 20;
+  private static final long INCLUDED_BYTES_MAX = 16 << 20;
 
   String where() {
     return file + ":" + number;
@@ -22,6 +27,17 @@ record Line(Path file, int number, String key, String value) {
   /// mosquitto ignores what follows a flag or a number.
   String firstWord() {
     return value.split("\\s", 2)[0];
+  }
+
+  /// The value, which names a file or folder.
+  Path path() throws IOException {
+    try {
+      return Path.of(value);
+    } catch (InvalidPathException e) {
+      throw new IOException(
+          "%s: %s needs a path, but its value is none: %s".formatted(where(), key, e.getReason()),
+          e);
+    }
   }
 
   Imported.Note note(String text) {
@@ -34,23 +50,33 @@ record Line(Path file, int number, String key, String value) {
   /// @throws IOException naming the file
   static List<Line> all(Path file) throws IOException {
     List<Line> lines = new ArrayList<>();
+    int includedFiles = 0;
+    long includedBytes = 0;
     for (Line line : of(file)) {
       if (!line.key.equals("include_dir")) {
         lines.add(line);
         continue;
       }
       List<Path> included = new ArrayList<>();
-      try (DirectoryStream<Path> found = Files.newDirectoryStream(Path.of(line.value), "*.conf")) {
+      Path folder = line.path();
+      try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, "*.conf")) {
         found.forEach(included::add);
       } catch (IOException e) {
         throw new IOException(line.where() + ": include_dir " + line.value + " cannot be read", e);
       }
-      if (included.size() > FILES_MAX) {
+      includedFiles += included.size();
+      if (includedFiles > FILES_MAX) {
         throw new IOException(line.where() + ": more than " + FILES_MAX + " files are included");
       }
       included.sort(null);
       for (Path one : included) {
         lines.addAll(of(one));
+        includedBytes += Files.size(one);
+        if (includedBytes > INCLUDED_BYTES_MAX) {
+          throw new IOException(
+              line.where()
+                  + ": the included files have more than 16 MiB together; include only folders with configuration, and each once");
+        }
       }
     }
     return lines;
@@ -58,9 +84,6 @@ record Line(Path file, int number, String key, String value) {
 
   /// The lines of one file, without comments.
   static List<Line> of(Path file) throws IOException {
-    if (Files.size(file) > FILE_BYTES_MAX) {
-      throw new IOException(file + " is larger than 4 MiB and surely no configuration");
-    }
     List<Line> lines = new ArrayList<>();
     int number = 0;
     for (String text : lines(file)) {
@@ -75,8 +98,21 @@ record Line(Path file, int number, String key, String value) {
   }
 
   private static List<String> lines(Path file) throws IOException {
-    try {
-      return Files.readAllLines(file);
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + " is a directory, not a file of mosquitto");
+    }
+    // A device or a pipe has no size that could be checked first.
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+      if (bytes.length > FILE_BYTES_MAX) {
+        throw new IOException(file + " is larger than 4 MiB and surely no configuration");
+      }
+      return StandardCharsets.UTF_8
+          .newDecoder()
+          .decode(ByteBuffer.wrap(bytes))
+          .toString()
+          .lines()
+          .toList();
     } catch (CharacterCodingException e) {
       throw new IOException(file + " is not UTF-8 text", e);
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,10 +124,11 @@ public final class MosquittoImport {
       root.put("bridges", bridges);
     }
     generalNotes();
-    var yaml = new StringBuilder("# Taken over from " + file + " by `relais config import`.\n");
+    var yaml =
+        new StringBuilder(Yaml.comment("Taken over from " + file + " by `relais config import`."));
     if (!notes.isEmpty()) {
       yaml.append("#\n# Not taken over, or different here:\n");
-      notes.forEach(note -> yaml.append("# - ").append(note).append('\n'));
+      notes.forEach(note -> yaml.append(Yaml.comment("- " + note)));
     }
     yaml.append('\n').append(Yaml.of(root));
     return new Imported(yaml.toString(), notes, secrets);
@@ -200,8 +202,9 @@ public final class MosquittoImport {
 
   private Map<String, Object> bridges() throws IOException {
     Map<String, Object> all = new LinkedHashMap<>();
+    Map<String, Integer> numbers = new HashMap<>();
     for (BridgeSection section : connections) {
-      String name = section.name(all.keySet());
+      String name = section.name(all.keySet(), numbers);
       Map<String, Object> bridge = section.convert(password -> passwordFile(name, password));
       if (bridge != null) {
         all.put(name, bridge);
@@ -286,7 +289,7 @@ public final class MosquittoImport {
     Line qos = group.settings.get("max_qos");
     if (qos != null) {
       Object before = section("mqtt").get("max-qos");
-      boolean lower = before == null || Integer.parseInt(before.toString()) > number(qos, 2);
+      boolean lower = before == null || Long.parseLong(before.toString()) > number(qos, 2);
       if (lower) {
         section("mqtt").put("max-qos", number(qos, 2));
       }
@@ -418,7 +421,7 @@ public final class MosquittoImport {
     }
     Line location = global.get("persistence_location");
     if (location != null) {
-      String folder = location.value().replaceAll("/+$", "");
+      String folder = location.value().replaceAll("(?<!/)/++$", "");
       root.put("data", folder + "/relais");
       note(location, "becomes data: " + folder + "/relais. Relais does not read mosquitto.db");
     }
@@ -487,7 +490,7 @@ public final class MosquittoImport {
     }
     Line access = one(rules);
     if (access != null) {
-      Path path = Path.of(access.value());
+      Path path = access.path();
       if (!Files.isReadable(path)) {
         throw new IOException(access.where() + ": acl_file " + path + " cannot be read");
       }

@@ -1,13 +1,24 @@
 package io.relais.cli.mosquitto;
 
 import io.relais.api.Json;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Writes sections, lists and values as YAML in blocks; texts that are more than a plain word stand
 /// in quotation marks.
 final class Yaml {
+  /// Characters that YAML does not allow, or that may end a line.
+  private static final Pattern UNPRINTABLE =
+      Pattern.compile("[\\x00-\\x08\\x0A-\\x1F\\x7F-\\x9F\\u2028\\u2029\\uFEFF\\uFFFE\\uFFFF]");
+
   private Yaml() {}
+
+  /// One line, whatever the text contains.
+  static String comment(String text) {
+    return "# " + escaped(text) + "\n";
+  }
 
   static String of(Map<String, ?> section) {
     var out = new StringBuilder();
@@ -47,7 +58,13 @@ final class Yaml {
 
   private static String text(Object value) {
     String text = value.toString();
-    boolean plain = text.matches("[A-Za-z0-9][A-Za-z0-9_./-]*");
-    return plain ? text : Json.MAPPER.writeValueAsString(text);
+    boolean plain = text.matches("[A-Za-z0-9][A-Za-z0-9_./-]*") && !text.equalsIgnoreCase("null");
+    return plain ? text : escaped(Json.MAPPER.writeValueAsString(text));
+  }
+
+  private static String escaped(String text) {
+    return UNPRINTABLE
+        .matcher(text)
+        .replaceAll(found -> "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0)));
   }
 }
