@@ -22,11 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A rolling upgrade from the cluster format before. `system-tests/upgrade` runs this with the real
 /// earlier build. Otherwise this build plays that part too, on data that is marked as older.
+@Tag("slow")
 class UpgradeTest {
   private static final String[] ALL = {"n1", "n2", "n3"};
   private static final String FINALIZE = "/api/v1/cluster/finalize";

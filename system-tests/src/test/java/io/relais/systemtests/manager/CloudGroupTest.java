@@ -14,12 +14,14 @@ import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The manager with the real Terraform, which creates Debian hosts in network namespaces.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class CloudGroupTest {
   @AutoClose private Shell shell;
   private Path home;

@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks the module without an account and without the provider.
+@Tag("slow")
 class ScalewayModuleTest {
   private static final Path MODULE = Path.of("../deploy/terraform/scaleway");
   private static final Map<String, String> FILES =

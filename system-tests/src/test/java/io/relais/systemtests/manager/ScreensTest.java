@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The screens of the manager, in a real terminal.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @ExtendWith(UsualPorts.class)
+@Tag("slow")
 class ScreensTest {
   @AutoClose private Shell shell;
 

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The manager with booted Debian hosts. Each test is one story, because hosts and packages take
 /// long to prepare. The tests of the module `manager` cover the decisions; these cover the hosts.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class SshGroupTest {
   /// Three nodes share the processors of one machine.
   private static final String QUICK = "jvm-options: -XX:TieredStopAtLevel=1\n";

@@ -1,0 +1,54 @@
+package io.relais.systemtests.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.api.Json;
+import io.relais.server.store.StoreFiles;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Compares data directories that no node uses.
+final class Contents {
+  private Contents() {}
+
+  /// The directory is sound, and exports the same as the release did.
+  static void assertSame(Path data, Sample sample) throws IOException {
+    var export = new StringWriter();
+    StoreFiles.export(data, export, "test");
+
+    assertThat(items(export.toString()))
+        .containsExactlyElementsOf(items(Files.readString(sample.export())));
+    assertThat(StoreFiles.check(data).damages()).isEmpty();
+  }
+
+  /// Without the header, and the numbers that a migration gives anew.
+  private static List<String> items(String export) {
+    return export
+        .lines()
+        .skip(1)
+        .map(line -> ((ObjectNode) Json.MAPPER.readTree(line)).without("expiryNumber").toString())
+        .toList();
+  }
+
+  /// The size and a checksum of each file that holds data.
+  static Map<Path, String> files(Path data) throws IOException {
+    Map<Path, String> all = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (!file.getFileName().toString().matches("lock|LOG.*")) {
+          byte[] bytes = Files.readAllBytes(file);
+          all.put(data.relativize(file), bytes.length + " bytes, " + Arrays.hashCode(bytes));
+        }
+      }
+    }
+    return all;
+  }
+}

@@ -1,0 +1,129 @@
+package io.relais.systemtests.releases;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.server.store.StoreFiles;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.Clients;
+import io.relais.testkit.Transcript;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+
+/// Nodes of this build give back everything that each release has stored.
+class StoredDataTest {
+  private static final String SAMPLES = "io.relais.systemtests.releases.Sample#";
+
+  /// Fields of answers that depend on the moment.
+  private static final Set<String> PASSING = Set.of("node", "connected", "upTo");
+
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+  private final Path data = cluster.home().resolve("n1");
+
+  @ParameterizedTest
+  @MethodSource(SAMPLES + "nodes")
+  void a_directory_opens_after_a_kill(Sample sample) throws IOException {
+    sample.unpack(cluster.home());
+    Map<Path, String> before = Contents.files(data);
+
+    assertThat(cluster.run("store", "check", data.toString())).endsWith("OK");
+    Contents.assertSame(data, sample);
+    assertThat(Contents.files(data)).as("after a check and an export").isEqualTo(before);
+
+    givesEverythingBack(sample, true);
+  }
+
+  @ParameterizedTest
+  @MethodSource(SAMPLES + "backups")
+  void a_backup_is_restored(Sample sample) throws IOException {
+    cluster.run("store", "restore", sample.backup().toString(), data.toString());
+
+    Contents.assertSame(data, sample);
+    givesEverythingBack(sample, false);
+  }
+
+  @ParameterizedTest
+  @MethodSource(SAMPLES + "nodes")
+  void an_export_is_imported(Sample sample) throws IOException {
+    cluster.run("store", "import", data.toString(), "--input", sample.export().toString());
+
+    Contents.assertSame(data, sample);
+    givesEverythingBack(sample, false);
+  }
+
+  @ParameterizedTest
+  @MethodSource(SAMPLES + "clusters")
+  void a_cluster_opens_after_all_nodes_were_killed(Sample sample) throws IOException {
+    sample.unpack(cluster.home());
+
+    givesEverythingBack(sample, true);
+  }
+
+  /// @param hasHistory backups and exports have none
+  private void givesEverythingBack(Sample sample, boolean hasHistory) throws IOException {
+    sample.start(cluster);
+    JsonNode recorded = sample.answers();
+    for (String node : sample.names()) {
+      try (Api api = cluster.api(node).as(recorded.get("key").asString())) {
+        for (Map.Entry<String, JsonNode> answer : recorded.get("paths").properties()) {
+          if (hasHistory || !answer.getKey().startsWith("/history/")) {
+            answersAsRecorded(api, answer.getKey(), answer.getValue());
+          }
+        }
+      }
+    }
+    String olga = Api.json("{'username': 'olga', 'password': 'a password of olga'}");
+    assertThat(cluster.api("n1").post("/api/v1/session", olga).is(200).text("role"))
+        .isEqualTo("operator");
+
+    String last = sample.names()[sample.names().length - 1];
+    cluster.connect(last, "first", how -> how).disconnect();
+    try (var clients = new Clients(cluster.node(last))) {
+      Transcript.resource(getClass(), "come-back.transcript").run(clients, MQTT_5);
+      if (recorded.toString().contains("streams.log")) {
+        Transcript.resource(getClass(), "streams-come-back.transcript").run(clients, MQTT_5);
+      }
+    }
+
+    for (String node : sample.names()) {
+      cluster.kill(node);
+      assertThat(StoreFiles.check(cluster.home().resolve(node)).damages()).isEmpty();
+    }
+  }
+
+  private static void answersAsRecorded(Api api, String path, JsonNode then) {
+    await()
+        .pollDelay(Duration.ZERO)
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertContains(api.whole("/api/v1" + path).content(), then, path));
+  }
+
+  /// Objects may have gained fields. The audit log gains entries, at its front.
+  private static void assertContains(JsonNode now, JsonNode then, String where) {
+    if (then.isObject()) {
+      for (Map.Entry<String, JsonNode> field : then.properties()) {
+        if (!PASSING.contains(field.getKey())) {
+          assertContains(now.path(field.getKey()), field.getValue(), where + " " + field.getKey());
+        }
+      }
+    } else if (then.isArray()) {
+      int gained = where.equals("/audit items") ? Math.max(0, now.size() - then.size()) : 0;
+      assertThat(now.size() - gained).as("size of %s: %s", where, now).isEqualTo(then.size());
+      for (int i = 0; i < then.size(); i++) {
+        assertContains(now.get(gained + i), then.get(i), where + " " + i);
+      }
+    } else {
+      assertThat(now.toString()).as(where).isEqualTo(then.toString());
+    }
+  }
+}
