@@ -51,9 +51,27 @@ public final class Packages {
     return read("VERSION").strip();
   }
 
-  /// The same program, which reports another version.
-  public static Path archiveWithVersion(String version) {
-    return variant(version, read("bin/relais"));
+  /// The same program, which reports another version. It is unpacked at once, because it has only
+  /// the launcher, and links to the rest.
+  ///
+  /// @param unpacked where the host has the contents of [#archive()]
+  public static synchronized Path archiveWithVersion(String version, String unpacked) {
+    Path file = FOLDER.resolve("relais-" + version + ".tar.gz");
+    String script =
+        """
+        umask 022
+        folder=$(mktemp -d)
+        trap 'rm -r "$folder"' EXIT
+        mkdir -p "$folder/relais/bin"
+        cd "$folder/relais"
+        echo "$0" >VERSION
+        printf %s "$1" >bin/relais
+        chmod +x bin/relais
+        for part in lib native relais.aot relais.jar runtime share; do ln -s "$2/$part" .; done
+        tar -czf "$3" -C .. relais
+        """;
+    Commands.run("sh", "-ec", script, version, read("bin/relais"), unpacked, file.toString());
+    return file;
   }
 
   /// Version `9.9.9-broken`, in which `start` fails with exit code 1. All other commands work.

@@ -55,7 +55,7 @@ class SshGroupTest {
       assertThat(b.run("runuser -u ann -- /usr/local/bin/relais --version"))
           .contains(Packages.version());
 
-      repairAndUpgradeUnderLoad(b);
+      repairAndUpgradeUnderLoad(List.of(a, b, c), b);
 
       shell.environment.remove("RELAIS_SUDO_PASSWORD");
       assertThat(shell.column("state")).as("without sudo").containsOnly("running");
@@ -141,8 +141,9 @@ class SshGroupTest {
   }
 
   /// One command does both, which saves a start. A follower and the leader are left to restart.
-  private void repairAndUpgradeUnderLoad(Hosts.Host wiped) throws IOException {
-    Path next = Packages.archiveWithVersion("9.0.0");
+  private void repairAndUpgradeUnderLoad(List<Hosts.Host> all, Hosts.Host wiped) {
+    all.forEach(host -> host.run("cp -al /opt/relais-manager/* /srv/program"));
+    Path next = Packages.archiveWithVersion("9.0.0", "/srv/program");
     List<String> addresses = shell.column("mqtt");
     wiped.run(
         "systemctl stop relais; rm -r /etc/relais /var/lib/relais /opt/* /etc/systemd/system/relais.service; systemctl daemon-reload");
