@@ -59,7 +59,7 @@ class MigrationTest {
     IntConsumer fill = writes -> disk.failWrites(FaultyDisk.Fault.ENOSPC, writes);
     for (ServerProcess node; (node = interrupted(fill, passes)) != null; passes += STEP) {
       assertThat(node.awaitEnd(PATIENCE)).isEqualTo(1);
-      assertThat(node.output()).contains(data.toString(), "No space left on device");
+      assertThat(node.output()).contains(disk.watched().toString(), "No space left on device");
 
       finishes();
     }
