@@ -143,6 +143,9 @@ public final class RelaisProcess implements BrokerUnderTest {
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                // Saves a quarter of a start without a cache. The tests of packages do verify.
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
                 "-ea"));
     command.addAll(launcherOptions());
     command.addAll(NativeLibrary.options());
