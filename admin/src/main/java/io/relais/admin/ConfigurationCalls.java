@@ -239,11 +239,14 @@ final class ConfigurationCalls {
 
   private Object set(Call call, Map<String, JsonNode> wanted, @Nullable Long reverted) {
     Map<String, JsonNode> values = new TreeMap<>(wanted);
-    // Old revisions may contain such values, even secrets. They have no effect, so do not store
-    // them again.
+    Map<String, JsonNode> inForce = revisions.values();
+    // Old revisions may contain secrets that the API cannot set. They stay only while in force.
     values
         .entrySet()
-        .removeIf(one -> running.problemWithSetting(one.getKey(), one.getValue()) != null);
+        .removeIf(
+            one ->
+                !one.getValue().equals(inForce.get(one.getKey()))
+                    && running.problemWithSetting(one.getKey(), one.getValue()) != null);
     int bytes = Json.MAPPER.writeValueAsBytes(values).length;
     if (bytes > Revisions.VALUES_BYTES_MAX) {
       throw Failure.invalid(

@@ -70,7 +70,11 @@ final class Overlay {
         .values()
         .forEach(
             (key, json) -> {
-              String problem = KnownKey.problemWithSetting(key, json);
+              // The first release let the API set headers of webhooks. Those stay in force.
+              String problem =
+                  KnownKey.isNamedEntry(key)
+                      ? KnownKey.problemWithSetting(key, json)
+                      : KnownKey.problemWithSetting(key);
               if (problem != null) {
                 warnings.add("This setting of the API is ignored: " + key + " " + problem);
               } else if (!KnownKey.isNamedEntry(key)) {

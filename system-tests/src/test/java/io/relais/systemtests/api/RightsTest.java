@@ -374,7 +374,7 @@ class RightsTest {
 
   /// As versions kept it that let the API set headers.
   @Test
-  void secrets_of_old_revisions_are_neither_told_nor_restored() {
+  void secrets_of_old_revisions_stay_in_force_but_are_neither_told_nor_restored() {
     String hook =
         "{'name': 'x', 'url': 'https://a.example/b/%s', 'events': ['client.connected'],"
             + " 'headers': [{'name': 'X', 'value': '%s'}]}";
@@ -397,6 +397,14 @@ class RightsTest {
         .join();
 
     Api.Answer told = api.get(PATH + "configuration/revisions/500").is(200);
+    int next = change(api, "{'limits.topic-alias': 8}").is(200).get("revision").asInt();
+    assertThat(api.get(PATH + "configuration/revisions/" + next).body())
+        .contains("webhooks")
+        .doesNotContain(SECRET);
+    for (String path : List.of("webhooks", "audit", "configuration?limit=1000")) {
+      assertThat(api.get(PATH + path).is(200).body()).as(path).doesNotContain(SECRET);
+    }
+    revert(api, 0).is(200);
     int made = revert(api, 500).is(200).get("revision").asInt();
 
     assertThat(told.body()).contains("https://a.example/b/...").doesNotContain(SECRET);

@@ -42,6 +42,7 @@ class SampleWriter {
           "/authorization/rules",
           "/bans",
           "/rewrite",
+          "/webhooks",
           "/configuration/revisions",
           "/subscriptions",
           "/retained",
@@ -172,6 +173,13 @@ class SampleWriter {
          {'effect': 'allow', 'action': 'all', 'filter': '#'}]
         """;
     api.put("/api/v1/authorization/rules", json(rules)).is(204);
+    // Only the first release lets the API set headers.
+    String hook =
+        "'webhooks': [{'name': 'pager', 'url': 'http://127.0.0.1:1', 'events': ['client.unsubscribed']%s}]";
+    if (patch(api, hook.formatted(", 'headers': [{'name': 'X-Key', 'value': 'abc'}]")).status()
+        != 200) {
+      change(api, hook.formatted(""));
+    }
     change(api, "'limits.queue-messages': 5000");
     change(api, "'limits.topic-alias': 7");
     return create(api, "keys", "'name': 'script', 'role': 'administrator'").text("key");
@@ -182,7 +190,11 @@ class SampleWriter {
   }
 
   private static void change(Api api, String settings) {
-    api.send("PATCH", "/api/v1/configuration", json("{'changes': {" + settings + "}}")).is(200);
+    patch(api, settings).is(200);
+  }
+
+  private static Api.Answer patch(Api api, String settings) {
+    return api.send("PATCH", "/api/v1/configuration", json("{'changes': {" + settings + "}}"));
   }
 
   private void record(Sample sample, String key, boolean hasStreams) throws IOException {
