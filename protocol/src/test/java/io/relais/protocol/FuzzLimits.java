@@ -12,6 +12,11 @@ final class FuzzLimits {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final Limit ALLOCATION =
       new Limit("bytes of memory", THREADS::getCurrentThreadAllocatedBytes, 32 << 20, 2_048);
+
+  /// Jazzer's hooks allocate too: up to fifty times as much as the parser.
+  private static final Limit WATCHED_ALLOCATION =
+      new Limit("bytes of memory", THREADS::getCurrentThreadAllocatedBytes, 32 << 20, 50_000);
+
   private static final Limit TIME =
       new Limit("ns of CPU time", THREADS::getCurrentThreadCpuTime, 1_000_000_000, 20_000);
 
@@ -25,7 +30,7 @@ final class FuzzLimits {
   }
 
   static void search(FuzzTarget target, byte[] input) throws Exception {
-    run(target, FuzzInputs.expanded(input), ALLOCATION, TIME);
+    run(target, FuzzInputs.expanded(input), WATCHED_ALLOCATION, TIME);
   }
 
   private static void run(FuzzTarget target, byte[] input, Limit... limits) throws Exception {

@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 /// Writes sections, lists and values as YAML in blocks; texts that are more than a plain word stand
 /// in quotation marks.
 final class Yaml {
+  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_./-]*");
+
   /// Characters that YAML does not allow, or that may end a line.
   private static final Pattern UNPRINTABLE =
       Pattern.compile("[\\x00-\\x08\\x0A-\\x1F\\x7F-\\x9F\\u2028\\u2029\\uFEFF\\uFFFE\\uFFFF]");
@@ -58,7 +60,7 @@ final class Yaml {
 
   private static String text(Object value) {
     String text = value.toString();
-    boolean plain = text.matches("[A-Za-z0-9][A-Za-z0-9_./-]*") && !text.equalsIgnoreCase("null");
+    boolean plain = PLAIN.matcher(text).matches() && !text.equalsIgnoreCase("null");
     return plain ? text : escaped(Json.MAPPER.writeValueAsString(text));
   }
 
