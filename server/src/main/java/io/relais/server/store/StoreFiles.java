@@ -134,10 +134,13 @@ public final class StoreFiles {
   ///   right
   public static Contents importLines(Path path, BufferedReader lines, String name)
       throws IOException {
+    // Reading a line and its JSON takes up to six bytes for each character.
+    long charsMax = Math.min(ItemLine.LINE_MAX, Runtime.getRuntime().maxMemory() / 6);
+    var bounded = new BufferedReader(new LineLimit(lines, charsMax));
     try (StoreImport to = StoreImport.into(path)) {
       long number = 0;
       try {
-        for (String line; (line = lines.readLine()) != null; ) {
+        for (String line; (line = bounded.readLine()) != null; ) {
           number++;
           if (!line.isBlank()) {
             to.put(ItemLine.read(line));
@@ -145,6 +148,8 @@ public final class StoreFiles {
         }
       } catch (InvalidItem e) {
         throw nothing(name + " line " + number, String.valueOf(e.getMessage()));
+      } catch (LineLimit.Exceeded e) {
+        throw nothing(name + " line " + (number + 1), String.valueOf(e.getMessage()));
       } catch (CharacterCodingException e) {
         throw nothing(number == 0 ? name : name + " after line " + number, "it is not UTF-8");
       }

@@ -10,13 +10,16 @@ import io.relais.api.ApiFailure;
 import io.relais.server.store.StoreFiles;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Clients;
+import io.relais.testkit.Commands;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
+import io.relais.testkit.RelaisProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -132,5 +135,17 @@ class BackupTest {
           .hasMessageContaining("store: memory");
       assertThat(file).doesNotExist();
     }
+  }
+
+  @Test
+  void an_import_refuses_an_endless_line_before_its_memory_is_full() {
+    Path data = folder.resolve("imported");
+    List<String> command =
+        RelaisProcess.command(
+            List.of("-Xmx128m"), "store", "import", data.toString(), "-i", "/dev/zero");
+
+    assertThatThrownBy(() -> Commands.run(command.toArray(String[]::new)))
+        .hasMessageContainingAll("exit code 1", "/dev/zero line 1: it has more than", "-Xmx");
+    assertThat(data).doesNotExist();
   }
 }
