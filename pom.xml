@@ -37,7 +37,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- A suite that takes longer fails; modules with larger ones say so. -->
     <test.budget.seconds>120</test.budget.seconds>
-    <test.compiler/>
+    <!-- The optimizing compiler would cost more than it saves. -->
+    <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compiler>
     <build.folder>target</build.folder>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>

@@ -9,8 +9,6 @@
   <artifactId>relais-system-tests</artifactId>
   <description>Real clients and servers against the real program</description>
   <properties>
-    <!-- The optimizing compiler would cost more than it saves. -->
-    <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compiler>
     <test.budget.seconds>2700</test.budget.seconds>
   </properties>
   <dependencies>

@@ -17,10 +17,12 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes that apply the same batches have the same records, all of them, also a node that begins
 /// again at an old checkpoint.
+@Tag("slow")
 class ReplicasTest {
   private static final int REPLICAS = 3;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A state that is opened again and again behaves like one that never was: random histories, in
 /// batches, on both at once.
+@Tag("slow")
 class RestartTest {
   @Test
   void a_restarted_state_is_the_same_on_the_heap() throws MalformedPacket, InvalidItem {
@@ -32,7 +33,6 @@ class RestartTest {
   }
 
   @Test
-  @Tag("slow")
   void a_restarted_state_is_the_same_on_disk(@TempDir Path folder)
       throws MalformedPacket, InvalidItem {
     for (int seed = 1_000; seed < 1_010; seed++) {

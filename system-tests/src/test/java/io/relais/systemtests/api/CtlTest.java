@@ -69,6 +69,7 @@ class CtlTest {
   }
 
   @Test
+  @Tag("slow")
   void an_administrator_goes_from_the_first_password_to_rules_and_explanations() throws Exception {
     var first = Map.of("RELAIS_PASSWORD", "public", "RELAIS_NEW_PASSWORD", "another password");
     var admin =

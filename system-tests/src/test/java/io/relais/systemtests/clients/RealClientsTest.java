@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The main job, once for each client, version and transport.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RealClientsTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static final int MANY = 1_000;

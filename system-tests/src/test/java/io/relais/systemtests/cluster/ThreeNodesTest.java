@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -195,6 +196,7 @@ class ThreeNodesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
+  @Tag("slow")
   void a_shared_group_with_a_persistent_member_gets_each_message_once(int qos) {
     String topic = clients.getFirst().topic();
     List<MqttSocket> members =
@@ -230,6 +232,7 @@ class ThreeNodesTest {
   }
 
   @Test
+  @Tag("slow")
   void what_a_member_did_not_acknowledge_goes_to_a_member_on_another_node() {
     String topic = clients.getFirst().topic();
     MqttSocket lazy = connected(1).subscribe("$share/g/" + topic, 1);
@@ -292,6 +295,7 @@ class ThreeNodesTest {
   }
 
   @Test
+  @Tag("slow")
   void a_message_for_a_member_on_a_dead_node_goes_to_a_member_on_another() {
     String topic = clients.getFirst().topic();
     MqttSocket lives = connected(0).subscribe("$share/g/" + topic, 1);

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class ReplayTest {
     "MQTT_5,true,0",
     "MQTT_5,true,2"
   })
+  @Tag("slow")
   void old_and_new_messages_come_in_order_without_a_gap(
       ProtocolVersion version, boolean persistent, int qos) throws Exception {
     Clients clients = relais.clients();

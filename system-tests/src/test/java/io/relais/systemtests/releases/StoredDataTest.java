@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -63,6 +64,7 @@ class StoredDataTest {
 
   @ParameterizedTest
   @MethodSource(SAMPLES + "clusters")
+  @Tag("slow")
   void a_cluster_opens_after_all_nodes_were_killed(Sample sample) throws IOException {
     sample.unpack(cluster.home());
 

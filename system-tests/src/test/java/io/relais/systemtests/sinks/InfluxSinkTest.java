@@ -21,12 +21,14 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The sink against a real InfluxDB 1.
+@Tag("slow")
 class InfluxSinkTest {
   private static final String DATABASE = "the \"plant\" & more";
   private static InfluxProcess influx;

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -363,6 +364,7 @@ class HistoryTest {
   }
 
   @Test
+  @Tag("slow")
   void exports_have_time_tags_and_fields_and_leave_no_file() throws IOException, SQLException {
     write(point(1, "a,b", "t", 1), point(2, "a,b", "t", 2));
 
