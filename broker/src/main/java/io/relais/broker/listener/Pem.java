@@ -50,7 +50,7 @@ public final class Pem {
               (X509Certificate)
                   CertificateFactory.getInstance("X.509")
                       .generateCertificate(new ByteArrayInputStream(block.der)));
-        } catch (CertificateException e) {
+        } catch (CertificateException | RuntimeException e) { // the JDK has both for bad input
           throw new IOException(
               file + ": certificate " + (certificates.size() + 1) + " is damaged", e);
         }
@@ -93,7 +93,7 @@ public final class Pem {
       try {
         return KeyFactory.getInstance(publicKey.getAlgorithm())
             .generatePrivate(new PKCS8EncodedKeySpec(encoded));
-      } catch (GeneralSecurityException _) { // its text may quote the key
+      } catch (GeneralSecurityException | RuntimeException _) { // its text may quote the key
         throw new IOException(
             file
                 + ": the private key is damaged, or does not match the certificate, which is for "

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.haproxy.HAProxyCommand;
 import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
@@ -79,7 +80,11 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    handshake.fail(Refusal.PROXY, cause);
+    if (cause instanceof DecoderException) {
+      handshake.refuse(Refusal.PROXY, "its PROXY header is malformed: " + cause.getMessage());
+    } else {
+      handshake.fail(Refusal.PROXY, cause);
+    }
   }
 
   /// Refuses a connection if its first byte cannot begin a PROXY header. The decoder would wait for

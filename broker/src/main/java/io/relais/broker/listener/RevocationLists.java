@@ -62,7 +62,7 @@ final class RevocationLists {
           CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(content))) {
         lists.add((X509CRL) list);
       }
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException | RuntimeException e) {
       throw new IOException(
           file + ": is not a list of revoked certificates in PEM or DER format", e);
     }

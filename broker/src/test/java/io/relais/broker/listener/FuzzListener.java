@@ -15,7 +15,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalIoHandler;
 import io.netty.channel.local.LocalServerChannel;
-import io.netty.handler.codec.haproxy.HAProxyProtocolException;
 import io.netty.util.AttributeKey;
 import io.relais.broker.access.HeldMemory;
 import java.io.IOException;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: one thread.
 final class FuzzListener {
   private static final AttributeKey<StringBuilder> MQTT = AttributeKey.valueOf("fuzz-mqtt");
-  private static final String FAILED = "refused: the handshake failed: ";
+  private static final String FAILED = "the handshake failed: ";
 
   private final Listener listener;
 
@@ -77,8 +76,7 @@ final class FuzzListener {
       Outcome outcome = send(pieces);
       for (ILoggingEvent event : lines.list) {
         String line = event.getFormattedMessage();
-        if (line.contains(FAILED)
-            && !line.contains(FAILED + HAProxyProtocolException.class.getName())) {
+        if (line.split(" refused: ", 2)[1].startsWith(FAILED)) {
           throw new AssertionError(line);
         }
       }
