@@ -49,7 +49,8 @@ public record ListenerConfiguration(
     @Key(
             value =
                 "Proxies whose PROXY header and `X-Forwarded-For` Relais trusts, as addresses or"
-                    + " networks. With `proxy-protocol`, Relais closes all other connections.",
+                    + " networks. With `proxy-protocol`, Relais closes all other connections,"
+                    + " and trusts loopback if this list is empty.",
             standard = "")
         List<String> trustedProxies,
     @Key(
@@ -64,7 +65,10 @@ public record ListenerConfiguration(
         @Nullable Acknowledge acknowledge) {
 
   public ListenerConfiguration {
-    trustedProxies = List.copyOf(trustedProxies);
+    trustedProxies =
+        proxyProtocol && trustedProxies.isEmpty()
+            ? List.of("127.0.0.0/8", "::1/128")
+            : List.copyOf(trustedProxies);
     allowedOrigins = List.copyOf(allowedOrigins);
     Violations violations = new Violations();
     switch (transport) {
@@ -115,12 +119,6 @@ public record ListenerConfiguration(
         "allowed-origins",
         "works only with the transports websocket and secure-websocket; this one is "
             + Spelling.kebab(transport),
-        "transport");
-    violations.require(
-        !proxyProtocol || transport == Transport.UNIX || !trustedProxies.isEmpty(),
-        "trusted-proxies",
-        "is empty, so proxy-protocol would refuse everybody; add the addresses of your proxies",
-        "proxy-protocol",
         "transport");
     violations.require(
         !transport.isSecure() || tls != null,

@@ -501,12 +501,12 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void the_proxy_protocol_needs_the_names_of_proxies() throws IOException {
-    Path proxied = file("listeners: [{bind: 127.0.0.1:1, proxy-protocol: true}]");
-    assertThat(problems(new Sources(proxied, Map.of(), List.of(), List.of())))
-        .singleElement()
-        .asString()
-        .contains("trusted-proxies is empty", "add the addresses of your proxies");
+  void only_the_proxy_protocol_trusts_loopback_if_no_proxy_is_named() throws IOException {
+    Path file = file("listeners: [{bind: 127.0.0.1:1, proxy-protocol: true}, {bind: 127.0.0.1:2}]");
+
+    assertThat(load(file).configuration().listeners())
+        .extracting(ListenerConfiguration::trustedProxies)
+        .containsExactly(List.of("127.0.0.0/8", "::1/128"), List.of());
   }
 
   @Test
