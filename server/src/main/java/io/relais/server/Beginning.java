@@ -6,6 +6,7 @@ import io.relais.broker.webhook.Webhook;
 import io.relais.cluster.Store;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.InvalidConfiguration;
+import io.relais.server.config.KnownKey;
 import io.relais.server.config.Loaded;
 import io.relais.server.config.Stored;
 import io.relais.server.log.StderrLog;
@@ -29,7 +30,8 @@ record Beginning(
   private static final Logger LOG = LoggerFactory.getLogger(Beginning.class);
 
   /// Adds the values that the API has set. In a cluster, they may come from another node and not
-  /// fit the configuration of this one. The node then starts without them.
+  /// fit the configuration of this one. The node then starts without them, unless that would let
+  /// clients in unchecked.
   ///
   /// @param given the configuration without these values. It takes precedence over them
   /// @throws IOException with the file that causes the problem
@@ -37,6 +39,9 @@ record Beginning(
       Loaded given, Store store, List<AuthenticationSource> first, Passwords passwords)
       throws IOException {
     Stored stored = LiveConfiguration.stored(store);
+    for (String key : LiveConfiguration.leftOut(store)) {
+      LOG.warn("This setting of the API is ignored: {} {}", key, KnownKey.problemWithSharing(key));
+    }
     try {
       Loaded loaded =
           stored == Stored.NONE ? given : ConfigurationLoader.load(given.sources(), stored);
@@ -46,12 +51,21 @@ record Beginning(
       }
       return beginning;
     } catch (IOException | InvalidConfiguration e) {
-      if (stored == Stored.NONE || !store.isShared()) {
+      if (stored == Stored.NONE || !store.isShared() || checksClientsOnlyWith(stored, given)) {
         throw e;
       }
       LOG.warn(LiveConfiguration.UNFIT, stored.revision(), e.getMessage());
       return open(given, stored, e.getMessage(), first, passwords);
     }
+  }
+
+  private static boolean checksClientsOnlyWith(Stored stored, Loaded given) {
+    var own = given.configuration().authentication();
+    return stored.values().keySet().stream()
+        .anyMatch(
+            key ->
+                key.startsWith("authentication.jwt.") && own.jwt() == null
+                    || key.startsWith("authentication.http.") && own.http() == null);
   }
 
   private static Beginning open(

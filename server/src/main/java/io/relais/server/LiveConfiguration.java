@@ -302,6 +302,15 @@ final class LiveConfiguration implements RunningConfiguration {
         : stored(store.isShared(), newest.number(), newest.values());
   }
 
+  /// The keys that the API has set, and that are not among [#stored(Store)].
+  static List<String> leftOut(Store store) {
+    ConfigurationRevision newest = Revisions.newest(store.documents().all(Revisions.COLLECTION));
+    Set<String> holding = stored(store).values().keySet();
+    return newest == null || newest.values() == null
+        ? List.of()
+        : newest.values().keySet().stream().filter(key -> !holding.contains(key)).sorted().toList();
+  }
+
   /// A cluster ignores values for a single machine, which a node may have from before it joined.
   private static Stored stored(boolean isShared, long revision, Map<String, JsonNode> values) {
     Map<String, JsonNode> holding = new HashMap<>(values);

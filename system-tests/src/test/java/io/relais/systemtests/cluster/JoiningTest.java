@@ -10,10 +10,12 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.DataDirectory;
 import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,6 +161,31 @@ class JoiningTest {
     start("n1", "n2", "n3");
 
     expectKept("n3", "from before");
+  }
+
+  @Test
+  void a_single_node_does_not_become_a_cluster_that_checks_no_tokens(@TempDir Path files)
+      throws IOException {
+    Path secret = Files.writeString(files.resolve("secret"), "s".repeat(32));
+    String jwt =
+        "{'changes': {'authentication.jwt.hmac-secret-file': '%s', 'authentication.jwt.issuer': 'me'}}";
+    nodes.put("n1", open("n1", data("n1")));
+    Api.ready(Objects.requireNonNull(nodes.get("n1")))
+        .send("PATCH", "/api/v1/configuration", Api.json(jwt.formatted(secret)))
+        .is(200);
+    stop("n1");
+
+    assertThatThrownBy(() -> open("n1", data("n1"), members("n1")))
+        .hasMessageContaining("authentication.jwt");
+
+    nodes.put(
+        "n1",
+        open("n1", data("n1"), members("n1"), "authentication.jwt.hmac-secret-file=" + secret));
+    Objects.requireNonNull(nodes.get("n1"))
+        .clients()
+        .open(MQTT_5)
+        .sendConnect("x", how -> how.username("x").password("wrong"))
+        .expectRefused(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
   }
 
   @Test
