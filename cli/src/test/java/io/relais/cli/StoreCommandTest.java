@@ -49,6 +49,15 @@ class StoreCommandTest {
   }
 
   @Test
+  void an_export_that_was_saved_on_windows_is_imported() throws IOException {
+    Files.writeString(file, "\uFEFF" + String.join("\r\n", LINES));
+
+    Ran imported = store("import", "-i", file.toString());
+
+    assertThat(imported.out()).as(imported.err()).contains("1 sessions, 3 queued");
+  }
+
+  @Test
   void what_is_imported_comes_out_again_line_for_line() throws IOException {
     Ran imported = store("import", "-i", file.toString());
     Path out = folder.resolve("out");

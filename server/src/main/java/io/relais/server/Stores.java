@@ -88,6 +88,7 @@ final class Stores {
           "Migrating the data directory {} from format 1. Afterwards, the version that wrote it cannot open it",
           directory.path().toAbsolutePath().normalize());
       directory.migrate();
+      LOG.info("The migration is finished");
     }
     long cacheBytes = configuration.limits().storeCacheBytes();
     ClusterConfiguration cluster = configuration.cluster();

@@ -143,7 +143,8 @@ public final class StoreFiles {
         for (String line; (line = bounded.readLine()) != null; ) {
           number++;
           if (!line.isBlank()) {
-            to.put(ItemLine.read(line));
+            // Some editors begin a file with a byte order mark.
+            to.put(ItemLine.read(number == 1 ? line.replaceFirst("^\uFEFF", "") : line));
           }
         }
       } catch (InvalidItem e) {
@@ -151,7 +152,9 @@ public final class StoreFiles {
       } catch (LineLimit.Exceeded e) {
         throw nothing(name + " line " + (number + 1), String.valueOf(e.getMessage()));
       } catch (CharacterCodingException e) {
-        throw nothing(number == 0 ? name : name + " after line " + number, "it is not UTF-8");
+        throw nothing(
+            number == 0 ? name : name + " after line " + number,
+            "it is not UTF-8 (for a backup, use 'relais store restore')");
       }
       try {
         return contents(to.finish());
