@@ -35,7 +35,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    if (!(message instanceof HAProxyMessage header)) {
+    if (!(message instanceof HAProxyMessage header) || !ctx.channel().isOpen()) {
       ReferenceCountUtil.release(message); // what follows a header that was refused
       return;
     }
