@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.relais.api.ApiClient;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Clients;
+import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import java.net.URI;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
@@ -321,16 +323,15 @@ class OneApiTest {
   }
 
   private static MqttSocket connect(Clients clients, String id) {
-    MqttSocket client = clients.open(MQTT_5);
-    client.connect(id);
-    return client;
+    return connect(clients, id, how -> how);
+  }
+
+  private static MqttSocket connect(Clients clients, String id, UnaryOperator<Connecting> how) {
+    return ProcessCluster.connect(() -> clients.open(MQTT_5).patience(PATIENCE), id, how);
   }
 
   private static MqttSocket persistent(Clients clients, String id, String filter) {
-    MqttSocket client = clients.open(MQTT_5);
-    client.connect(id, how -> how.sessionExpiry(3_600));
-    client.subscribe(filter, 1);
-    return client;
+    return connect(clients, id, how -> how.sessionExpiry(3_600)).subscribe(filter, 1);
   }
 
   private static String recording(String trace) {

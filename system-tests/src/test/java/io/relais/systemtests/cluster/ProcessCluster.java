@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -144,12 +145,18 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
 
   /// An MQTT 5 client. It tries again while the nodes elect a leader.
   public MqttSocket connect(String name, String clientId, UnaryOperator<Connecting> how) {
+    return connect(() -> open(name, MQTT_5), clientId, how);
+  }
+
+  /// The same for any cluster. On a busy machine, its nodes can lose their leader at any time.
+  static MqttSocket connect(
+      Supplier<MqttSocket> open, String clientId, UnaryOperator<Connecting> how) {
     return await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .atMost(PATIENCE)
         .until(
-            () -> open(name, MQTT_5).sendConnect(clientId, how),
+            () -> open.get().sendConnect(clientId, how),
             client -> {
               ReasonCode reason = client.expect(Packet.Connack.class).reason();
               assertThat(reason).isIn(ReasonCode.SUCCESS, ReasonCode.SERVER_UNAVAILABLE);
