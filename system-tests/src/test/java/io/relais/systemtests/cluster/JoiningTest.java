@@ -168,10 +168,11 @@ class JoiningTest {
       throws IOException {
     Path secret = Files.writeString(files.resolve("secret"), "s".repeat(32));
     String jwt =
-        "{'changes': {'authentication.jwt.hmac-secret-file': '%s', 'authentication.jwt.issuer': 'me'}}";
+        "{'changes': {'authentication.jwt.hmac-secret-file': '%s', 'authentication.jwt.issuer': 'me'}}"
+            .formatted(secret);
     nodes.put("n1", open("n1", data("n1")));
     Api.ready(Objects.requireNonNull(nodes.get("n1")))
-        .send("PATCH", "/api/v1/configuration", Api.json(jwt.formatted(secret)))
+        .send("PATCH", "/api/v1/configuration", Api.json(jwt))
         .is(200);
     stop("n1");
 
