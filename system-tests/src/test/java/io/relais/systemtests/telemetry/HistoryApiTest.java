@@ -246,13 +246,14 @@ class HistoryApiTest {
   @Test
   void a_new_alarm_knows_the_history_but_not_the_series_of_an_earlier_filter() {
     MqttSocket client = client();
-    for (String filter : List.of("fridge/+", "fridge/{id}")) {
+    List<String> filters = List.of("fridge/+", "fridge/{id}");
+    for (String filter : filters) {
       api.put("/api/v1/rules/fridge", Api.json("{'filter': '" + filter + "'}")).is(204);
-      int before = get("history/series").get("items").size();
+      int series = filters.indexOf(filter) + 1;
       soon(
           () -> {
             client.publish("fridge/1", "9", 1);
-            assertThat(get("history/series").get("items")).hasSize(before + 1);
+            assertThat(get("history/series").get("items")).hasSize(series);
           });
     }
 
