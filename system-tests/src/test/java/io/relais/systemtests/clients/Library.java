@@ -5,7 +5,9 @@ import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 
 import io.relais.protocol.ProtocolVersion;
+import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The clients that Relais is tested with, and what each of them can.
 enum Library {
@@ -42,11 +44,28 @@ enum Library {
   RealClient open(Opening how) {
     return switch (this) {
       case MOSQUITTO -> new MosquittoClient(how);
-      case PAHO_JAVA_3 -> new PahoClient3(how);
-      case PAHO_JAVA_5 -> new PahoClient5(how);
+      case PAHO_JAVA_3 -> patiently(() -> new PahoClient3(how));
+      case PAHO_JAVA_5 -> patiently(() -> new PahoClient5(how));
       case HIVEMQ -> HiveMqClients.open(how);
       case MQTT_JS -> new ScriptedClient(ScriptProcess.node(), how);
       case PAHO_PYTHON -> new ScriptedClient(ScriptProcess.python(), how);
     };
+  }
+
+  /// Paho for Java gives the upgrade to a WebSocket one second, which no option changes. A busy
+  /// machine can need more.
+  private static RealClient patiently(Supplier<RealClient> connect) {
+    for (int attemptsLeft = 10; ; attemptsLeft--) {
+      try {
+        return connect.get();
+      } catch (AssertionError e) {
+        Throwable cause = e.getCause();
+        if (attemptsLeft == 1
+            || cause == null
+            || !(cause.getCause() instanceof SocketTimeoutException)) {
+          throw e;
+        }
+      }
+    }
   }
 }
