@@ -15,22 +15,38 @@
   </licenses>
 
   <modules>
-    <module>protocol</module>
-    <module>storage</module>
-    <module>cluster</module>
-    <module>broker</module>
-    <module>telemetry</module>
-    <module>connectors</module>
-    <module>api</module>
-    <module>dashboard</module>
-    <module>admin</module>
-    <module>server</module>
-    <module>manager</module>
-    <module>cli</module>
-    <module>testkit</module>
-    <module>lab</module>
-    <module>system-tests</module>
-    <module>benchmarks</module>
+    <module>core/protocol</module>
+    <module>core/formats</module>
+    <module>core/spi</module>
+    <module>core/storage</module>
+    <module>core/cluster</module>
+    <module>core/broker</module>
+    <module>core/telemetry</module>
+    <module>core/connectors</module>
+    <module>core/node</module>
+    <module>core/embedded</module>
+    <module>plugins/rocksdb</module>
+    <module>plugins/raft</module>
+    <module>plugins/history</module>
+    <module>plugins/http</module>
+    <module>plugins/sql</module>
+    <module>plugins/bridge</module>
+    <module>plugins/kafka</module>
+    <module>plugins/rabbitmq</module>
+    <module>plugins/redis</module>
+    <module>plugins/ldap</module>
+    <module>admin/api</module>
+    <module>admin/dashboard</module>
+    <module>admin/server</module>
+    <module>dist/server</module>
+    <module>dist/spring-boot-starter</module>
+    <module>tools/manager</module>
+    <module>tools/cli</module>
+    <module>testing/junit</module>
+    <module>testing/testkit</module>
+    <module>testing/lab</module>
+    <module>testing/system-tests</module>
+    <module>testing/benchmarks</module>
   </modules>
 
   <properties>
@@ -40,6 +56,9 @@
     <!-- The optimizing compiler would cost more than it saves. -->
     <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compiler>
     <build.folder>target</build.folder>
+    <!-- Modules with a published API turn these around. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <placeholder.phase>package</placeholder.phase>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <netty.version>4.2.18.Final</netty.version>
@@ -65,6 +84,8 @@
     <scram.version>3.2</scram.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <paho.version>1.2.5</paho.version>
+    <!-- The oldest one that the starter supports. -->
+    <spring-boot.version>3.5.16</spring-boot.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -126,6 +147,11 @@
       <dependency>
         <groupId>io.relais</groupId>
         <artifactId>relais-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-formats</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -236,6 +262,71 @@
       <dependency>
         <groupId>io.relais</groupId>
         <artifactId>relais-lab</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-spi</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-history</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-bridge</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-kafka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-rabbitmq</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-ldap</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -386,6 +477,13 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.0</version>
+          <configuration>
+            <archive>
+              <manifest>
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -485,7 +583,8 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs>
-                <arg>-Xlint:all,-processing,-serial,-classfile,-this-escape</arg>
+                <!-- Without "path", because a module may have no classes: the system tests, or the dashboard with -Dweb.skip. -->
+                <arg>-Xlint:all,-path,-processing,-serial,-classfile,-this-escape</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
@@ -519,6 +618,57 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+          </plugin>
+          <!-- Maven Central wants sources and Javadoc beside each jar. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>all,-missing</doclint>
+              <quiet>true</quiet>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOptions>
+                <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              </additionalJOptions>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc-placeholder</id>
+                <phase>${placeholder.phase}</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <classesDirectory>${project.basedir}/../../dist/javadoc</classesDirectory>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -1,0 +1,220 @@
+import { useState } from "preact/hooks";
+import { call } from "../../api/call";
+import type { PluginExtension, PluginKey } from "../../api/types";
+import { useAction, useAsked } from "../../api/use";
+import { t } from "../../text";
+import { CheckField, Dialog, FormActions, Loading, Notice, Problem, SelectField, TextField, toast } from "../../ui";
+import { Snippet } from "../snippet";
+import { allKeys, allSinks } from "./shared";
+
+const RELOAD = "relais ctl config reload";
+const START = "relais start -c relais.yaml";
+
+export type SavedSink = { name: string; keys: Record<string, string> };
+
+/** What the API has set of a sink. */
+export async function savedSink(name: string): Promise<SavedSink> {
+  const prefix = `telemetry.sinks.${name}.`;
+  const keys = (await allKeys()).flatMap(({ key, origin, value }) =>
+    key.startsWith(prefix) && origin === "api" && value ? [[key.slice(prefix.length), value] as const] : [],
+  );
+  return { name, keys: Object.fromEntries(keys) };
+}
+
+type Editing = { saved?: SavedSink; onSaved(name: string): void; onClose(): void };
+
+/** The types of sinks that the plugins offer. In a cluster, each node lists its own. */
+async function sinkTypes(signal: AbortSignal): Promise<PluginExtension[]> {
+  const plugins = await call("GET /plugins", { signal });
+  const sinks = plugins.items.flatMap((plugin) => plugin.extensions).filter((one) => one.kind === "sink");
+  return [...new Map(sinks.map((one) => [one.name, one])).values()];
+}
+
+/** Adds or edits a sink. Its fields are the keys that its plugin declares. */
+export function SinkDialog(editing: Editing) {
+  const words = t().telemetry;
+  const types = useAsked(sinkTypes, []);
+  return (
+    <Dialog title={editing.saved ? words.editSink : words.addSink} onClose={editing.onClose}>
+      {types.failure ? (
+        <Problem of={types.failure} />
+      ) : !types.data ? (
+        <Loading />
+      ) : types.data.length === 0 ? (
+        <Notice>{words.noSinkTypes}</Notice>
+      ) : (
+        <SinkForm {...editing} types={types.data} />
+      )}
+    </Dialog>
+  );
+}
+
+/** The API takes no secrets, so a sink that needs one is shown as lines for the file. */
+function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginExtension[] }) {
+  const words = t().telemetry;
+  const [name, setName] = useState(saved?.name ?? "");
+  const [taken, setTaken] = useState<string | null>(null);
+  const [chosen, setChosen] = useState(saved?.keys.type);
+  const [values, setValues] = useState<Record<string, string>>(saved?.keys ?? {});
+  const [hasSecret, setHasSecret] = useState(false);
+  const [wantedSecret, setWantedSecret] = useState("");
+  const [checked, setChecked] = useState<string | null>(null);
+  const type = types.find((one) => one.name === chosen) ?? types[0]!;
+  const secrets = type.keys.filter((one) => one.secret);
+  const secret = hasSecret ? (secrets.find((one) => one.key === wantedSecret) ?? secrets[0]) : undefined;
+  const fields = type.keys.filter((one) => !one.secret && !one.type.includes("section") && one.key !== "insecure");
+  const first = fields.filter((one) => one.required || one.example || (secret?.key === "password" && one.key === "username"));
+  const more = fields.filter((one) => !first.includes(one) && one.setBy !== "file");
+  const given = type.keys.filter((one) => values[one.key]);
+  const isForFile = !!secret || type.keys.some((one) => one.setBy === "file" && (one.required || given.includes(one)));
+  const entries = (keys: PluginKey[]) => ({ type: type.name, ...Object.fromEntries(keys.map(({ key }) => [key, values[key]])) });
+  const inFile = [...new Set([...secrets.filter((one) => one.required), ...(secret ? [secret] : [])])];
+  const lines = yaml(name, { ...entries(given), ...Object.fromEntries(inFile.map((one) => placeFor(one, type, name))) });
+  const change = (key: string) => (text: string) => setValues((before) => ({ ...before, [key]: text }));
+  const saving = useAction(async () => {
+    if (!saved && (await allSinks()).some((one) => one.name === name)) {
+      setTaken(name);
+      return;
+    }
+    // The API could not check a sink that lacks a required key of the file.
+    if (!type.keys.some((one) => one.setBy === "file" && one.required)) {
+      const body = { changes: { [`telemetry.sinks.${name}`]: entries(given.filter((one) => one.setBy !== "file")) } };
+      await call("PATCH /configuration", { query: { dryRun: isForFile }, body });
+    }
+    if (isForFile) {
+      setChecked(lines);
+      return;
+    }
+    toast(words.sinkSaved(name));
+    onSaved(name);
+    onClose();
+  });
+  const field = (one: PluginKey) => <KeyField key={one.key} of={one} value={values[one.key]} onChange={change(one.key)} />;
+  return (
+    <form
+      class="form"
+      onSubmit={(event) => {
+        event.preventDefault();
+        void saving.run();
+      }}
+    >
+      <div class="grid-2">
+        <TextField
+          label={t().common.name}
+          placeholder="plant-db-1"
+          error={taken === name ? words.nameTaken : undefined}
+          value={name}
+          onInput={setName}
+          disabled={!!saved}
+          required
+          mono
+        />
+        <SelectField
+          label={words.type}
+          value={type.name}
+          options={types.map((one) => [one.name, one.title])}
+          onChange={setChosen}
+        />
+      </div>
+      {first.map(field)}
+      {more.length > 0 && (
+        <details class="sink-more">
+          <summary>{words.moreKeys}</summary>
+          <div class="form">{more.map(field)}</div>
+        </details>
+      )}
+      <div class="stack-s">
+        {type.keys.some((one) => one.key === "insecure") && (
+          <CheckField
+            label={words.insecure}
+            checked={values.insecure === "true"}
+            onChange={(isOn) => change("insecure")(isOn ? "true" : "")}
+          />
+        )}
+        {secrets.length > 0 && <CheckField label={words.hasSecret} checked={hasSecret} onChange={setHasSecret} />}
+      </div>
+      {secret && secrets.length > 1 && (
+        <SelectField
+          label={words.whichSecret}
+          value={secret.key}
+          options={secrets.map((one) => [one.key, one.key])}
+          onChange={setWantedSecret}
+        />
+      )}
+      {isForFile && checked === lines ? (
+        <>
+          <Notice>{inFile.length > 0 ? words.secretText : words.fileOnlyText}</Notice>
+          <Snippet label="YAML" text={lines} />
+          <p class="quiet">{t().connectors.once}</p>
+          <p>{words.thenReload}</p>
+          <Snippet label={words.thenReload} text={RELOAD} />
+          <p>{words.withoutFile}</p>
+          <Snippet label={words.withoutFile} text={START} />
+        </>
+      ) : (
+        <>
+          {saving.failure && <Problem of={saving.failure} />}
+          <FormActions
+            onCancel={onClose}
+            verb={isForFile ? words.showLines : saved ? t().common.save : t().common.add}
+            busy={saving.busy}
+          />
+        </>
+      )}
+    </form>
+  );
+}
+
+/** Keys that the dashboard has no words for are shown as the plugin describes them. */
+function KeyField({ of, value, onChange }: { of: PluginKey; value: string | undefined; onChange(text: string): void }) {
+  const words = t().telemetry;
+  const labels: Record<string, string> = {
+    ...words.sinkKeys,
+    url: t().system.url,
+    username: t().common.username,
+    format: words.format,
+  };
+  const hints: Record<string, string> = words.sinkHints;
+  const formats: Record<string, string> = words.formats;
+  const label = labels[of.key] ?? of.key;
+  const hint = hints[of.key] ?? of.meaning.replaceAll("`", "");
+  const choices = of.type === "true or false" ? ["true", "false"] : of.choices;
+  if (choices.length > 0) {
+    const options = of.defaultValue ? choices : ["", ...choices];
+    return (
+      <SelectField
+        label={label}
+        hint={of.key === "format" ? undefined : hint}
+        value={value ?? of.defaultValue ?? ""}
+        options={options.map((one) => [one, (of.key === "format" && formats[one]) || one])}
+        onChange={onChange}
+      />
+    );
+  }
+  return (
+    <TextField
+      label={label}
+      placeholder={of.defaultValue ?? of.example ?? ""}
+      hint={hint}
+      value={value ?? ""}
+      onInput={onChange}
+      required={of.required}
+      mono
+    />
+  );
+}
+
+/** A secret goes into a file of its own, if the type has a key for that. */
+function placeFor(secret: PluginKey, type: PluginExtension, sink: string): [string, string] {
+  const file = `${secret.key}-file`;
+  return type.keys.some((one) => one.key === file) ? [file, `/etc/relais/${sink}-${secret.key}`] : [secret.key, "..."];
+}
+
+function yaml(name: string, sink: object): string {
+  return [
+    "telemetry:",
+    "  sinks:",
+    `    ${name}:`,
+    ...Object.entries(sink).map(([key, value]) => `      ${key}: ${JSON.stringify(value)}`),
+  ].join("\n");
+}

@@ -1,0 +1,158 @@
+import type { messages as English } from "../en/messages";
+
+export const messages: typeof English = {
+  payloadAs: "Mostrar el contenido como",
+  payloadViews: { text: "Texto", json: "JSON", hex: "Hex", base64: "Base64" },
+  copyPayload: "Copiar el contenido",
+  noPayload: "El contenido está vacío.",
+  payloadCut: "Solo se muestra el principio. La copia contiene todo.",
+  binary: "binario",
+  searchFilter: "Filtro de topic, como plant/#",
+  showAll: "Mostrar todos",
+  who: "¿Quién lo recibiría?",
+  tree: "Ver en el árbol de topics",
+
+  retainedAbout:
+    "El último mensaje publicado en cada topic con el indicador retain. Los nuevos suscriptores lo reciben al instante.",
+  retainedTitle: "Mensaje retenido",
+  stored: "Guardado",
+  noRetained: "No hay mensajes retenidos",
+  noRetainedText: "Publique con el indicador retain para que el mensaje espere aquí a futuros suscriptores:",
+  noRetainedLike: "Ningún topic que coincida con este filtro tiene un mensaje retenido.",
+  removeRetained: "Eliminar el mensaje retenido",
+  removeRetainedTitle: "¿Eliminar este mensaje retenido?",
+  removeRetainedText: (topic, size) =>
+    `Se elimina el mensaje de ${topic} (${size}). Los nuevos suscriptores no lo recibirán. Los suscriptores actuales reciben un mensaje vacío.`,
+  removedRetained: "El mensaje retenido se eliminó",
+  removeAllRetained: "Eliminar todos…",
+  removeAllRetainedTitle: "¿Eliminar todos estos mensajes retenidos?",
+  removeAllRetainedText: (filter, count, more) =>
+    `Esto elimina ${more ? "más de " : ""}${count} ${count === "1" ? "mensaje retenido que coincide" : "mensajes retenidos que coinciden"} con ${filter}, y los que lleguen entretanto. Los suscriptores actuales reciben un mensaje vacío por cada uno.`,
+  removedAllRetained: "Los mensajes retenidos se eliminaron",
+
+  delayedAbout: "Los mensajes publicados en $delayed/SEGUNDOS/TOPIC esperan aquí hasta su hora de envío.",
+  delayedTitle: "Mensaje aplazado",
+  due: "Envío",
+  dueAt: "Envío previsto",
+  noDelayed: "No hay mensajes aplazados",
+  noDelayedText: "Este comando publica en plant/valve dentro de dos minutos:",
+  cancelDelayed: "Anular el mensaje",
+  cancelDelayedTitle: "¿Anular este mensaje?",
+  cancelDelayedText: (topic, size) => `Se elimina el mensaje para ${topic} (${size}). No se publicará.`,
+  canceledDelayed: "El mensaje se anuló",
+
+  slowAbout: "Suscriptores que tardaron en confirmar en los últimos minutos, o cuya cola creció.",
+  slowViews: { latency: "Por latencia", growth: "Por crecimiento" },
+  latency: "Latencia",
+  times: "Mensajes tardíos",
+  timesAbout: "Cuántas veces un mensaje tardó más que el umbral",
+  queued: "En espera",
+  inFlight: "En curso",
+  growth: "Crecimiento",
+  growthAbout: "Cuántos mensajes más esperan que al inicio del periodo",
+  growthEach: "Por segundo",
+  last: "Última vez",
+  noSlow: "No hay suscriptores lentos",
+  noSlowText:
+    "Todos los suscriptores confirman dentro del umbral (metrics.slow-subscribers.threshold) y ninguna cola crece.",
+  forget: "Borrar",
+  forgetTitle: "¿Borrar esta lista?",
+  forgetText: (count, shown) =>
+    count === 1
+      ? "Se eliminan las mediciones de 1 suscriptor. Si sigue siendo lento, vuelve a aparecer."
+      : `Se eliminan las mediciones de ${shown} suscriptores. Los que sigan siendo lentos vuelven a aparecer.`,
+  forgotten: "La lista se ha borrado",
+
+  dropsAbout: (total) => `Mensajes descartados desde el arranque: ${total}`,
+  reasons: "Motivos",
+  count: "Mensajes",
+  recorded: "Registrados",
+  allReasons: "Todos los motivos",
+  otherReasons: (count) =>
+    count === 1 ? "Mostrar 1 motivo que no se ha dado" : `Mostrar ${count} motivos que no se han dado`,
+  fewerReasons: "Ocultar los motivos que no se han dado",
+  reason: {
+    "queue-full": [
+      "Cola llena",
+      "La cola de un cliente desconectado o lento estaba llena. Relais descartó el mensaje más antiguo o rechazó el nuevo (limits.queue-messages, limits.queue-bytes, limits.queue-full).",
+    ],
+    "store-full": [
+      "Almacén lleno",
+      "El almacén ha alcanzado su límite: limits.store-bytes, o el límite de mensajes retenidos o aplazados.",
+    ],
+    "queue-deleted": ["Cola eliminada", "Un operador eliminó una cola en la que esperaban estos mensajes."],
+    "replay-behind": [
+      "Relectura demasiado lenta",
+      "Un flujo eliminó estos mensajes antes de que una relectura los alcanzara. Aumente su retención o limits.stream-bytes.",
+    ],
+    "not-recorded": [
+      "No registrado",
+      "Llegaron mensajes QoS 0 demasiado rápido para que una regla de datos los registrara. Los suscriptores sí los recibieron. Use QoS 1 si cada punto importa.",
+    ],
+    "disk-full": [
+      "Disco lleno",
+      "El disco está casi lleno (limits.disk-reserve-bytes). Relais no guarda más mensajes hasta que haya espacio.",
+    ],
+    expired: [
+      "Caducado",
+      "El mensaje caducó antes de que el suscriptor lo recibiera. El plazo lo fijó quien lo publicó.",
+    ],
+    "too-large": ["Demasiado grande", "El mensaje es mayor de lo que acepta el cliente (su Maximum Packet Size)."],
+    "slow-consumer": [
+      "Consumidor lento",
+      "Los mensajes QoS 0 llegaron más rápido de lo que el cliente los leía. Relais descartó el más antiguo de los que esperaban en memoria.",
+    ],
+    "not-authorized": ["No autorizado", "Una regla no permite que el suscriptor reciba este mensaje."],
+    "no-member": ["Sin miembros", "En el grupo compartido no quedaba ningún miembro que pudiera recibir el mensaje."],
+    "node-behind": ["Nodo atrasado", "Otro nodo del clúster no estaba disponible, o era demasiado lento para recibir el mensaje."],
+    "session-ended": [
+      "Sesión terminada",
+      "La sesión del suscriptor terminó, o el cliente se reconectó, mientras el mensaje estaba en camino.",
+    ],
+    events: [
+      "Eventos",
+      "Los eventos de clientes ($events/…) ocurrieron más rápido de lo que Relais podía publicarlos.",
+    ],
+  },
+  records: "Registros",
+  recordsAbout:
+    "Una muestra: hasta 10 por segundo de cada motivo. El nodo conserva los últimos 256. Los recuentos de arriba incluyen todos los mensajes.",
+  receiver: "No entregado a",
+  publisher: "Publicado por",
+  broker: "el broker",
+  nobody: "ningún cliente concreto",
+  searchClient: "El destinatario o el emisor es…",
+  refusedToo: (total) => `Mensajes rechazados desde el arranque: ${total}. Los que deniegan las reglas de acceso no se cuentan aquí.`,
+  noDrops: "No se ha descartado ningún mensaje",
+  noDropsText: "Aún puede haber mensajes en las colas de los clientes.",
+  noRecordsLike: "Ningún registro coincide",
+  noRecordsLikeText:
+    "Los registros son solo una muestra y el nodo los olvida cuando se detiene. Los recuentos de arriba están completos.",
+
+  metricsAbout:
+    "El número de mensajes en los topics que coinciden con un filtro. Tras un reinicio, los filtros siguen ahí, pero los recuentos vuelven a empezar en 0.",
+  messagesIn: "Recibidos",
+  messagesOut: "Enviados",
+  messagesDropped: "Descartados",
+  inEach: "Recibidos/s",
+  outEach: "Enviados/s",
+  bytesIn: "Bytes recibidos",
+  bytesOut: "Bytes enviados",
+  bytesEach: (rate) => `${rate}/s`,
+  total: "Total",
+  each: "Por segundo",
+  addFilter: "Añadir un filtro",
+  addFilterAbout: "Un topic, o un filtro con + y #. Puede añadir hasta 512.",
+  addedFilter: "Relais cuenta ahora los mensajes de este filtro",
+  since: "Contado desde",
+  by: "Por",
+  noMetrics: "Todavía no hay filtros que contar",
+  noMetricsText: "Añada un topic o un filtro para ver cuántos mensajes entran y salen.",
+  removeFilter: "Dejar de contar",
+  removeFilterTitle: "¿Dejar de contar este filtro?",
+  removeFilterText: (filter, messagesIn, messagesOut) =>
+    `Se eliminan los recuentos de ${filter}: recibidos ${messagesIn}, enviados ${messagesOut}. Los mensajes no se ven afectados.`,
+  removedFilter: "Relais ya no cuenta este filtro",
+  noListener:
+    "Este nodo no tiene ningún puerto TCP sin cifrar. La página de puertos de escucha indica dónde se pueden conectar los clientes.",
+};

@@ -1,0 +1,155 @@
+import type { messages as English } from "../en/messages";
+
+export const messages: typeof English = {
+  payloadAs: "Afficher le contenu en",
+  payloadViews: { text: "Texte", json: "JSON", hex: "Hexa", base64: "Base64" },
+  copyPayload: "Copier le contenu",
+  noPayload: "Le contenu est vide.",
+  payloadCut: "Seul le début est affiché. La copie contient tout.",
+  binary: "binaire",
+  searchFilter: "Filtre de topic, comme plant/#",
+  showAll: "Tout afficher",
+  who: "Qui le recevrait ?",
+  tree: "Voir dans l’arbre des topics",
+
+  retainedAbout:
+    "Le dernier message publié sur chaque topic avec l’indicateur retain. Les nouveaux abonnés le reçoivent aussitôt.",
+  retainedTitle: "Message retenu",
+  stored: "Enregistré",
+  noRetained: "Il n’y a aucun message retenu",
+  noRetainedText: "Publiez avec l’indicateur retain pour que le message attende ici les futurs abonnés :",
+  noRetainedLike: "Aucun topic correspondant à ce filtre n’a de message retenu.",
+  removeRetained: "Supprimer le message retenu",
+  removeRetainedTitle: "Supprimer ce message retenu ?",
+  removeRetainedText: (topic, size) =>
+    `Cela supprime le message de ${topic} (${size}). Les nouveaux abonnés ne le recevront pas. Les abonnés actuels reçoivent un message vide.`,
+  removedRetained: "Le message retenu a été supprimé",
+  removeAllRetained: "Tout supprimer…",
+  removeAllRetainedTitle: "Supprimer tous ces messages retenus ?",
+  removeAllRetainedText: (filter, count, more) =>
+    `Cela supprime ${more ? "plus de " : ""}${count} ${count === "1" ? "message retenu qui correspond" : "messages retenus qui correspondent"} à ${filter}, ainsi que ceux qui arrivent entre-temps. Les abonnés actuels reçoivent un message vide pour chacun.`,
+  removedAllRetained: "Les messages retenus ont été supprimés",
+
+  delayedAbout: "Les messages publiés sur $delayed/SECONDES/TOPIC attendent ici leur échéance.",
+  delayedTitle: "Message différé",
+  due: "Échéance",
+  dueAt: "Publication prévue",
+  noDelayed: "Il n’y a aucun message différé",
+  noDelayedText: "Cette commande publie sur plant/valve dans deux minutes :",
+  cancelDelayed: "Annuler le message",
+  cancelDelayedTitle: "Annuler ce message ?",
+  cancelDelayedText: (topic, size) => `Cela supprime le message pour ${topic} (${size}). Il ne sera pas publié.`,
+  canceledDelayed: "Le message a été annulé",
+
+  slowAbout: "Les abonnés qui ont tardé à acquitter ces dernières minutes, ou dont la file d’attente a grandi.",
+  slowViews: { latency: "Par latence", growth: "Par croissance" },
+  latency: "Latence",
+  times: "Messages en retard",
+  timesAbout: "Combien de fois un message a dépassé le seuil",
+  queued: "En attente",
+  inFlight: "En cours d’envoi",
+  growth: "Croissance",
+  growthAbout: "Combien de messages attendent en plus depuis le début de la période",
+  growthEach: "Par seconde",
+  last: "Dernière fois",
+  noSlow: "Il n’y a pas d’abonné lent",
+  noSlowText:
+    "Tous les abonnés acquittent dans le délai (metrics.slow-subscribers.threshold), et aucune file d’attente ne grandit.",
+  forget: "Effacer",
+  forgetTitle: "Effacer cette liste ?",
+  forgetText: (count, shown) =>
+    count === 1
+      ? "Cela supprime les mesures d’un abonné. S’il est encore lent, il réapparaît."
+      : `Cela supprime les mesures de ${shown} abonnés. Ceux qui sont encore lents réapparaissent.`,
+  forgotten: "La liste a été effacée",
+
+  dropsAbout: (total) => `Messages perdus depuis le démarrage : ${total}`,
+  reasons: "Motifs",
+  count: "Messages",
+  recorded: "Relevés",
+  allReasons: "Tous les motifs",
+  otherReasons: (count) =>
+    count === 1 ? "Afficher 1 motif qui ne s’est pas produit" : `Afficher ${count} motifs qui ne se sont pas produits`,
+  fewerReasons: "Masquer les motifs qui ne se sont pas produits",
+  reason: {
+    "queue-full": [
+      "File pleine",
+      "La file d’un client hors ligne ou lent était pleine. Relais a supprimé le message le plus ancien, ou refusé le nouveau (limits.queue-messages, limits.queue-bytes, limits.queue-full).",
+    ],
+    "store-full": [
+      "Stockage plein",
+      "Le stockage a atteint sa limite : limits.store-bytes, ou la limite des messages retenus ou différés.",
+    ],
+    "queue-deleted": ["File supprimée", "Un opérateur a supprimé une file dans laquelle ces messages attendaient."],
+    "replay-behind": [
+      "Relecture trop lente",
+      "Un flux a supprimé ces messages avant qu’une relecture les atteigne. Augmentez sa rétention ou limits.stream-bytes.",
+    ],
+    "not-recorded": [
+      "Non enregistré",
+      "Des messages QoS 0 sont arrivés trop vite pour être enregistrés par une règle de données. Les abonnés les ont tout de même reçus. Utilisez QoS 1 si chaque point compte.",
+    ],
+    "disk-full": [
+      "Disque plein",
+      "Le disque est presque plein (limits.disk-reserve-bytes). Relais ne stocke plus de messages tant qu’il n’y a pas de place.",
+    ],
+    expired: ["Expiré", "Le message a expiré avant que l’abonné ne le reçoive. C’est l’émetteur qui a fixé ce délai."],
+    "too-large": ["Trop grand", "Le message est plus grand que ce que le client accepte (son Maximum Packet Size)."],
+    "slow-consumer": [
+      "Consommateur lent",
+      "Les messages QoS 0 sont arrivés plus vite que le client ne les lisait. Relais a supprimé le plus ancien de ceux qui attendaient en mémoire.",
+    ],
+    "not-authorized": ["Non autorisé", "Une règle interdit à l’abonné de recevoir ce message."],
+    "no-member": ["Aucun membre", "Le groupe partagé n’avait plus de membre capable de recevoir le message."],
+    "node-behind": ["Nœud en retard", "Un autre nœud du cluster n’était pas joignable, ou trop lent pour prendre le message."],
+    "session-ended": [
+      "Session terminée",
+      "La session de l’abonné s’est terminée, ou le client s’est reconnecté, pendant que le message était en route.",
+    ],
+    events: [
+      "Événements",
+      "Les événements des clients ($events/…) se sont produits plus vite que Relais ne pouvait les publier.",
+    ],
+  },
+  records: "Relevés",
+  recordsAbout:
+    "Un échantillon : jusqu’à 10 par seconde pour chaque motif. Le nœud garde les 256 derniers. Les totaux ci-dessus comptent tous les messages.",
+  receiver: "Non remis à",
+  publisher: "Publié par",
+  broker: "le broker",
+  nobody: "aucun client précis",
+  searchClient: "Le destinataire ou l’émetteur est…",
+  refusedToo: (total) => `Messages refusés depuis le démarrage : ${total}. Ceux que les règles d’accès interdisent ne sont pas comptés ici.`,
+  noDrops: "Aucun message n’a été perdu",
+  noDropsText: "Des messages peuvent encore attendre dans les files des clients.",
+  noRecordsLike: "Aucun relevé trouvé",
+  noRecordsLikeText:
+    "Les relevés ne sont qu’un échantillon, et le nœud les oublie à son arrêt. Les totaux ci-dessus sont complets.",
+
+  metricsAbout:
+    "Le nombre de messages sur les topics qui correspondent à un filtre. Après un redémarrage, les filtres sont toujours là, mais les compteurs repartent de 0.",
+  messagesIn: "Reçus",
+  messagesOut: "Envoyés",
+  messagesDropped: "Perdus",
+  inEach: "Reçus/s",
+  outEach: "Envoyés/s",
+  bytesIn: "Octets reçus",
+  bytesOut: "Octets envoyés",
+  bytesEach: (rate) => `${rate}/s`,
+  total: "Total",
+  each: "Par seconde",
+  addFilter: "Ajouter un filtre",
+  addFilterAbout: "Un topic, ou un filtre avec + et #. Vous pouvez en ajouter jusqu’à 512.",
+  addedFilter: "Relais compte désormais les messages de ce filtre",
+  since: "Compté depuis",
+  by: "Par",
+  noMetrics: "Aucun filtre à compter pour l’instant",
+  noMetricsText: "Ajoutez un topic ou un filtre pour voir combien de messages entrent et sortent.",
+  removeFilter: "Ne plus compter",
+  removeFilterTitle: "Ne plus compter ce filtre ?",
+  removeFilterText: (filter, messagesIn, messagesOut) =>
+    `Cela supprime les compteurs de ${filter} : ${messagesIn} en entrée, ${messagesOut} en sortie. Les messages ne sont pas touchés.`,
+  removedFilter: "Relais ne compte plus ce filtre",
+  noListener:
+    "Ce nœud n’a pas de port d’écoute TCP non chiffré. La page des ports d’écoute indique où les clients peuvent se connecter.",
+};

@@ -1,0 +1,305 @@
+package io.relais.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.Headers;
+import io.relais.admin.http.Exchange;
+import io.relais.admin.http.WebServer;
+import io.relais.admin.rest.ApiRouter;
+import io.relais.broker.control.ApiException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the dashboard. The build puts its files into the class path, with a compressed version of
+/// each. All pages of the dashboard have the same HTML file.
+///
+/// Browsers may only use what the dashboard needs: files from this origin, the API, and WebSocket
+/// connections to this host, because MQTT listeners have other ports.
+///
+/// Owner: each request has a virtual thread. Limits: a file is loaded when somebody first asks for
+/// it, because loading all of them would make the start a fifth of a second slower. Together they
+/// have one and a half megabytes.
+final class Dashboard implements WebServer.Handler {
+  /// The folder in the class path. Its file `files.txt` lists all others.
+  private static final String FOLDER = "io/relais/dashboard/web/";
+
+  private static final String LIST = "files.txt";
+  private static final String PAGE = "index.html";
+  private static final String ZIPPED = ".gz";
+  private static final int TAG_BYTES = 16;
+
+  /// Paths that do not belong to the dashboard.
+  private static final List<String> OTHERS = List.of("/api", "/metrics", "/health", "/assets");
+
+  private static final Map<String, String> TYPES =
+      Map.ofEntries(
+          Map.entry("html", "text/html; charset=utf-8"),
+          Map.entry("js", "text/javascript; charset=utf-8"),
+          Map.entry("css", "text/css; charset=utf-8"),
+          Map.entry("json", "application/json"),
+          Map.entry("webmanifest", "application/manifest+json"),
+          Map.entry("txt", "text/plain; charset=utf-8"),
+          Map.entry("svg", "image/svg+xml"),
+          Map.entry("png", "image/png"),
+          Map.entry("ico", "image/x-icon"),
+          Map.entry("woff2", "font/woff2"),
+          Map.entry("woff", "font/woff"));
+
+  /// A host name, an IPv4 address, or an IPv6 address in brackets, with an optional port. It is
+  /// copied into a header, so nothing else is allowed.
+  private static final Pattern HOST =
+      Pattern.compile(
+          "([A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?(\\.[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?){0,126}"
+              + "|\\[[0-9A-Fa-f:.]{2,45}])(:[0-9]{1,5})?");
+
+  private static final int HOST_CHARS_MAX = 260;
+  private static final Map<String, String> HEADERS =
+      Map.of(
+          "Referrer-Policy", "no-referrer",
+          "X-Frame-Options", "DENY",
+          "Cross-Origin-Opener-Policy", "same-origin",
+          "Permissions-Policy",
+              "accelerometer=(), autoplay=(), camera=(), display-capture=(), geolocation=(),"
+                  + " gyroscope=(), magnetometer=(), microphone=(), midi=(), payment=(),"
+                  + " publickey-credentials-get=(), usb=(), xr-spatial-tracking=()");
+
+  /// A quality value that means "not accepted".
+  private static final Pattern NEVER = Pattern.compile("\\s*q\\s*=\\s*0(\\.0*)?\\s*");
+
+  private static final byte[] WITHOUT =
+      """
+      Relais
+
+      This program was built without its dashboard (-Dweb.skip).
+
+      /api/v1/openapi.json  what the API can do
+      /api/v1/session       POST {"username", "password"} gives a token
+      /metrics              for Prometheus
+      /health/live          /health/ready
+      """
+          .getBytes(UTF_8);
+
+  /// The contents of a file.
+  ///
+  /// @param tag the value of `ETag`
+  private record Form(byte[] bytes, String tag) {}
+
+  /// @param zipped the name of the compressed file; null if it would not be smaller
+  private record WebFile(String name, String type, String cache, @Nullable String zipped) {}
+
+  private final ClassLoader classes;
+  private final Map<String, WebFile> files = new HashMap<>();
+  private final Map<String, Form> read = new ConcurrentHashMap<>();
+
+  /// @param classes finds the files. There are none if the program was built without the dashboard
+  Dashboard(ClassLoader classes) throws IOException {
+    this.classes = classes;
+    Set<String> names = new LinkedHashSet<>();
+    byte[] list = read(classes, LIST);
+    if (list != null) {
+      new String(list, UTF_8).lines().forEach(names::add);
+    }
+    for (String name : names) {
+      if (classes.getResource(FOLDER + name) == null) {
+        throw new IOException(
+            "The dashboard was not built completely: %s refers to %s, which is missing"
+                .formatted(LIST, name));
+      }
+      if (!name.endsWith(ZIPPED)) {
+        String zipped = name + ZIPPED;
+        files.put(
+            "/" + name,
+            new WebFile(
+                name,
+                TYPES.getOrDefault(
+                    name.substring(name.lastIndexOf('.') + 1), "application/octet-stream"),
+                // The names of these files contain a hash of their contents.
+                name.startsWith("assets/") ? "public, max-age=31536000, immutable" : "no-cache",
+                names.contains(zipped) ? zipped : null));
+      }
+    }
+    if (!files.isEmpty() && !files.containsKey("/" + PAGE)) {
+      throw new IOException("The dashboard was not built completely: it lacks " + PAGE);
+    }
+  }
+
+  private Form form(String name) throws IOException {
+    Form there = read.get(name);
+    if (there != null) {
+      return there;
+    }
+    byte[] bytes = read(classes, name);
+    if (bytes == null) {
+      throw new IllegalStateException(name + " was in the class path at the start");
+    }
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
+      var form = new Form(bytes, '"' + HexFormat.of().formatHex(hash, 0, TAG_BYTES) + '"');
+      read.put(name, form);
+      return form;
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("each JDK has SHA-256", e);
+    }
+  }
+
+  private static byte @Nullable [] read(ClassLoader classes, String name) throws IOException {
+    try (InputStream in = classes.getResourceAsStream(FOLDER + name)) {
+      return in == null ? null : in.readAllBytes();
+    }
+  }
+
+  @Override
+  public void handle(Exchange exchange) throws IOException {
+    protect(exchange);
+    try {
+      answer(exchange);
+    } catch (ApiException e) {
+      ApiRouter.fail(exchange, e);
+    }
+  }
+
+  private static void protect(Exchange exchange) {
+    ApiRouter.protect(exchange);
+    Headers headers = exchange.getResponseHeaders();
+    HEADERS.forEach(headers::set);
+    String host = host(exchange);
+    headers.set("Content-Security-Policy", policy(host));
+    // Browsers apply this to all ports of a host. On localhost, it would affect other programs.
+    if (exchange.isSecure() && host != null && !host.equalsIgnoreCase("localhost")) {
+      headers.set("Strict-Transport-Security", "max-age=31536000");
+    }
+  }
+
+  private static String policy(@Nullable String host) {
+    String sockets = host == null ? "" : " ws://%1$s:* wss://%1$s:*".formatted(host);
+    return "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
+        + " font-src 'self'; connect-src 'self'"
+        + sockets
+        + "; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+        + " require-trusted-types-for 'script'";
+  }
+
+  /// The host name in the request, without the port; null if it is invalid.
+  private static @Nullable String host(Exchange exchange) {
+    String host = exchange.getRequestHeaders().getFirst("Host");
+    if (host == null || host.length() > HOST_CHARS_MAX) {
+      return null;
+    }
+    Matcher parts = HOST.matcher(host);
+    return parts.matches() ? parts.group(1) : null;
+  }
+
+  private void answer(Exchange exchange) throws IOException {
+    String method = exchange.getRequestMethod();
+    if (!method.equals("GET") && !method.equals("HEAD")) {
+      throw ApiException.methodNotAllowed("GET");
+    }
+    String path = exchange.getRequestURI().getPath();
+    if (path.equals("/") && files.isEmpty()) {
+      ApiRouter.send(exchange, 200, WITHOUT, "text/plain; charset=utf-8");
+      return;
+    }
+    WebFile file = files.get(path.equals("/") ? "/" + PAGE : path);
+    if (file == null && isPage(exchange, path)) {
+      file = files.get("/" + PAGE);
+    }
+    if (file == null) {
+      throw ApiException.notFound("There is no " + exchange.getRequestURI().getRawPath());
+    }
+    send(exchange, file);
+  }
+
+  /// Whether a browser asks for a page of the dashboard. Other programs, scripts, styles and images
+  /// get a 404 for such paths.
+  private static boolean isPage(Exchange exchange, String path) {
+    return exchange.getRequestHeaders().getOrDefault("Accept", List.of()).stream()
+            .anyMatch(accepted -> accepted.toLowerCase(Locale.ROOT).contains("text/html"))
+        && OTHERS.stream().noneMatch(one -> path.equals(one) || path.startsWith(one + "/"))
+        && !climbs(exchange.getRequestURI().getRawPath());
+  }
+
+  /// Whether a path contains `..`. Browsers never send that. Encoded parts, for example client IDs,
+  /// may contain any characters.
+  private static boolean climbs(String rawPath) {
+    for (String part : rawPath.split("/", -1)) {
+      String plain = part.replace("%2e", ".").replace("%2E", ".");
+      if (plain.equals(".") || plain.equals("..")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void send(Exchange exchange, WebFile file) throws IOException {
+    Headers asked = exchange.getRequestHeaders();
+    Headers headers = exchange.getResponseHeaders();
+    String zipped =
+        takesGzip(asked.getOrDefault("Accept-Encoding", List.of())) ? file.zipped() : null;
+    Form form = form(zipped == null ? file.name() : zipped);
+    headers.set("ETag", form.tag());
+    headers.set("Cache-Control", file.cache());
+    if (file.zipped() != null) {
+      headers.set("Vary", "Accept-Encoding");
+    }
+    if (has(asked.getOrDefault("If-None-Match", List.of()), form.tag())) {
+      exchange.sendResponseHeaders(304, -1);
+      return;
+    }
+    headers.set("Content-Type", file.type());
+    if (zipped != null) {
+      headers.set("Content-Encoding", "gzip");
+    }
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      headers.set("Content-Length", Integer.toString(form.bytes().length));
+      exchange.sendResponseHeaders(200, -1);
+      return;
+    }
+    exchange.sendResponseHeaders(200, form.bytes().length);
+    try (OutputStream out = exchange.getResponseBody()) {
+      out.write(form.bytes());
+    }
+  }
+
+  private static boolean has(List<String> lines, String tag) {
+    for (String line : lines) {
+      for (String one : line.split(",", -1)) {
+        String plain = one.strip();
+        if (plain.equals("*") || plain.equals(tag) || plain.equals("W/" + tag)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /// Looks for `gzip`, or for `*` if it is missing.
+  private static boolean takesGzip(List<String> lines) {
+    boolean any = false;
+    for (String line : lines) {
+      for (String one : line.toLowerCase(Locale.ROOT).split(",", -1)) {
+        String[] parts = one.split(";", 2);
+        String coding = parts[0].strip();
+        boolean wanted = parts.length < 2 || !NEVER.matcher(parts[1]).matches();
+        if (coding.equals("gzip")) {
+          return wanted;
+        }
+        any |= coding.equals("*") && wanted;
+      }
+    }
+    return any;
+  }
+}

@@ -1,0 +1,122 @@
+package io.relais.admin.account;
+
+import io.relais.api.Role;
+import io.relais.broker.Administration;
+import io.relais.broker.access.FairBudget;
+import io.relais.broker.access.Passwords;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.control.DocumentCollection;
+import java.time.Instant;
+import java.util.NavigableSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The accounts of the API.
+///
+/// Owner: any thread. The accounts are in the state. Limits: [#WAITING_MAX] sign-ins can wait, and
+/// each address may use a part of them.
+public final class Accounts {
+  /// The first account of a new node.
+  public static final String FIRST = "admin";
+
+  public static final String FIRST_PASSWORD = "public";
+
+  /// One address may use half of them. This is more than its maximum number of connections. So
+  /// password guesses from an address cannot block other users behind the same proxy.
+  private static final int WAITING_MAX = 400;
+
+  public record Stored(Role role, String passwordHash, Instant createdAt) {
+    @Override
+    public String toString() {
+      return "Stored[" + role + "]";
+    }
+  }
+
+  /// Stands for the first account until somebody has set its password.
+  public static final Stored NEW = new Stored(Role.ADMINISTRATOR, "", Instant.EPOCH);
+
+  private final DocumentCollection<Stored> shelf;
+  private final Passwords passwords;
+  private final FairBudget waiting = new FairBudget(WAITING_MAX);
+
+  public Accounts(Administration broker, Passwords passwords) {
+    this.shelf = new DocumentCollection<>(broker, "accounts", Stored.class);
+    this.passwords = passwords;
+  }
+
+  /// Whether nobody has set a password yet.
+  public boolean isFresh() {
+    return shelf.isEmpty();
+  }
+
+  public @Nullable Stored get(String username) {
+    return shelf.get(username);
+  }
+
+  /// Changes with the password, even if the new one is the same. Empty: there is no such account.
+  String passwordHash(String username) {
+    Stored account = shelf.get(username);
+    return account == null ? "" : account.passwordHash();
+  }
+
+  public NavigableSet<String> names() {
+    return shelf.ids();
+  }
+
+  /// @param address of the person who signs in
+  /// @return null if the account does not exist or the password is wrong
+  public @Nullable Stored signIn(String address, String username, String password) {
+    if (password.length() > Passwords.LENGTH_MAX) {
+      return null;
+    }
+    if (!waiting.take(address, 1)) {
+      throw ApiException.unavailable("Too many sign-ins are waiting; try again");
+    }
+    Stored account = shelf.get(username);
+    String hash = account == null ? null : account.passwordHash();
+    var right = new CompletableFuture<Boolean>();
+    try {
+      boolean accepted =
+          passwords.execute(
+              address,
+              () -> {
+                if (!right.isDone()) { // else the caller has given up
+                  right.complete(passwords.matches(username, password, hash));
+                }
+              });
+      if (!accepted) {
+        throw ApiException.unavailable("The node is stopping");
+      }
+      return BrokerAnswers.await(right) ? account : null;
+    } finally {
+      right.cancel(false);
+      waiting.giveBack(address, 1);
+    }
+  }
+
+  /// @return false if the account already exists
+  public boolean create(String username, Role role, String password, Instant now) {
+    return shelf.create(username, new Stored(role, Passwords.hash(password), now));
+  }
+
+  public void change(String username, Stored account, Role role, @Nullable String password) {
+    String hash = password == null ? account.passwordHash() : Passwords.hash(password);
+    shelf.put(username, new Stored(role, hash, account.createdAt()));
+  }
+
+  public boolean drop(String username) {
+    return shelf.drop(username);
+  }
+
+  /// Whether there is no other administrator.
+  public boolean isLastAdministrator(String username) {
+    Stored account = shelf.get(username);
+    return account != null
+        && account.role() == Role.ADMINISTRATOR
+        && names().stream()
+            .filter(name -> !name.equals(username))
+            .map(shelf::get)
+            .noneMatch(other -> other != null && other.role() == Role.ADMINISTRATOR);
+  }
+}

@@ -1,0 +1,82 @@
+package io.relais.admin.account;
+
+import io.relais.admin.rest.ApiRouter;
+import io.relais.admin.rest.Caller;
+import io.relais.admin.rest.Operation;
+import io.relais.api.Role;
+import io.relais.broker.control.FieldCheck;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// All scopes that an API key can have.
+///
+/// Owner: any thread, after all calls were added.
+public final class Scopes {
+  public static final String METRICS = "metrics:read";
+
+  private final List<Operation> operations;
+
+  /// @param operations all calls. They must have been added before the first request
+  public Scopes(List<Operation> operations) {
+    this.operations = operations;
+  }
+
+  /// Each scope with the lowest role that can use it.
+  private Map<String, Role> all() {
+    var all = new TreeMap<String, Role>();
+    all.put(METRICS, Role.VIEWER);
+    for (Operation one : operations) {
+      Role needed = one.role();
+      String scope = one.scope();
+      if (needed != null && scope != null) {
+        all.merge(scope, needed, (a, b) -> a.includes(b) ? b : a);
+      }
+    }
+    return all;
+  }
+
+  /// Checks the scopes of a new key.
+  ///
+  /// @param given null: it has none
+  /// @param maker creates the key, and can only give it scopes that it has itself
+  /// @return the scopes, sorted and without duplicates; null: none
+  public @Nullable List<String> checked(
+      @Nullable List<String> given, Role role, Caller maker, FieldCheck check) {
+    if (given == null) {
+      check.require(
+          maker.scopes() == null,
+          "scopes",
+          "are missing; a key with scopes can only create keys with scopes");
+      return null;
+    }
+    check.require(
+        !given.isEmpty(),
+        "scopes",
+        "is empty, so the key could do nothing; leave it out, or add some");
+    Map<String, Role> all = all();
+    List<String> scopes = new ArrayList<>();
+    for (int i = 0; i < given.size(); i++) {
+      String scope = String.valueOf(given.get(i));
+      String at = "scopes[" + i + "]";
+      Role least = all.get(scope);
+      if (least == null) {
+        check.require(
+            false,
+            at,
+            "is '%s', but must be one of %s".formatted(scope, String.join(", ", all.keySet())));
+        continue;
+      }
+      check.require(
+          role.includes(least),
+          at,
+          "is '%s', which needs the role %s".formatted(scope, ApiRouter.label(least)));
+      check.require(
+          maker.hasScope(scope), at, "is '%s', which you do not have yourself".formatted(scope));
+      scopes.add(scope);
+    }
+    return scopes.stream().distinct().sorted().toList();
+  }
+}

@@ -1,0 +1,90 @@
+package io.relais.admin.account;
+
+import io.relais.admin.rest.LimitException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Slows down attackers who guess passwords. After [#FREE] failures for an account from one
+/// address, each further failure doubles the waiting time. This does not affect other addresses, so
+/// an attacker cannot lock out the administrator.
+///
+/// A running check counts as a failure until it ends, so parallel attempts do not help. Nobody has
+/// to wait for the checks of others.
+///
+/// Owner: its lock. Limits: [#KNOWN_MAX] pairs of account and address with failures. After that,
+/// the oldest is forgotten. [#FREE] running checks for each pair.
+public final class SignInLimits {
+  private static final int FREE = 5;
+  private static final int KNOWN_MAX = 10_000;
+  private static final long WAIT_SECONDS_MAX = 300;
+  private static final long FORGOTTEN_SECONDS = 900;
+
+  private record Failures(int count, long lastSeconds) {}
+
+  private final LongSupplier nowSeconds;
+  private final Map<String, Failures> known = new LinkedHashMap<>();
+  private final Map<String, Integer> underWay = new HashMap<>();
+
+  /// @param nowSeconds a clock that never jumps
+  public SignInLimits(LongSupplier nowSeconds) {
+    this.nowSeconds = nowSeconds;
+  }
+
+  /// @param address the address block of the caller
+  /// @param check returns a result if the password is right, otherwise null
+  /// @return the result of the check
+  /// @throws Failure if there were too many failures
+  public <T> @Nullable T attempt(String account, String address, Supplier<@Nullable T> check) {
+    String pair = account + '\n' + address;
+    begin(pair, nowSeconds.getAsLong());
+    try {
+      T right = check.get();
+      if (right == null) {
+        failed(pair, nowSeconds.getAsLong());
+      } else {
+        succeeded(pair);
+      }
+      return right;
+    } finally {
+      end(pair);
+    }
+  }
+
+  private synchronized void begin(String pair, long now) {
+    Failures failures = known.get(pair);
+    int failed = failures == null ? 0 : failures.count;
+    if (failures != null && failed >= FREE) {
+      long wait = Math.min(WAIT_SECONDS_MAX, 1L << Math.min(30, failed - FREE));
+      long left = failures.lastSeconds + wait - now;
+      if (left > 0) {
+        throw LimitException.tooManyAttempts(left);
+      }
+    }
+    int others = underWay.getOrDefault(pair, 0);
+    if (others > 0 && failed + others >= FREE) {
+      throw LimitException.tooManyAttempts(1);
+    }
+    underWay.put(pair, others + 1);
+  }
+
+  private synchronized void end(String pair) {
+    underWay.computeIfPresent(pair, (_, count) -> count == 1 ? null : count - 1);
+  }
+
+  private synchronized void failed(String pair, long now) {
+    @Nullable Failures before = known.remove(pair);
+    int count = before == null || now - before.lastSeconds > FORGOTTEN_SECONDS ? 0 : before.count;
+    known.put(pair, new Failures(count + 1, now)); // as the newest
+    if (known.size() > KNOWN_MAX) {
+      known.remove(known.keySet().iterator().next());
+    }
+  }
+
+  private synchronized void succeeded(String pair) {
+    known.remove(pair);
+  }
+}

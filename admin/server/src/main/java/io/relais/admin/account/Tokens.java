@@ -1,0 +1,256 @@
+package io.relais.admin.account;
+
+import io.relais.admin.rest.Caller;
+import io.relais.admin.rest.QuorumCheck;
+import io.relais.api.Role;
+import io.relais.broker.Administration;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.cluster.Store;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// The tokens of sessions, and API keys. Each has 256 random bits. Only its hash is stored.
+///
+/// A node that reaches no majority of its cluster cannot store a session, but whoever looks for the
+/// reason must be able to sign in. Such a session works on that node only, until the node stops or
+/// the account has another password.
+///
+/// Owner: any thread. The hashes are in the state. Limits: [#SESSIONS_MAX] sessions for each
+/// account, and as many that are not stored. A new one then ends the oldest.
+public final class Tokens {
+  public static final Duration LIFE = Duration.ofHours(24);
+  private static final int SESSIONS_MAX = 50;
+  private static final int SECRET_BYTES = 32;
+  private static final int KEY_ID_BYTES = 8;
+  private static final String KEY_PREFIX = "rk_";
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  /// A session. Its ID is the hash of its token.
+  ///
+  /// @param first whether it was opened with the password `public`
+  record StoredSession(String account, boolean first, Instant expiresAt) {}
+
+  /// A session that is not stored, so other nodes cannot end it.
+  ///
+  /// @param passwordHash of the account when it signed in
+  private record Unkept(StoredSession session, String passwordHash) {}
+
+  /// @param scopes null: none
+  public record StoredKey(
+      String name,
+      Role role,
+      String hash,
+      Instant createdAt,
+      @Nullable Instant expiresAt,
+      @Nullable List<String> scopes) {
+    @Override
+    public String toString() {
+      return "StoredKey[%s, %s]".formatted(name, role);
+    }
+  }
+
+  private final DocumentCollection<StoredSession> sessions;
+  private final DocumentCollection<StoredKey> keys;
+  private final Accounts accounts;
+  private final Store store;
+  private final Map<String, Unkept> unkept = new ConcurrentHashMap<>();
+
+  public Tokens(Administration broker, Accounts accounts) {
+    this.store = broker.store();
+    this.sessions = new DocumentCollection<>(broker, "sessions", StoredSession.class);
+    this.keys = new DocumentCollection<>(broker, "keys", StoredKey.class);
+    this.accounts = accounts;
+  }
+
+  private static String random(int bytes) {
+    byte[] bits = new byte[bytes];
+    RANDOM.nextBytes(bits);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bits);
+  }
+
+  private static String hash(String secret) {
+    try {
+      return HexFormat.of()
+          .formatHex(
+              MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+
+  /// @return null if the token is invalid or has expired
+  public @Nullable Caller caller(String token, Instant now) {
+    return token.startsWith(KEY_PREFIX) ? ofKey(token, now) : ofSession(token, now);
+  }
+
+  private @Nullable Caller ofSession(String token, Instant now) {
+    String id = hash(token);
+    StoredSession kept = sessions.get(id);
+    StoredSession session = kept == null ? unkept(id) : kept;
+    if (session == null || !now.isBefore(session.expiresAt())) {
+      return null;
+    }
+    if (session.first()) {
+      return accounts.isFresh()
+          ? new Caller(session.account(), Role.ADMINISTRATOR, id, true, session.expiresAt(), null)
+          : null;
+    }
+    Accounts.Stored account = accounts.get(session.account());
+    return account == null
+        ? null
+        : new Caller(session.account(), account.role(), id, false, session.expiresAt(), null);
+  }
+
+  private @Nullable StoredSession unkept(String id) {
+    Unkept here = unkept.get(id);
+    return here != null && here.passwordHash.equals(accounts.passwordHash(here.session.account()))
+        ? here.session
+        : null;
+  }
+
+  private @Nullable Caller ofKey(String token, Instant now) {
+    int end = token.indexOf('_', KEY_PREFIX.length());
+    if (end < 0) {
+      return null;
+    }
+    StoredKey key = keys.get(token.substring(KEY_PREFIX.length(), end));
+    boolean holds =
+        key != null
+            && (key.expiresAt() == null || now.isBefore(key.expiresAt()))
+            && MessageDigest.isEqual(
+                key.hash().getBytes(StandardCharsets.US_ASCII),
+                hash(token).getBytes(StandardCharsets.US_ASCII));
+    if (key == null || !holds) {
+      return null;
+    }
+    Set<String> scopes = key.scopes() == null ? null : Set.copyOf(key.scopes());
+    return new Caller(Caller.KEY + key.name(), key.role(), "", false, key.expiresAt(), scopes);
+  }
+
+  /// @param passwordHash what the password was compared with
+  /// @return the token
+  public String open(String account, boolean first, String passwordHash, Instant now) {
+    String token = random(SECRET_BYTES);
+    String id = hash(token);
+    var session = new StoredSession(account, first, now.plus(LIFE));
+    if (!store.hasQuorum()) {
+      holdHere(id, new Unkept(session, passwordHash));
+    } else {
+      makeRoom(account, now);
+      sessions.put(id, session);
+      // A change of the password ends only the sessions that are stored before it.
+      if (!passwordHash.equals(accounts.passwordHash(account))) {
+        sessions.drop(id);
+        throw ApiException.unauthorized("The password has just changed; sign in again");
+      }
+    }
+    return token;
+  }
+
+  private synchronized void holdHere(String id, Unkept session) {
+    if (unkept.size() >= SESSIONS_MAX) {
+      unkept.remove(
+          Collections.min(
+                  unkept.entrySet(),
+                  Comparator.comparing(one -> one.getValue().session.expiresAt()))
+              .getKey());
+    }
+    unkept.put(id, session);
+  }
+
+  /// Removes expired sessions, and the oldest ones of this account if there are too many.
+  private void makeRoom(String account, Instant now) {
+    NavigableMap<Instant, String> own = new TreeMap<>();
+    for (String id : List.copyOf(sessions.ids())) {
+      StoredSession session = sessions.get(id);
+      if (session != null && !now.isBefore(session.expiresAt())) {
+        sessions.drop(id);
+      } else if (session != null && session.account().equals(account)) {
+        own.put(session.expiresAt(), id);
+      }
+    }
+    while (own.size() >= SESSIONS_MAX) {
+      sessions.drop(own.pollFirstEntry().getValue());
+    }
+  }
+
+  /// The account has changed its password by this session, so it is a normal one now.
+  public void settle(String tokenId, String account, Instant now) {
+    sessions.put(tokenId, new StoredSession(account, false, now.plus(LIFE)));
+    unkept.remove(tokenId);
+  }
+
+  public void close(String tokenId) throws InterruptedException {
+    if (unkept.remove(tokenId) == null) {
+      QuorumCheck.require(store);
+      sessions.drop(tokenId);
+    }
+  }
+
+  /// Ends all sessions of an account except one.
+  public void closeOthers(String account, String keptId) {
+    unkept
+        .entrySet()
+        .removeIf(
+            one ->
+                one.getValue().session.account().equals(account) && !one.getKey().equals(keptId));
+    for (String id : List.copyOf(sessions.ids())) {
+      StoredSession session = sessions.get(id);
+      if (session != null && session.account().equals(account) && !id.equals(keptId)) {
+        sessions.drop(id);
+      }
+    }
+  }
+
+  // ---- keys
+
+  public record Made(String id, String key, StoredKey stored) {}
+
+  public Made makeKey(
+      String name,
+      Role role,
+      @Nullable Instant expiresAt,
+      @Nullable List<String> scopes,
+      Instant now) {
+    String id = HexFormat.of().formatHex(randomBytes(KEY_ID_BYTES));
+    String key = KEY_PREFIX + id + "_" + random(SECRET_BYTES);
+    var stored = new StoredKey(name, role, hash(key), now, expiresAt, scopes);
+    keys.put(id, stored);
+    return new Made(id, key, stored);
+  }
+
+  private static byte[] randomBytes(int count) {
+    byte[] bytes = new byte[count];
+    RANDOM.nextBytes(bytes);
+    return bytes;
+  }
+
+  public NavigableSet<String> keyIds() {
+    return keys.ids();
+  }
+
+  public @Nullable StoredKey key(String id) {
+    return keys.get(id);
+  }
+
+  public boolean dropKey(String id) {
+    return keys.drop(id);
+  }
+}

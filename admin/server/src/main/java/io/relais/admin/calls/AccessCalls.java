@@ -1,0 +1,285 @@
+package io.relais.admin.calls;
+
+import io.relais.admin.account.Accounts;
+import io.relais.admin.account.Scopes;
+import io.relais.admin.account.Tokens;
+import io.relais.admin.monitor.Sums;
+import io.relais.admin.rest.AuditLog;
+import io.relais.admin.rest.Call;
+import io.relais.admin.rest.NodeScope;
+import io.relais.admin.rest.Operations;
+import io.relais.admin.rest.Pages;
+import io.relais.api.Account;
+import io.relais.api.AuditEntry;
+import io.relais.api.Key;
+import io.relais.api.Role;
+import io.relais.api.Rule;
+import io.relais.api.RulesTried;
+import io.relais.broker.Administration;
+import io.relais.broker.access.Rules;
+import io.relais.broker.control.AccessRules;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.FieldCheck;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/// API calls for accounts, keys, access rules and the audit log.
+public final class AccessCalls {
+  private final Semaphore oneTrial = new Semaphore(1);
+  private final Administration broker;
+  private final Accounts accounts;
+  private final Tokens tokens;
+  private final Scopes scopes;
+  private final AccessRules rules;
+  private final AuditLog audit;
+
+  public AccessCalls(
+      Administration broker,
+      Accounts accounts,
+      Tokens tokens,
+      Scopes scopes,
+      AccessRules rules,
+      AuditLog audit) {
+    this.broker = broker;
+    this.accounts = accounts;
+    this.tokens = tokens;
+    this.scopes = scopes;
+    this.rules = rules;
+    this.audit = audit;
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get("/api/v1/accounts", Role.ADMINISTRATOR, "List the accounts of the dashboard and API")
+        .givesPageOf(Account.class)
+        .by(this::accounts);
+    operations
+        .post("/api/v1/accounts", Role.ADMINISTRATOR, "Create an account")
+        .takes(Account.class)
+        .gives(Account.class)
+        .creates()
+        .unbounded()
+        .by(this::makeAccount);
+    operations
+        .put(
+            "/api/v1/accounts/{username}",
+            Role.ADMINISTRATOR,
+            "Change the role or password of an account")
+        .takes(Account.class)
+        .unbounded()
+        .by(this::changeAccount);
+    operations
+        .delete("/api/v1/accounts/{username}", Role.ADMINISTRATOR, "Remove an account")
+        .unbounded()
+        .by(this::dropAccount);
+    operations
+        .get("/api/v1/keys", Role.ADMINISTRATOR, "List API keys")
+        .givesPageOf(Key.class)
+        .by(this::keys);
+    operations
+        .post("/api/v1/keys", Role.ADMINISTRATOR, "Create an API key; only this answer contains it")
+        .takes(Key.class)
+        .gives(Key.class)
+        .creates()
+        .by(this::makeKey);
+    operations
+        .delete("/api/v1/keys/{id}", Role.ADMINISTRATOR, "Remove an API key")
+        .by(this::dropKey);
+    operations
+        .get(
+            "/api/v1/authorization/rules",
+            Role.OPERATOR,
+            "List the rules that decide who may publish and subscribe to what")
+        .givesArrayOf(Rule.class)
+        .by(call -> rules.inForce());
+    operations
+        .put("/api/v1/authorization/rules", Role.ADMINISTRATOR, "Replace all rules")
+        .takes(Rule[].class)
+        .by(this::setRules);
+    operations
+        .post(
+            "/api/v1/authorization/rules/copy-to-store",
+            Role.ADMINISTRATOR,
+            "Copy the rules of the configuration to the store")
+        .givesArrayOf(Rule.class)
+        .by(this::copyRules);
+    operations
+        .post(
+            "/api/v1/authorization/rules/try",
+            Role.OPERATOR,
+            "Test what other rules would change for current clients")
+        .takes(Rule[].class)
+        .looks()
+        .gives(RulesTried.class)
+        .of(NodeScope.merged(RulesTried.class, Sums::ofTrials))
+        .by(call -> tried(Arrays.asList(call.body(Rule[].class)), call.query("node") == null));
+    operations
+        .get(
+            "/api/v1/audit",
+            Role.ADMINISTRATOR,
+            "List changes that were made through the API, newest first")
+        .givesPageOf(AuditEntry.class)
+        .by(call -> Pages.of(audit.newestFirst(), call, audit::get));
+  }
+
+  // ---- accounts
+
+  private @Nullable Account account(String username) {
+    Accounts.Stored stored = accounts.get(username);
+    return stored == null ? null : new Account(username, stored.role(), null, stored.createdAt());
+  }
+
+  private Object accounts(Call call) {
+    return Pages.of(accounts.names(), call, this::account);
+  }
+
+  private Object makeAccount(Call call) {
+    Account given = call.body(Account.class);
+    var check = new FieldCheck();
+    String username = check.name("username", given.username());
+    String password = check.password("password", given.password());
+    Role role = check.present("role", given.role(), Role.VIEWER);
+    check.throwIfAny();
+    Instant now = Instant.now();
+    if (!accounts.create(username, role, password, now)) {
+      throw ApiException.conflict("The account '" + username + "' already exists");
+    }
+    var made = new Account(username, role, null, now);
+    audit.note(call, null, made);
+    return made;
+  }
+
+  private Accounts.Stored existing(String username) {
+    Accounts.Stored stored = accounts.get(username);
+    if (stored == null) {
+      throw ApiException.notFound("There is no account '" + username + "'");
+    }
+    return stored;
+  }
+
+  private @Nullable Object changeAccount(Call call) {
+    String username = call.path("username");
+    Account given = call.body(Account.class);
+    Accounts.Stored stored = existing(username);
+    var check = new FieldCheck();
+    check.require(
+        given.username() == null || given.username().equals(username),
+        "username",
+        "differs from the name in the path; accounts cannot be renamed");
+    String password =
+        given.password() == null ? null : check.password("password", given.password());
+    Role role = given.role() == null ? stored.role() : given.role();
+    check.require(
+        role == Role.ADMINISTRATOR || !accounts.isLastAdministrator(username),
+        "role",
+        "is the last administrator");
+    check.throwIfAny();
+    Account before = account(username);
+    accounts.change(username, stored, role, password);
+    if (password != null) {
+      tokens.closeOthers(username, call.caller().tokenId());
+    }
+    audit.note(call, before, account(username));
+    return null;
+  }
+
+  private @Nullable Object dropAccount(Call call) {
+    String username = call.path("username");
+    existing(username);
+    if (accounts.isLastAdministrator(username)) {
+      throw ApiException.conflict("This is the last administrator");
+    }
+    Account before = account(username);
+    accounts.drop(username);
+    tokens.closeOthers(username, "");
+    audit.note(call, before, null);
+    return null;
+  }
+
+  // ---- keys
+
+  private @Nullable Key key(String id) {
+    Tokens.StoredKey stored = tokens.key(id);
+    return stored == null
+        ? null
+        : new Key(
+            id,
+            stored.name(),
+            stored.role(),
+            null,
+            stored.createdAt(),
+            stored.expiresAt(),
+            stored.scopes());
+  }
+
+  private Object keys(Call call) {
+    return Pages.of(tokens.keyIds(), call, this::key);
+  }
+
+  private Object makeKey(Call call) {
+    Key given = call.body(Key.class);
+    Instant now = Instant.now();
+    var check = new FieldCheck();
+    String name = check.name("name", given.name());
+    Role role = check.present("role", given.role(), Role.VIEWER);
+    check.require(given.id() == null, "id", "must be left out; the node generates it");
+    check.require(given.key() == null, "key", "must be left out; the node generates it");
+    check.require(
+        given.expiresAt() == null || given.expiresAt().isAfter(now), "expiresAt", "is in the past");
+    Instant end = call.caller().tokenId().isEmpty() ? call.caller().expiresAt() : null;
+    check.require(
+        end == null || given.expiresAt() != null && !given.expiresAt().isAfter(end),
+        "expiresAt",
+        "must not be later than %s, when your own key expires".formatted(end));
+    List<String> bounds = scopes.checked(given.scopes(), role, call.caller(), check);
+    check.throwIfAny();
+    Tokens.Made made = tokens.makeKey(name, role, given.expiresAt(), bounds, now);
+    audit.note(call, null, key(made.id()));
+    return new Key(made.id(), name, role, made.key(), now, given.expiresAt(), bounds);
+  }
+
+  private @Nullable Object dropKey(Call call) {
+    String id = call.path("id");
+    Key before = key(id);
+    if (!tokens.dropKey(id)) {
+      throw ApiException.notFound("There is no key '" + id + "'");
+    }
+    audit.note(call, before, null);
+    return null;
+  }
+
+  // ---- rules
+
+  private @Nullable Object setRules(Call call) {
+    List<Rule> before = rules.inForce();
+    List<Rule> wanted = Arrays.asList(call.body(Rule[].class));
+    rules.set(wanted);
+    audit.note(call, before, wanted);
+    return null;
+  }
+
+  private Object copyRules(Call call) {
+    List<Rule> before = rules.inStore();
+    List<Rule> copied = rules.copyToStore();
+    audit.note(call, before, copied);
+    return copied;
+  }
+
+  /// Finds out what new rules would change, without applying them.
+  ///
+  /// @throws Failure with the field that is wrong
+  private RulesTried tried(List<Rule> wanted, boolean withOffline) {
+    var next = new Rules(AccessRules.parse(wanted));
+    if (!oneTrial.tryAcquire()) {
+      throw ApiException.unavailable("Other rules are being tested; try again");
+    }
+    try {
+      return new RulesTrial(broker, withOffline, rules.rules(), next).run();
+    } finally {
+      oneTrial.release();
+    }
+  }
+}

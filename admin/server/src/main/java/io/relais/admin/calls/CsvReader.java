@@ -1,0 +1,70 @@
+package io.relais.admin.calls;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Splits a text into rows (RFC 4180). A quoted field may contain line breaks.
+///
+/// Owner: the thread that reads.
+final class CsvReader {
+  private final String text;
+  private final char separator;
+  private int at;
+  private int line;
+  private int reached = 1;
+  private boolean open;
+
+  CsvReader(String text, char separator) {
+    this.text = text;
+    this.separator = separator;
+  }
+
+  /// The line number where the last row began.
+  int line() {
+    return line;
+  }
+
+  /// Whether the text ended inside a quoted field.
+  boolean isOpen() {
+    return open;
+  }
+
+  /// @return null at the end
+  @Nullable List<String> next() {
+    if (at >= text.length()) {
+      return null;
+    }
+    line = reached;
+    List<String> cells = new ArrayList<>();
+    var cell = new StringBuilder();
+    while (at < text.length()) {
+      char next = text.charAt(at++);
+      boolean endsLine = next == '\n' || next == '\r' && !text.startsWith("\n", at);
+      if (endsLine) {
+        reached++;
+      }
+      if (open) {
+        if (next != '"') {
+          cell.append(next);
+        } else if (text.startsWith("\"", at)) {
+          cell.append('"');
+          at++;
+        } else {
+          open = false;
+        }
+      } else if (next == '"' && cell.isEmpty()) {
+        open = true;
+      } else if (next == separator) {
+        cells.add(cell.toString());
+        cell.setLength(0);
+      } else if (endsLine) {
+        break;
+      } else if (next != '\r') {
+        cell.append(next);
+      }
+    }
+    cells.add(cell.toString());
+    return cells;
+  }
+}

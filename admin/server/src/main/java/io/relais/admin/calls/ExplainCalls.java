@@ -1,0 +1,49 @@
+package io.relais.admin.calls;
+
+import io.relais.admin.rest.NodeScope;
+import io.relais.admin.rest.Operations;
+import io.relais.api.ExplainConnect;
+import io.relais.api.ExplainPublish;
+import io.relais.api.ExplainSubscribe;
+import io.relais.api.Explanation;
+import io.relais.api.Role;
+import io.relais.broker.control.Explainer;
+
+/// API calls that explain what would happen to a PUBLISH, SUBSCRIBE or CONNECT.
+public final class ExplainCalls {
+  private final Explainer explainer;
+  private final ClusterAudience audience;
+
+  public ExplainCalls(Explainer explainer, ClusterAudience audience) {
+    this.explainer = explainer;
+    this.audience = audience;
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .post(
+            "/api/v1/explain/publish",
+            Role.OPERATOR,
+            "Explain who would receive a message, and who would not")
+        .takes(ExplainPublish.class)
+        .looks()
+        .gives(Explanation.class)
+        .of(new NodeScope.OfClient(call -> call.body(ExplainPublish.class).clientId()))
+        .by(call -> explainer.publish(call.body(ExplainPublish.class), audience::of));
+    operations
+        .post(
+            "/api/v1/explain/subscribe", Role.OPERATOR, "Explain whether a client could subscribe")
+        .takes(ExplainSubscribe.class)
+        .looks()
+        .gives(Explanation.class)
+        .of(new NodeScope.OfClient(call -> call.body(ExplainSubscribe.class).clientId()))
+        .by(call -> explainer.subscribe(call.body(ExplainSubscribe.class)));
+    operations
+        .post("/api/v1/explain/connect", Role.OPERATOR, "Explain whether a client could connect")
+        .takes(ExplainConnect.class)
+        .looks()
+        .gives(Explanation.class)
+        .of(NodeScope.CHOSEN)
+        .by(call -> explainer.connect(call.body(ExplainConnect.class)));
+  }
+}

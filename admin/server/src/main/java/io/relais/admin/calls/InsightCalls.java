@@ -1,0 +1,383 @@
+package io.relais.admin.calls;
+
+import io.relais.admin.monitor.AlarmLog;
+import io.relais.admin.monitor.Alarms;
+import io.relais.admin.monitor.Sums;
+import io.relais.admin.monitor.TopicWatch;
+import io.relais.admin.rest.AuditLog;
+import io.relais.admin.rest.Call;
+import io.relais.admin.rest.ListOrder;
+import io.relais.admin.rest.NodeRpc;
+import io.relais.admin.rest.NodeScope;
+import io.relais.admin.rest.Operations;
+import io.relais.admin.rest.Pages;
+import io.relais.admin.rest.Payloads;
+import io.relais.api.Alarm;
+import io.relais.api.DelayedMessage;
+import io.relais.api.InFlightMessage;
+import io.relais.api.Items;
+import io.relais.api.KeptSession;
+import io.relais.api.Role;
+import io.relais.api.SlowSubscriber;
+import io.relais.api.Topic;
+import io.relais.api.TopicMetrics;
+import io.relais.api.TopicMetricsRequest;
+import io.relais.broker.Administration;
+import io.relais.broker.Subscriptions;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.control.FieldCheck;
+import io.relais.broker.view.FilterState;
+import io.relais.broker.view.InFlight;
+import io.relais.broker.view.Page;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.protocol.Topics;
+import io.relais.storage.Command;
+import io.relais.storage.QueueEntry;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// API calls for slow subscribers, counts by topic, filters, stored sessions, delayed messages and
+/// alarms.
+public final class InsightCalls {
+  private static final int IN_FLIGHT_MAX = 65_535;
+  private static final String BY_LATENCY = "latency";
+  private static final String BY_GROWTH = "growth";
+
+  private final Administration broker;
+  private final TopicWatch topics;
+  private final Alarms alarms;
+  private final AlarmLog alarmLog;
+  private final AuditLog audit;
+  private final NodeRpc questions;
+  private final NodeRpc.Question<Boolean, Boolean> forgetSlow;
+
+  public InsightCalls(
+      Administration broker,
+      TopicWatch topics,
+      Alarms alarms,
+      AlarmLog alarmLog,
+      AuditLog audit,
+      NodeRpc questions) {
+    this.broker = broker;
+    this.topics = topics;
+    this.alarms = alarms;
+    this.alarmLog = alarmLog;
+    this.audit = audit;
+    this.questions = questions;
+    this.forgetSlow =
+        questions.define("forget-slow", Boolean.class, Boolean.class, _ -> forgetSlowHere());
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get("/api/v1/slow-subscribers", Role.VIEWER, "List slow subscribers, slowest first")
+        .query("by", String.class, "Sort by latency (default) or by growth of the queue")
+        .givesPageOf(SlowSubscriber.class)
+        .of(NodeScope.listed(SlowSubscriber.class, this::slowest))
+        .by(this::slow);
+    operations
+        .delete("/api/v1/slow-subscribers", Role.OPERATOR, "Clear the list of slow subscribers")
+        .by(this::forgetSlow);
+    operations
+        .get("/api/v1/topic-metrics", Role.VIEWER, "List message counts by topic filter")
+        .givesPageOf(TopicMetrics.class)
+        .of(
+            NodeScope.paged(
+                TopicMetrics.class, ListOrder.ascending(TopicMetrics::filter, Sums::of)))
+        .by(call -> Pages.of(topics.filters(), call, topics::get));
+    operations
+        .post(
+            "/api/v1/topic-metrics",
+            Role.OPERATOR,
+            "Start counting the messages that match a topic filter")
+        .takes(TopicMetricsRequest.class)
+        .gives(TopicMetrics.class)
+        .creates()
+        .by(this::count);
+    operations
+        .delete("/api/v1/topic-metrics/{filter}", Role.OPERATOR, "Stop counting a topic filter")
+        .by(this::countNoMore);
+    operations
+        .get(
+            "/api/v1/topics", Role.VIEWER, "List the topic filters that clients have subscribed to")
+        .query("filter", String.class, "Only filters that contain this text")
+        .query("topic", String.class, "Only filters that match this topic")
+        .givesPageOf(Topic.class)
+        .of(NodeScope.paged(Topic.class, ListOrder.ascending(Topic::filter, Sums::of)))
+        .by(this::filters);
+    operations
+        .get(
+            "/api/v1/delayed",
+            Role.OPERATOR,
+            "List delayed messages, in the order of their arrival")
+        .givesPageOf(DelayedMessage.class)
+        .by(this::delayed);
+    operations
+        .delete("/api/v1/delayed/{id}", Role.OPERATOR, "Remove a delayed message")
+        .by(this::dropDelayed);
+    operations
+        .get(
+            "/api/v1/clients/{clientId}/in-flight",
+            Role.OPERATOR,
+            "List messages that a client has received but not acknowledged, oldest first")
+        .givesPageOf(InFlightMessage.class)
+        .ofClient()
+        .by(this::inFlight);
+    operations
+        .get("/api/v1/sessions", Role.VIEWER, "List stored sessions, by client")
+        .query(
+            "connected",
+            boolean.class,
+            "true: only sessions of connected clients; false: only those of offline ones")
+        .query("filter", String.class, "Only client IDs that contain this text, ignoring case")
+        .givesPageOf(KeptSession.class)
+        .of(NodeScope.CHOSEN)
+        .by(this::sessions);
+    operations
+        .get("/api/v1/alarms", Role.VIEWER, "List active alarms, oldest first")
+        .givesPageOf(Alarm.class)
+        .byNode()
+        .by(this::active);
+    operations
+        .get("/api/v1/alarms/history", Role.VIEWER, "List active and past alarms, newest first")
+        .givesPageOf(Alarm.class)
+        .byNode()
+        .by(this::history);
+  }
+
+  // ---- slow subscribers
+
+  private Object slow(Call call) {
+    List<SlowSubscriber> all =
+        BrokerAnswers.await(broker.measurements().slowSubscribers()).stream()
+            .map(this::slowSubscriber)
+            .toList();
+    return new Items<>(slowest(all, call), null);
+  }
+
+  private List<SlowSubscriber> slowest(List<SlowSubscriber> all, Call call) {
+    String by = call.query("by") == null ? BY_LATENCY : String.valueOf(call.query("by"));
+    new FieldCheck()
+        .require(
+            by.equals(BY_LATENCY) || by.equals(BY_GROWTH),
+            "by",
+            "is '" + by + "', but must be latency or growth")
+        .throwIfAny();
+    Comparator<SlowSubscriber> order =
+        by.equals(BY_GROWTH)
+            ? Comparator.comparingDouble(SlowSubscriber::queueGrowthPerSecond)
+            : Comparator.comparingLong(one -> Objects.requireNonNullElse(one.latencyMillis(), 0L));
+    return all.stream()
+        .sorted(order.reversed().thenComparing(SlowSubscriber::clientId))
+        .limit(Math.min(call.limit(), topMax()))
+        .toList();
+  }
+
+  private int topMax() {
+    return broker.measurements().slowLimits().count();
+  }
+
+  private SlowSubscriber slowSubscriber(io.relais.broker.view.SlowSubscriber one) {
+    return new SlowSubscriber(
+        one.clientId(),
+        one.times() == 0 ? null : one.latencyMillis(),
+        one.topic(),
+        one.times(),
+        one.waitingMessages(),
+        one.inFlightMessages(),
+        one.growth(),
+        one.growthPerSecond(),
+        Instant.ofEpochMilli(one.atMillis()),
+        broker.store().node());
+  }
+
+  private @Nullable Object forgetSlow(Call call) {
+    forgetSlowHere();
+    var _ = forgetSlow.askOthers(true, NodeRpc.PATIENTLY); // the list names nodes that are missing
+    audit.note(call, null, null);
+    return null;
+  }
+
+  private boolean forgetSlowHere() {
+    BrokerAnswers.await(broker.measurements().forgetSlowSubscribers());
+    return true;
+  }
+
+  // ---- counts by topic
+
+  private Object count(Call call) {
+    String given = call.body(TopicMetricsRequest.class).filter();
+    var check = new FieldCheck();
+    String filter = check.present("filter", given, "");
+    check.none("filter", given == null ? null : Topics.problemWithFilter(filter));
+    check.require(
+        !SubscriptionFilter.hasPrefix(filter),
+        "filter",
+        "belongs to a subscription; leave out the part before the actual filter");
+    check.throwIfAny();
+    TopicMetrics made = topics.add(filter, call.caller().name());
+    audit.note(call, null, Map.of("filter", filter));
+    return made;
+  }
+
+  private @Nullable Object countNoMore(Call call) {
+    String filter = call.path("filter");
+    if (topics.remove(filter) == null) {
+      throw ApiException.notFound("'" + filter + "' is not counted");
+    }
+    audit.note(call, Map.of("filter", filter), null);
+    return null;
+  }
+
+  // ---- filters, sessions, delayed messages
+
+  private Object filters(Call call) {
+    String text = call.query("filter");
+    String topic = call.query("topic");
+    new FieldCheck()
+        .none("topic", topic == null ? null : Topics.problemWithName(topic))
+        .throwIfAny();
+    Predicate<String> holds = text == null ? filter -> true : filter -> filter.contains(text);
+    Predicate<String> takesIn =
+        topic == null ? filter -> true : filter -> Subscriptions.matches(filter, topic);
+    Page<FilterState> page =
+        BrokerAnswers.await(
+            broker.subscriptions().filters(holds.and(takesIn), call.cursor(), call.limit()));
+    return new Items<>(
+        page.items().stream()
+            .map(one -> new Topic(one.filter(), one.subscribers(), one.kept()))
+            .toList(),
+        Call.cursor(page.next()));
+  }
+
+  private Object sessions(Call call) {
+    Boolean connected = call.query("connected") == null ? null : call.flag("connected");
+    Page<io.relais.storage.KeptSession> page =
+        BrokerAnswers.await(
+            broker
+                .clients()
+                .keptSessions(
+                    connected,
+                    call.holding("filter").and(ClientCalls.ofNode(broker, call)),
+                    call.cursor(),
+                    call.limit()));
+    return new Items<>(page.items().stream().map(this::told).toList(), Call.cursor(page.next()));
+  }
+
+  private KeptSession told(io.relais.storage.KeptSession one) {
+    String node = broker.clients().nodeOf(one.clientId());
+    return new KeptSession(
+        one.clientId(),
+        node != null,
+        one.expirySeconds() == Command.NEVER ? null : one.expirySeconds(),
+        one.endsAtMillis() <= 0 || one.endsAtMillis() == Long.MAX_VALUE
+            ? null
+            : Instant.ofEpochMilli(one.endsAtMillis()),
+        one.subscriptions().size(),
+        one.queuedMessages(),
+        one.queuedBytes(),
+        one.hasWill(),
+        node);
+  }
+
+  private Object delayed(Call call) {
+    return Pages.first(
+        BrokerAnswers.await(broker.messages().delayed(call.cursor(0), call.limit() + 1)),
+        call,
+        one -> Long.toString(one.id()),
+        InsightCalls::told);
+  }
+
+  private static DelayedMessage told(io.relais.storage.DelayedMessage one) {
+    Payloads.Told payload = Payloads.tell(one.message().payload());
+    return new DelayedMessage(
+        Long.toString(one.id()),
+        one.message().topic(),
+        payload.payload(),
+        payload.encoding(),
+        one.message().qos(),
+        one.message().retain(),
+        Instant.ofEpochMilli(one.dueAtMillis()));
+  }
+
+  private @Nullable Object dropDelayed(Call call) {
+    String id = call.path("id");
+    boolean found =
+        id.matches("[0-9]{1,18}")
+            && BrokerAnswers.found(broker.submit(new Command.DropDelayed(Long.parseLong(id))));
+    if (!found) {
+      throw ApiException.notFound("There is no delayed message with the ID '" + id + "'");
+    }
+    audit.note(call, Map.of("id", id), null);
+    return null;
+  }
+
+  private Object inFlight(Call call) {
+    String clientId = call.path("clientId");
+    if (BrokerAnswers.await(broker.clients().get(clientId)) == null) {
+      throw ApiException.notFound("There is no client '" + clientId + "'");
+    }
+    long after = call.cursor(Long.MIN_VALUE);
+    int limit = call.limit();
+    List<InFlight> all = BrokerAnswers.await(broker.clients().inFlight(clientId));
+    List<InFlight> found =
+        (all == null ? List.<InFlight>of() : all)
+            .stream()
+                .filter(one -> one.sequence() > after)
+                .limit(Math.min(limit + 1, IN_FLIGHT_MAX))
+                .toList();
+    List<InFlight> page = found.subList(0, Math.min(limit, found.size()));
+    Map<Long, QueueEntry> entries =
+        BrokerAnswers.await(
+            broker
+                .clients()
+                .queueEntries(clientId, page.stream().map(InFlight::sequence).toList()));
+    return new Items<>(
+        page.stream().map(one -> told(one, entries.get(one.sequence()))).toList(),
+        found.size() > limit ? Call.cursor(Long.toString(page.getLast().sequence())) : null);
+  }
+
+  private static InFlightMessage told(InFlight one, @Nullable QueueEntry entry) {
+    return new InFlightMessage(
+        one.sequence(),
+        one.packetId(),
+        one.qos(),
+        one.released() ? "released" : "sent",
+        entry == null ? null : entry.message().topic());
+  }
+
+  // ---- alarms
+
+  private Object history(Call call) {
+    Predicate<Alarm> wanted = ofNode(call);
+    return Pages.of(
+        alarmLog.newestFirst(),
+        call,
+        id -> Optional.ofNullable(alarmLog.get(id)).filter(wanted).orElse(null));
+  }
+
+  private Predicate<Alarm> ofNode(Call call) {
+    String node = questions.chosen(call);
+    return alarm -> node == null || node.equals(alarm.node());
+  }
+
+  private Object active(Call call) {
+    String after = call.cursor();
+    List<Alarm> found =
+        Stream.concat(alarms.active().stream(), alarmLog.ofOthers().stream())
+            .filter(ofNode(call))
+            .sorted(Comparator.comparing(Alarm::id))
+            .filter(one -> after == null || one.id().compareTo(after) > 0)
+            .limit(call.limit() + 1L)
+            .toList();
+    return Pages.first(found, call, Alarm::id, one -> one);
+  }
+}

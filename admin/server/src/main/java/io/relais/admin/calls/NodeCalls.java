@@ -1,0 +1,34 @@
+package io.relais.admin.calls;
+
+import io.relais.admin.monitor.Members;
+import io.relais.admin.rest.NodeScope;
+import io.relais.admin.rest.Operations;
+import io.relais.api.Items;
+import io.relais.api.Listener;
+import io.relais.api.Node;
+import io.relais.api.Role;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// API calls for nodes and their listeners.
+public final class NodeCalls {
+  private final Members members;
+  private final Supplier<List<Listener>> listeners;
+
+  public NodeCalls(Members members, Supplier<List<Listener>> listeners) {
+    this.members = members;
+    this.listeners = listeners;
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get("/api/v1/nodes", Role.VIEWER, "List the nodes of the cluster")
+        .givesPageOf(Node.class)
+        .by(call -> new Items<>(members.all(), null));
+    operations
+        .get("/api/v1/listeners", Role.VIEWER, "List the listeners, where clients connect")
+        .givesPageOf(Listener.class)
+        .of(NodeScope.listed(Listener.class))
+        .by(call -> new Items<>(listeners.get(), null));
+  }
+}

@@ -1,0 +1,129 @@
+package io.relais.admin.calls;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.admin.rest.AuditLog;
+import io.relais.admin.rest.Call;
+import io.relais.admin.rest.NodeScope;
+import io.relais.admin.rest.Operations;
+import io.relais.admin.rest.Pages;
+import io.relais.api.Items;
+import io.relais.api.NamedQueue;
+import io.relais.api.ReplayStream;
+import io.relais.api.Role;
+import io.relais.broker.Administration;
+import io.relais.broker.ReplayStreams;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.KeptQueue;
+import io.relais.storage.StreamState;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Lists queues and streams, and deletes queues.
+public final class QueueCalls {
+  private final Administration broker;
+  private final AuditLog audit;
+
+  public QueueCalls(Administration broker, AuditLog audit) {
+    this.broker = broker;
+    this.audit = audit;
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get("/api/v1/queues", Role.VIEWER, "List queues, with their messages and consumers")
+        .givesPageOf(NamedQueue.class)
+        .by(this::queues);
+    operations
+        .delete(
+            "/api/v1/queues/{name}",
+            Role.OPERATOR,
+            "Delete a queue with its messages, and disconnect its consumers")
+        .query("filter", String.class, "The filter of the queue, if several have this name")
+        .by(this::delete);
+    operations
+        .get("/api/v1/streams", Role.VIEWER, "List the streams that clients can replay")
+        .givesPageOf(ReplayStream.class)
+        .of(NodeScope.summed(ReplayStream.class, ReplayStream::name, QueueCalls::sum))
+        .by(
+            call ->
+                new Items<>(
+                    BrokerAnswers.await(broker.streams().list()).stream()
+                        .map(QueueCalls::stream)
+                        .toList(),
+                    null));
+  }
+
+  private Object queues(Call call) {
+    var all = new TreeMap<String, NamedQueue>();
+    BrokerAnswers.await(broker.queues().list())
+        .forEach(one -> all.put(one.filter().text(), queue(one)));
+    return Pages.of(all.navigableKeySet(), call, all::get);
+  }
+
+  private NamedQueue queue(KeptQueue kept) {
+    SubscriptionFilter filter = kept.filter();
+    return new NamedQueue(
+        requireNonNull(filter.group()),
+        filter.filter(),
+        kept.messages(),
+        kept.bytes(),
+        broker.queues().consumers(filter),
+        broker.queues().isConfigured(filter));
+  }
+
+  private @Nullable Object delete(Call call) {
+    String name = call.path("name");
+    String filter = call.query("filter");
+    List<KeptQueue> found =
+        BrokerAnswers.await(broker.queues().list()).stream()
+            .filter(one -> name.equals(one.filter().group()))
+            .filter(one -> filter == null || filter.equals(one.filter().filter()))
+            .toList();
+    if (found.isEmpty()) {
+      throw ApiException.notFound(
+          "There is no queue '" + name + (filter == null ? "'" : "' with this filter"));
+    }
+    if (found.size() > 1) {
+      throw ApiException.conflict(
+          "%d queues have the name '%s'. Choose one with --filter (in the API: ?filter=)"
+              .formatted(found.size(), name));
+    }
+    NamedQueue before = queue(found.getFirst());
+    if (before.configured()) {
+      throw ApiException.conflict(
+          "The queue is configured; remove queues." + name + " from the configuration first");
+    }
+    BrokerAnswers.await(broker.queues().delete(found.getFirst().filter()));
+    audit.note(call, before, null);
+    return null;
+  }
+
+  private static ReplayStream stream(ReplayStreams.Status status) {
+    StreamState state = status.state();
+    return new ReplayStream(
+        status.name(),
+        state.filter(),
+        state.next() - state.first(),
+        state.bytes(),
+        state.first(),
+        state.next(),
+        status.consumers());
+  }
+
+  /// Each node has a copy of the stream, and its own consumers.
+  private static ReplayStream sum(ReplayStream one, ReplayStream other) {
+    ReplayStream newer = one.nextOffset() < other.nextOffset() ? other : one;
+    return new ReplayStream(
+        newer.name(),
+        newer.filter(),
+        newer.messages(),
+        newer.bytes(),
+        newer.firstOffset(),
+        newer.nextOffset(),
+        one.consumers() + other.consumers());
+  }
+}

@@ -1,0 +1,39 @@
+package io.relais.admin.calls;
+
+import io.relais.admin.rest.AuditLog;
+import io.relais.admin.rest.Call;
+import io.relais.admin.rest.Operations;
+import io.relais.api.RewriteRule;
+import io.relais.api.Role;
+import io.relais.broker.control.RewriteRules;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// API calls for the rules that rewrite topics.
+public final class RewriteCalls {
+  private final RewriteRules rewriting;
+  private final AuditLog audit;
+
+  public RewriteCalls(RewriteRules rewriting, AuditLog audit) {
+    this.rewriting = rewriting;
+    this.audit = audit;
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get("/api/v1/rewrite", Role.OPERATOR, "List the rules that rewrite topics")
+        .givesArrayOf(RewriteRule.class)
+        .by(call -> rewriting.inForce());
+    operations
+        .put("/api/v1/rewrite", Role.ADMINISTRATOR, "Replace all rules that rewrite topics")
+        .takes(RewriteRule[].class)
+        .by(this::set);
+  }
+
+  private @Nullable Object set(Call call) {
+    List<RewriteRule> wanted = Arrays.asList(call.body(RewriteRule[].class));
+    audit.note(call, rewriting.set(wanted), wanted);
+    return null;
+  }
+}

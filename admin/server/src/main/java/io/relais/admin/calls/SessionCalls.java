@@ -1,0 +1,166 @@
+package io.relais.admin.calls;
+
+import io.relais.admin.account.Accounts;
+import io.relais.admin.account.SignInLimits;
+import io.relais.admin.account.Tokens;
+import io.relais.admin.rest.AuditLog;
+import io.relais.admin.rest.Call;
+import io.relais.admin.rest.Caller;
+import io.relais.admin.rest.Locality;
+import io.relais.admin.rest.Operation;
+import io.relais.admin.rest.Operations;
+import io.relais.api.Credentials;
+import io.relais.api.FirstPassword;
+import io.relais.api.PasswordChange;
+import io.relais.api.Role;
+import io.relais.api.Session;
+import io.relais.api.SignedIn;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.FieldCheck;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// API calls to sign in and out.
+public final class SessionCalls {
+  /// How long the first password works. Some proxies on this machine look like a local user, so
+  /// strangers could otherwise use it forever.
+  private static final long KNOWN_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private final Accounts accounts;
+  private final Tokens tokens;
+  private final SignInLimits limits =
+      new SignInLimits(() -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()));
+  private final AuditLog audit;
+  private final boolean knownPassword;
+  private final long startNanos = System.nanoTime();
+
+  /// @param knownPassword whether a new node accepts `admin` with the password `public` from this
+  ///   machine
+  public SessionCalls(Accounts accounts, Tokens tokens, AuditLog audit, boolean knownPassword) {
+    this.accounts = accounts;
+    this.tokens = tokens;
+    this.audit = audit;
+    this.knownPassword = knownPassword;
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .open("POST", "/api/v1/session", "Sign in")
+        .takes(Credentials.class)
+        .gives(Session.class)
+        .changes(Operation.Change.SHARED_IF_POSSIBLE)
+        .by(this::signIn);
+    operations
+        .open(
+            "GET",
+            "/api/v1/session/first",
+            "Tell whether a new node accepts `admin` with the password `public`")
+        .gives(FirstPassword.class)
+        .by(call -> new FirstPassword(isKnownPassword(call)));
+    operations
+        .get("/api/v1/session", Role.VIEWER, "Show your account, and when your session expires")
+        .gives(SignedIn.class)
+        .by(SessionCalls::whoAsks);
+    operations
+        .put("/api/v1/session/password", Role.VIEWER, "Change your password")
+        .takes(PasswordChange.class)
+        .by(this::changePassword);
+    operations
+        .delete("/api/v1/session", Role.VIEWER, "Sign out")
+        .changes(Operation.Change.SHARED_IF_POSSIBLE)
+        .by(this::signOut);
+  }
+
+  private Session signIn(Call call) {
+    Credentials given = call.body(Credentials.class);
+    var check = new FieldCheck();
+    String username = check.present("username", given.username(), "");
+    String password = check.present("password", given.password(), "");
+    check.require(
+        username.getBytes(StandardCharsets.UTF_8).length <= FieldCheck.NAME_BYTES_MAX,
+        "username",
+        "has more than " + FieldCheck.NAME_BYTES_MAX + " bytes");
+    check.throwIfAny();
+    Instant now = Instant.now();
+    boolean first =
+        username.equals(Accounts.FIRST)
+            && password.equals(Accounts.FIRST_PASSWORD)
+            && isKnownPassword(call);
+    Accounts.Stored account =
+        limits.attempt(
+            username,
+            call.exchange().addressBlock(),
+            () ->
+                first
+                    ? Accounts.NEW
+                    : accounts.signIn(call.exchange().addressBlock(), username, password));
+    if (account == null) {
+      throw ApiException.unauthorized("Wrong account or password");
+    }
+    String token = tokens.open(username, first, account.passwordHash(), now);
+    return new Session(token, now.plus(Tokens.LIFE), account.role(), first);
+  }
+
+  /// Whether this caller may use the password `public`.
+  private boolean isKnownPassword(Call call) {
+    return knownPassword
+        && accounts.isFresh()
+        && System.nanoTime() - startNanos < KNOWN_NANOS
+        && Locality.isLocal(call.exchange());
+  }
+
+  private static SignedIn whoAsks(Call call) {
+    Caller caller = call.caller();
+    return new SignedIn(caller.plainName(), caller.role(), caller.expiresAt(), caller.mustChange());
+  }
+
+  private @Nullable Object changePassword(Call call) {
+    Caller caller = call.caller();
+    if (caller.tokenId().isEmpty()) {
+      throw ApiException.forbidden("API keys have no password");
+    }
+    PasswordChange change = call.body(PasswordChange.class);
+    var check = new FieldCheck();
+    String current = check.present("current", change.current(), "");
+    String wanted = check.password("new", change.wanted());
+    check.require(
+        wanted.isEmpty() || !wanted.equals(current),
+        "new",
+        "must differ from the current password");
+    check.throwIfAny();
+    if (caller.mustChange()) {
+      if (!current.equals(Accounts.FIRST_PASSWORD)) {
+        throw ApiException.invalid("current", "is wrong");
+      }
+      check.require(
+          accounts.create(caller.name(), Role.ADMINISTRATOR, wanted, Instant.now()),
+          "new",
+          "somebody else changed the password at the same time");
+      check.throwIfAny();
+    } else {
+      Accounts.Stored account =
+          limits.attempt(
+              caller.name(),
+              call.exchange().addressBlock(),
+              () -> accounts.signIn(call.exchange().addressBlock(), caller.name(), current));
+      if (account == null) {
+        throw ApiException.invalid("current", "is wrong");
+      }
+      accounts.change(caller.name(), account, account.role(), wanted);
+    }
+    tokens.settle(caller.tokenId(), caller.name(), Instant.now());
+    tokens.closeOthers(caller.name(), caller.tokenId());
+    audit.note(call, null, null);
+    return null;
+  }
+
+  private @Nullable Object signOut(Call call) throws InterruptedException {
+    if (call.caller().tokenId().isEmpty()) {
+      throw ApiException.forbidden("To delete a key, use DELETE /api/v1/keys/{id}");
+    }
+    tokens.close(call.caller().tokenId());
+    return null;
+  }
+}

@@ -1,0 +1,197 @@
+package io.relais.admin.monitor;
+
+import io.relais.api.Alarm;
+import io.relais.broker.control.TimeIds;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The active alarms. An alarm is raised after several bad checks in a row, and cleared after
+/// several good ones. A value between the two thresholds changes nothing, so an alarm is not raised
+/// and cleared again and again.
+///
+/// Owner: its lock. Limits: [#SUBJECTS_MAX] subjects.
+public final class Alarms {
+  private static final int SUBJECTS_MAX = 1_000;
+
+  /// Identifies an alarm.
+  private record Key(AlarmName name, @Nullable String subject) {}
+
+  private static final class AlarmState {
+    int bad;
+    int good;
+    @Nullable Alarm active; // as it was raised
+    @Nullable Alarm current;
+  }
+
+  /// Is told when an alarm is raised or cleared. Must not wait.
+  interface Listener {
+    void raised(Alarm alarm);
+
+    void cleared(Alarm alarm);
+  }
+
+  private final LongSupplier nowMillis;
+  private final Listener listener;
+  private final Map<Key, AlarmState> states = new HashMap<>();
+  private final String node;
+  private final TimeIds ids;
+
+  /// @param node the name of this node
+  public Alarms(String node, LongSupplier nowMillis, TimeIds ids, Listener listener) {
+    this.node = node;
+    this.nowMillis = nowMillis;
+    this.ids = ids;
+    this.listener = listener;
+  }
+
+  static Alarm cleared(Alarm alarm, Instant at) {
+    return new Alarm(
+        alarm.id(),
+        alarm.name(),
+        alarm.subject(),
+        alarm.clientId(),
+        alarm.severity(),
+        alarm.message(),
+        alarm.value(),
+        alarm.threshold(),
+        alarm.raisedAt(),
+        at,
+        alarm.node());
+  }
+
+  /// Reports the result of a check.
+  ///
+  /// @param subject null: there is only one
+  /// @param bad whether the value has reached the threshold
+  /// @param good whether the value is clearly better than the threshold. Never true if `bad` is
+  void see(
+      AlarmName name,
+      @Nullable String subject,
+      boolean bad,
+      boolean good,
+      double value,
+      double threshold,
+      Supplier<String> message) {
+    see(name, subject, null, bad, good, value, threshold, message);
+  }
+
+  /// The same, with the client that is most involved.
+  synchronized void see(
+      AlarmName name,
+      @Nullable String subject,
+      @Nullable String clientId,
+      boolean bad,
+      boolean good,
+      double value,
+      double threshold,
+      Supplier<String> message) {
+    var key = new Key(name, subject);
+    AlarmState state = states.get(key);
+    if (state == null) {
+      if (!bad || states.size() >= SUBJECTS_MAX) {
+        return;
+      }
+      state = new AlarmState();
+      states.put(key, state);
+    }
+    state.bad = bad ? state.bad + 1 : 0;
+    state.good = good ? state.good + 1 : 0;
+    if (state.active == null && state.bad >= name.raiseAfter) {
+      state.active = raise(name, subject, clientId, value, threshold, message.get());
+      state.current = state.active;
+    } else if (state.active != null && state.good >= name.clearAfter) {
+      clear(state.active);
+      states.remove(key);
+    } else if (state.active != null) {
+      Alarm first = state.active;
+      state.current =
+          new Alarm(
+              first.id(),
+              first.name(),
+              subject,
+              clientId,
+              first.severity(),
+              good ? "back to normal; the alarm ends if it stays that way" : message.get(),
+              value,
+              threshold,
+              first.raisedAt(),
+              null,
+              node);
+    } else if (!bad) {
+      states.remove(key);
+    }
+  }
+
+  /// Clears the alarms of subjects that no longer exist.
+  synchronized void keepOnly(AlarmName name, List<String> subjects) {
+    List<Key> gone = new ArrayList<>();
+    states.forEach(
+        (key, state) -> {
+          if (key.name == name && key.subject != null && !subjects.contains(key.subject)) {
+            gone.add(key);
+          }
+        });
+    for (Key key : gone) {
+      AlarmState state = states.remove(key);
+      if (state != null && state.active != null) {
+        clear(state.active);
+      }
+    }
+  }
+
+  private Alarm raise(
+      AlarmName name,
+      @Nullable String subject,
+      @Nullable String clientId,
+      double value,
+      double threshold,
+      String message) {
+    long now = nowMillis.getAsLong();
+    var alarm =
+        new Alarm(
+            ids.next(now),
+            name.label(),
+            subject,
+            clientId,
+            name.severity,
+            message,
+            value,
+            threshold,
+            Instant.ofEpochMilli(now),
+            null,
+            node);
+    listener.raised(alarm);
+    return alarm;
+  }
+
+  private void clear(Alarm alarm) {
+    listener.cleared(cleared(alarm, Instant.ofEpochMilli(nowMillis.getAsLong())));
+  }
+
+  /// With the results of the last check, oldest first.
+  public synchronized List<Alarm> active() {
+    List<Alarm> found = new ArrayList<>();
+    for (AlarmState state : states.values()) {
+      if (state.current != null) {
+        found.add(state.current);
+      }
+    }
+    found.sort(Comparator.comparing(Alarm::id));
+    return found;
+  }
+
+  public synchronized int active(AlarmName name) {
+    int count = 0;
+    for (Map.Entry<Key, AlarmState> one : states.entrySet()) {
+      count += one.getKey().name == name && one.getValue().active != null ? 1 : 0;
+    }
+    return count;
+  }
+}

@@ -1,0 +1,131 @@
+package io.relais.admin.monitor;
+
+import io.relais.broker.Administration;
+import io.relais.broker.count.Counter;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+
+/// The counters and gauges of a node, by their names in the API.
+///
+/// Owner: any thread for counters; the thread that reads them every second for gauges.
+public final class Measures {
+  /// Gauges that cannot be added up: sizes of the data that all nodes share, times and percentages.
+  private static final Set<String> NOT_ADDED =
+      Set.of(
+          "sessionsKept",
+          "subscriptionsKept",
+          "messagesRetained",
+          "messagesQueued",
+          "messagesDelayed",
+          "storeBytes",
+          "storeSyncMillisP99",
+          "ackMillisP99",
+          "replicationMillisP99",
+          "leaderChanges",
+          "cpuPercent");
+
+  private final Map<String, LongSupplier> counters = new LinkedHashMap<>();
+  private final Map<String, DoubleSupplier> gauges = new LinkedHashMap<>();
+  private final List<MemoryPoolMXBean> heapPools =
+      ManagementFactory.getMemoryPoolMXBeans().stream()
+          .filter(pool -> pool.getType() == MemoryType.HEAP)
+          .toList();
+
+  public Measures(Administration broker) {
+    counter("messagesReceived", broker, Counter.PUBLISH_RECEIVED);
+    counter("messagesSent", broker, Counter.PUBLISH_SENT);
+    counters.put("messagesDropped", broker.measurements()::droppedMessages);
+    counter("messagesRefused", broker, Counter.PUBLISH_REFUSED);
+    counter("messagesUnmatched", broker, Counter.PUBLISH_UNMATCHED);
+    counter("payloadBytesReceived", broker, Counter.PUBLISH_BYTES_RECEIVED);
+    counter("payloadBytesSent", broker, Counter.PUBLISH_BYTES_SENT);
+    counter("packetsReceived", broker, Counter.PACKETS_RECEIVED);
+    counter("packetsSent", broker, Counter.PACKETS_SENT);
+    counter("bytesReceived", broker, Counter.BYTES_RECEIVED);
+    counter("bytesSent", broker, Counter.BYTES_SENT);
+    counter("connectsAccepted", broker, Counter.CONNECTIONS_ACCEPTED);
+    counter("connectsRefused", broker, Counter.REFUSED_CONNECTS);
+    counter("connectionsClosed", broker, Counter.CONNECTIONS_CLOSED);
+    counters.put("storeSyncs", () -> broker.store().syncs().count());
+    gauges.put("clientsConnected", broker.clients()::connectedCount);
+    gauges.put("connections", () -> broker.measurements().connections());
+    gauges.put("sessionsKept", () -> broker.store().sizes().sessions());
+    gauges.put(
+        "subscriptions",
+        () ->
+            (double)
+                (broker.measurements().count(Counter.SUBSCRIPTIONS_MADE)
+                    - broker.measurements().count(Counter.SUBSCRIPTIONS_ENDED)));
+    gauges.put("subscriptionsKept", () -> broker.store().sizes().subscriptions());
+    gauges.put("messagesRetained", () -> broker.store().sizes().retainedMessages());
+    gauges.put("messagesQueued", () -> broker.store().sizes().queuedMessages());
+    gauges.put("messagesDelayed", () -> broker.store().sizes().delayedMessages());
+    gauges.put("storeBytes", () -> broker.store().sizes().bytes());
+    gauges.put("storeSyncMillisP99", new RecentTimes(List.of(broker.store().syncs().counts())));
+    gauges.put("ackMillisP99", new RecentTimes(broker.measurements().ackTimes()));
+    if (broker.store().isShared()) {
+      gauges.put(
+          "replicationMillisP99", new RecentTimes(List.of(broker.store().replication().times())));
+      gauges.put("leaderChanges", broker.store().replication()::leaderChanges);
+    }
+    Runtime runtime = Runtime.getRuntime();
+    gauges.put("heapUsedBytes", () -> runtime.totalMemory() - runtime.freeMemory());
+    gauges.put("heapLiveBytes", this::heapLiveBytes);
+    gauges.put("heapMaxBytes", runtime::maxMemory);
+    gauges.put("directBytes", Measures::directBytes);
+    gauges.put("cpuPercent", Measures::cpuPercent);
+    gauges.put("threads", () -> ManagementFactory.getThreadMXBean().getThreadCount());
+  }
+
+  /// How the values of two nodes become one.
+  static BinaryOperator<Double> ofCluster(String name) {
+    return NOT_ADDED.contains(name) ? Math::max : Double::sum;
+  }
+
+  private void counter(String name, Administration broker, Counter counter) {
+    counters.put(name, () -> broker.measurements().count(counter));
+  }
+
+  /// The heap in use after the last garbage collection. Later garbage does not count.
+  private double heapLiveBytes() {
+    long live = 0;
+    for (MemoryPoolMXBean pool : heapPools) {
+      MemoryUsage after = pool.getCollectionUsage();
+      live += after == null ? 0 : after.getUsed();
+    }
+    return live;
+  }
+
+  private static double directBytes() {
+    return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+        .filter(pool -> pool.getName().equals("direct"))
+        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+        .sum();
+  }
+
+  private static double cpuPercent() {
+    return ManagementFactory.getOperatingSystemMXBean()
+            instanceof com.sun.management.OperatingSystemMXBean system
+        ? Math.max(0, system.getProcessCpuLoad()) * 100
+        : 0;
+  }
+
+  Map<String, LongSupplier> counters() {
+    return Collections.unmodifiableMap(counters);
+  }
+
+  Map<String, DoubleSupplier> gauges() {
+    return Collections.unmodifiableMap(gauges);
+  }
+}

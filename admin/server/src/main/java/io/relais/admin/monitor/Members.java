@@ -1,0 +1,179 @@
+package io.relais.admin.monitor;
+
+import io.relais.admin.rest.NodeRpc;
+import io.relais.api.Json;
+import io.relais.api.Node;
+import io.relais.api.Overview;
+import io.relais.broker.Administration;
+import io.relais.cluster.ClusterView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectReader;
+
+/// The nodes of the cluster, for operators. Each node answers questions about itself. How far it is
+/// behind follows from the answers of all nodes.
+///
+/// Owner: any thread that may wait.
+public final class Members implements MetricsSampler.Watcher {
+  public static final String READY = "ready";
+
+  /// What a node tells the others about itself.
+  ///
+  /// @param committed the index of the last entry of the log that a majority has, as far as the
+  ///   node knows
+  /// @param applied the index of the last entry that the node has applied
+  private record Told(
+      String state,
+      String version,
+      int connections,
+      long uptimeSeconds,
+      long committed,
+      long applied,
+      @Nullable Overview metrics,
+      @Nullable String log) {
+    static final Told STARTING = new Told("starting", "", 0, 0, 0, 0, null, null);
+  }
+
+  /// A newer node may send more fields.
+  private static final ObjectReader READER = NodeRpc.READER.forType(Told.class);
+
+  private final Administration broker;
+  private final String version;
+  private final Supplier<String> address;
+  private final BooleanSupplier ready;
+  private final long startNanos = System.nanoTime();
+  private volatile @Nullable Overview metrics;
+
+  /// @param address the address of the API
+  /// @param ready whether all listeners are open
+  public Members(
+      Administration broker, String version, Supplier<String> address, BooleanSupplier ready) {
+    this.broker = broker;
+    this.version = version;
+    this.address = address;
+    this.ready = ready;
+    broker.store().tellAbout(() -> Json.MAPPER.writeValueAsString(own()));
+  }
+
+  /// [#READY], `draining`, `no-quorum`, or `starting`, also for a node that must catch up again.
+  public String state() {
+    if (broker.store().isDraining()) {
+      return "draining";
+    }
+    if (!ready.getAsBoolean()) {
+      return "starting";
+    }
+    ClusterView cluster = broker.store().cluster();
+    return cluster == null
+        ? READY
+        : cluster.isCutOff() ? "no-quorum" : cluster.isBehind() ? "starting" : READY;
+  }
+
+  @Override
+  public void look(Overview now) {
+    metrics = now;
+  }
+
+  private Told own() {
+    ClusterView cluster = broker.store().cluster();
+    return new Told(
+        state(),
+        version,
+        broker.clients().connectedCount(),
+        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
+        cluster == null ? 0 : cluster.committed(),
+        cluster == null ? 0 : cluster.applied(),
+        metrics,
+        cluster == null || cluster.external() == null ? null : cluster.external().address());
+  }
+
+  public List<Node> all() {
+    String self = broker.store().node();
+    ClusterView cluster = broker.store().cluster();
+    if (cluster == null) {
+      return List.of(node(self, "single", address.get(), own(), 0));
+    }
+    Map<String, @Nullable Told> told = ask(self, cluster);
+    long newest =
+        told.values().stream().mapToLong(one -> one == null ? 0 : one.committed).max().orElse(0);
+    List<Node> nodes = new ArrayList<>();
+    told.forEach(
+        (name, one) ->
+            nodes.add(node(name, role(name, cluster), cluster.addresses().get(name), one, newest)));
+    return nodes;
+  }
+
+  /// Asks all nodes at the same time.
+  private Map<String, @Nullable Told> ask(String self, ClusterView cluster) {
+    var names = new TreeSet<>(cluster.addresses().keySet());
+    names.addAll(cluster.members());
+    Map<String, CompletableFuture<@Nullable Told>> asked = new LinkedHashMap<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (String name : names) {
+        asked.put(
+            name,
+            CompletableFuture.supplyAsync(() -> name.equals(self) ? own() : about(name), threads));
+      }
+    }
+    Map<String, @Nullable Told> told = new LinkedHashMap<>();
+    asked.forEach((name, answer) -> told.put(name, answer.join()));
+    return told;
+  }
+
+  /// @return null if the node does not answer
+  private @Nullable Told about(String other) {
+    try {
+      String text = broker.store().about(other);
+      return text.isEmpty() ? Told.STARTING : READER.readValue(text);
+    } catch (IOException | JacksonException _) { // `gone` tells the operator
+      return null;
+    }
+  }
+
+  private static String role(String name, ClusterView cluster) {
+    return name.equals(cluster.leader())
+        ? "leader"
+        : cluster.members().contains(name) ? "follower" : "learner";
+  }
+
+  /// @param told null: the node does not answer
+  /// @param newest the highest `committed` of all nodes
+  private static Node node(
+      String name, String role, @Nullable String address, @Nullable Told told, long newest) {
+    if (told == null || told == Told.STARTING) {
+      String state = told == null ? "gone" : told.state;
+      return new Node(
+          name, null, state, role, address, 0, 0, null, null, null, null, null, null, null);
+    }
+    Map<String, Double> gauges = told.metrics == null ? Map.of() : told.metrics.gauges();
+    Map<String, Double> rates = told.metrics == null ? Map.of() : told.metrics.rates();
+    Double leaderChanges = gauges.get("leaderChanges");
+    return new Node(
+        name,
+        told.version,
+        told.state,
+        role,
+        address,
+        told.connections,
+        told.uptimeSeconds,
+        Math.max(0, newest - told.applied),
+        leaderChanges == null ? null : leaderChanges.longValue(),
+        gauges.get("replicationMillisP99"),
+        rates.get("messagesReceived"),
+        rates.get("messagesSent"),
+        gauges.get("cpuPercent"),
+        told.log);
+  }
+}

@@ -1,0 +1,217 @@
+package io.relais.admin.monitor;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.relais.admin.http.Refusals;
+import io.relais.broker.Administration;
+import io.relais.broker.count.Counter;
+import io.relais.broker.view.HeldBytes;
+import io.relais.broker.webhook.Webhook;
+import io.relais.broker.webhook.WebhookState;
+import io.relais.cluster.ClusterView;
+import io.relais.cluster.Replication;
+import io.relais.cluster.Store;
+import java.lang.management.ManagementFactory;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.ToDoubleFunction;
+
+/// The counters and gauges of a node for Prometheus. Their names begin with `relais_`.
+///
+/// Owner: any thread.
+public final class Metrics {
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+
+  public Metrics(Administration broker, Alarms alarms, String version) {
+    for (Counter counter : Counter.values()) {
+      count(registry, broker, counter);
+    }
+    broker
+        .measurements()
+        .listenerCounters()
+        .refusedByName()
+        .keySet()
+        .forEach(
+            reason ->
+                FunctionCounter.builder(
+                        "relais.listener.refused",
+                        broker,
+                        b ->
+                            b.measurements()
+                                .listenerCounters()
+                                .refusedByName()
+                                .getOrDefault(reason, 0L))
+                    .description("Connections that a listener refused before MQTT")
+                    .tags("reason", reason)
+                    .register(registry));
+    gauge(
+        "clients.connected",
+        "Clients that are connected",
+        broker,
+        b -> b.clients().connectedCount());
+    gauge("sessions", "Stored sessions", broker, b -> b.store().sizes().sessions());
+    gauge(
+        "subscriptions.kept",
+        "Subscriptions of stored sessions",
+        broker,
+        b -> b.store().sizes().subscriptions());
+    gauge(
+        "sessions.heap.bytes",
+        "Estimated heap of stored sessions and their subscriptions",
+        broker,
+        b -> b.store().sizes().heapBytes());
+    gauge("messages.queued", "Messages in queues", broker, b -> b.store().sizes().queuedMessages());
+    gauge(
+        "messages.retained",
+        "Retained messages",
+        broker,
+        b -> b.store().sizes().retainedMessages());
+    gauge("messages.delayed", "Delayed messages", broker, b -> b.store().sizes().delayedMessages());
+    gauge("store.bytes", "Bytes of all stored messages", broker, b -> b.store().sizes().bytes());
+    gauge(
+        "disk.full",
+        "1 while the disk is nearly full",
+        broker,
+        b -> b.store().isDiskFull() ? 1 : 0);
+    held("strangers", broker, HeldBytes::strangers);
+    held("senders", broker, HeldBytes::senders);
+    FunctionCounter.builder("relais.store.syncs", broker.store().syncs(), syncs -> syncs.count())
+        .description("Batches that the store wrote and synced")
+        .register(registry);
+    FunctionCounter.builder(
+            "relais.store.sync.seconds", broker.store().syncs(), syncs -> syncs.nanos() / 1e9)
+        .description("Time that the store took to write and sync")
+        .register(registry);
+    for (AlarmName name : AlarmName.values()) {
+      Gauge.builder("relais.alarm.active", alarms, all -> all.active(name))
+          .description("Active alarms")
+          .tags("name", name.label())
+          .register(registry);
+    }
+    if (broker.store().isShared()) {
+      cluster(broker.store());
+    }
+    Runtime runtime = Runtime.getRuntime();
+    gauge("heap.used.bytes", "Heap in use", runtime, r -> r.totalMemory() - r.freeMemory());
+    gauge("heap.max.bytes", "Limit of the heap", runtime, Runtime::maxMemory);
+    gauge(
+        "threads",
+        "Threads of the process",
+        ManagementFactory.getThreadMXBean(),
+        b -> b.getThreadCount());
+    gauge(
+        "uptime.seconds",
+        "Time since the process started",
+        ManagementFactory.getRuntimeMXBean(),
+        b -> b.getUptime() / 1000.0);
+    Gauge.builder("relais.build", () -> 1)
+        .description("Always 1, with the versions of Relais and Java")
+        .tags(Tags.of("version", version, "java", Runtime.version().toString()))
+        .register(registry);
+  }
+
+  private void cluster(Store store) {
+    cluster("quorum", "1 while this node has a majority", store, view -> view.hasQuorum() ? 1 : 0);
+    cluster(
+        "leader",
+        "1 while this node leads",
+        store,
+        view -> store.node().equals(view.leader()) ? 1 : 0);
+    cluster("members", "Nodes that vote", store, view -> view.members().size());
+    cluster(
+        "lag.entries",
+        "Log entries that this node knows of and has not applied yet",
+        store,
+        view -> Math.max(0, view.committed() - view.applied()));
+    Replication replication = store.replication();
+    FunctionCounter.builder(
+            "relais.cluster.leader.changes", replication, Replication::leaderChanges)
+        .description("Changes of the leader that this node has seen")
+        .register(registry);
+    FunctionCounter.builder("relais.cluster.replications", replication, Replication::entries)
+        .description("Log entries that this node has sent and applied")
+        .register(registry);
+    FunctionCounter.builder(
+            "relais.cluster.replication.seconds", replication, all -> all.nanos() / 1e9)
+        .description("Time from sending log entries to applying them")
+        .register(registry);
+  }
+
+  private void cluster(
+      String name, String description, Store store, ToDoubleFunction<ClusterView> value) {
+    gauge(
+        "cluster." + name,
+        description,
+        store,
+        of -> value.applyAsDouble(Objects.requireNonNull(of.cluster())));
+  }
+
+  private static void count(MeterRegistry registry, Administration broker, Counter counter) {
+    boolean drop = Counter.isDrop(counter);
+    String label = counter.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    FunctionCounter.builder(
+            drop ? "relais.messages.dropped" : "relais." + label.replace(' ', '.'),
+            broker,
+            b -> b.measurements().count(counter))
+        .description(counter.meaning())
+        .tags(drop ? Tags.of("reason", counter.reason()) : Tags.empty())
+        .register(registry);
+  }
+
+  public void add(Refusals refusals) {
+    for (Refusals.Reason reason : Refusals.Reason.values()) {
+      FunctionCounter.builder("relais.api.refused", refusals, all -> all.get(reason))
+          .description("Connections and requests that the API refused or ended")
+          .tags("reason", reason.label())
+          .register(registry);
+    }
+  }
+
+  public void add(Webhook webhook) {
+    webhook(webhook, "sent", "", state -> state.sent());
+    webhook(webhook, "dropped", "queue-full", state -> state.droppedQueueFull());
+    webhook(webhook, "dropped", "failed", state -> state.droppedFailed());
+    webhook(webhook, "dropped", "refused", state -> state.droppedRefused());
+    Gauge.builder("relais.webhook.events.queued", webhook, one -> one.state().queued())
+        .description("Events that wait for a webhook")
+        .tags("webhook", webhook.settings().name())
+        .register(registry);
+  }
+
+  private void webhook(
+      Webhook webhook, String what, String reason, ToDoubleFunction<WebhookState> count) {
+    Tags tags = Tags.of("webhook", webhook.settings().name());
+    FunctionCounter.builder(
+            "relais.webhook.events." + what, webhook, one -> count.applyAsDouble(one.state()))
+        .description("Events that a webhook has " + what)
+        .tags(reason.isEmpty() ? tags : tags.and("reason", reason))
+        .register(registry);
+  }
+
+  private void held(String by, Administration broker, ToDoubleFunction<HeldBytes> bytes) {
+    Gauge.builder(
+            "relais.held.bytes", broker, b -> bytes.applyAsDouble(b.measurements().heldBytes()))
+        .description(
+            "Memory of clients before their login (strangers), and of incomplete packets (senders)")
+        .tags("by", by)
+        .register(registry);
+  }
+
+  private <T> void gauge(String name, String description, T of, ToDoubleFunction<T> value) {
+    Gauge.builder("relais." + name, of, value).description(description).register(registry);
+  }
+
+  public MeterRegistry registry() {
+    return registry;
+  }
+
+  /// In Prometheus' text format.
+  public String scrape() {
+    return registry.scrape();
+  }
+}

@@ -1,0 +1,146 @@
+package io.relais.admin.monitor;
+
+import io.relais.api.Overview;
+import io.relais.api.TopicMetrics;
+import io.relais.broker.Administration;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.broker.count.TopicMeter;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// Counts messages by topic filter. The filters are stored as documents. The counts start at 0 when
+/// the node starts.
+///
+/// Owner: its lock, for changes of the filters. Any thread may read. Limits: [#FILTERS_MAX].
+public final class TopicWatch implements MetricsSampler.Watcher {
+  static final int FILTERS_MAX = 512;
+  private static final int RATE_SECONDS = 5;
+
+  /// The stored document.
+  record Stored(String filter, Instant createdAt, String by) {}
+
+  private record Look(long nanos, TopicMeter.Counts counts) {
+    static Look at(TopicMeter meter) {
+      return new Look(System.nanoTime(), meter.counts());
+    }
+  }
+
+  private static final class Entry {
+    final Stored stored;
+    final TopicMeter meter;
+    final ArrayDeque<Look> looks = new ArrayDeque<>(); // the newest first; guarded by this
+
+    Entry(Stored stored, TopicMeter meter) {
+      this.stored = stored;
+      this.meter = meter;
+      looks.add(Look.at(meter));
+    }
+
+    synchronized void look() {
+      looks.addFirst(Look.at(meter));
+      while (looks.size() > RATE_SECONDS + 1) {
+        looks.removeLast();
+      }
+    }
+
+    synchronized TopicMetrics told() {
+      TopicMeter.Counts now = meter.counts();
+      Look newest = looks.getFirst();
+      Look oldest = looks.getLast();
+      double seconds = (newest.nanos - oldest.nanos) / 1e9;
+      TopicMeter.Counts since = newest.counts;
+      TopicMeter.Counts before = oldest.counts;
+      return new TopicMetrics(
+          stored.filter,
+          stored.createdAt,
+          stored.by,
+          now.messagesIn(),
+          now.messagesOut(),
+          now.dropped(),
+          LongStream.of(now.in()).boxed().toList(),
+          LongStream.of(now.out()).boxed().toList(),
+          now.bytesIn(),
+          now.bytesOut(),
+          rate(since.messagesIn() - before.messagesIn(), seconds),
+          rate(since.messagesOut() - before.messagesOut(), seconds),
+          rate(since.dropped() - before.dropped(), seconds),
+          rate(since.bytesIn() - before.bytesIn(), seconds),
+          rate(since.bytesOut() - before.bytesOut(), seconds));
+    }
+
+    private static double rate(long grown, double seconds) {
+      return seconds <= 0 ? 0 : grown / seconds;
+    }
+  }
+
+  private final Administration broker;
+  private final DocumentCollection<Stored> shelf;
+  private final ConcurrentSkipListMap<String, Entry> entries = new ConcurrentSkipListMap<>();
+
+  public TopicWatch(Administration broker) {
+    this.broker = broker;
+    this.shelf = new DocumentCollection<>(broker, "topic-metrics", Stored.class);
+    refresh();
+    broker.documentChanges().follow("topic-metrics", this::refresh);
+  }
+
+  /// Starts and stops counting according to the stored filters, which other nodes change too.
+  private synchronized void refresh() {
+    for (String filter : shelf.ids()) {
+      Stored stored = entries.containsKey(filter) ? null : shelf.get(filter);
+      if (stored != null) {
+        entries.put(filter, new Entry(stored, broker.measurements().startMeter(filter)));
+      }
+    }
+    for (Entry entry : entries.values()) {
+      if (!shelf.ids().contains(entry.stored.filter)) {
+        entries.remove(entry.stored.filter);
+        broker.measurements().stop(entry.meter);
+      }
+    }
+  }
+
+  @Override
+  public void look(Overview now) {
+    entries.values().forEach(Entry::look);
+  }
+
+  public NavigableSet<String> filters() {
+    return entries.navigableKeySet();
+  }
+
+  public @Nullable TopicMetrics get(String filter) {
+    Entry entry = entries.get(filter);
+    return entry == null ? null : entry.told();
+  }
+
+  public synchronized TopicMetrics add(String filter, String by) {
+    if (entries.containsKey(filter)) {
+      throw ApiException.conflict("'" + filter + "' is already counted");
+    }
+    if (entries.size() >= FILTERS_MAX) {
+      throw ApiException.conflict(FILTERS_MAX + " filters are already counted; remove one first");
+    }
+    var stored = new Stored(filter, Instant.ofEpochMilli(broker.store().logTimeMillis()), by);
+    shelf.put(filter, stored);
+    var entry = new Entry(stored, broker.measurements().startMeter(filter));
+    entries.put(filter, entry);
+    return entry.told();
+  }
+
+  /// @return the removed filter with its counts, or null if it did not exist
+  public synchronized @Nullable TopicMetrics remove(String filter) {
+    Entry entry = entries.remove(filter);
+    if (entry == null) {
+      return null;
+    }
+    shelf.drop(filter);
+    broker.measurements().stop(entry.meter);
+    return entry.told();
+  }
+}

@@ -1,0 +1,242 @@
+package io.relais.admin.trace;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.admin.rest.NodeAnswers;
+import io.relais.admin.rest.NodeRpc;
+import io.relais.api.Direction;
+import io.relais.api.Items;
+import io.relais.api.TimelineEntry;
+import io.relais.api.Trace;
+import io.relais.broker.control.ApiException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Makes one trace of the parts that the nodes record with [Traces].
+///
+/// Owner: any thread that may wait. Limits: a download holds [#PIECE_BYTES] and one line for each
+/// node.
+public final class ClusterTraces {
+  private static final int PIECE_BYTES = 512 << 10;
+
+  private record Parts(List<Trace> all) {}
+
+  private record Piece(String name, long from) {}
+
+  private final Traces traces;
+  private final NodeRpc questions;
+  private final NodeRpc.Question<Trace, Boolean> start;
+  private final NodeRpc.Question<String, Boolean> stop;
+  private final NodeRpc.Question<Boolean, Parts> parts;
+  private final NodeRpc.Question<Piece, byte[]> read;
+
+  public ClusterTraces(Traces traces, NodeRpc questions) {
+    this.traces = traces;
+    this.questions = questions;
+    start =
+        questions.define(
+            "start-trace",
+            Trace.class,
+            Boolean.class,
+            trace -> {
+              traces.start(trace.on(questions.self(), null));
+              return true;
+            });
+    stop =
+        questions.define(
+            "stop-trace",
+            String.class,
+            Boolean.class,
+            name -> {
+              traces.stop(name);
+              return true;
+            });
+    parts = questions.define("traces", Boolean.class, Parts.class, _ -> new Parts(traces.own()));
+    read = questions.define("read-trace", Piece.class, byte[].class, this::readHere);
+  }
+
+  public Trace start(Trace trace) throws IOException {
+    traces.start(trace);
+    NodeAnswers<Boolean> others = start.askOthers(trace, NodeRpc.PATIENTLY);
+    return trace.on(others.byNode().isEmpty() ? trace.node() : null, others.missing());
+  }
+
+  public void stop(String name) {
+    traces.stop(name);
+    var _ = stop.askOthers(name, NodeRpc.PATIENTLY); // a part that goes on is listed as running
+  }
+
+  /// All traces, by name.
+  ///
+  /// @param node only the parts of this node; null: all parts
+  public Items<Trace> list(@Nullable String node) {
+    NodeAnswers<Parts> current =
+        parts.askOthers(true, NodeRpc.BRIEFLY).with(questions.self(), new Parts(traces.own()));
+    List<Trace> all = new ArrayList<>();
+    current.answers().forEach(one -> all.addAll(one.all));
+    for (Trace part : traces.stored()) {
+      if (!current.byNode().containsKey(nodeOf(part))) {
+        all.add(ofSilentNode(part));
+      }
+    }
+    Map<String, Trace> whole = new TreeMap<>();
+    for (Trace part : all) {
+      if (node == null || node.equals(nodeOf(part))) {
+        whole.merge(part.name(), part, ClusterTraces::sum);
+      }
+    }
+    return new Items<>(List.copyOf(whole.values()), null, current.missing());
+  }
+
+  public @Nullable Trace get(String name, @Nullable String node) {
+    Items<Trace> all = list(node);
+    return all.items().stream()
+        .filter(one -> one.name().equals(name))
+        .map(one -> one.on(one.node(), all.missing()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private String nodeOf(Trace part) {
+    return questions.nameInCluster() == null
+        ? questions.self()
+        : Objects.requireNonNullElse(part.node(), "unknown");
+  }
+
+  /// A node that has died cannot say that its part has ended.
+  private static Trace ofSilentNode(Trace part) {
+    Instant end = part.startedAt().plusSeconds(part.seconds());
+    return part.endedAt() == null && end.isBefore(Instant.now())
+        ? part.with(Traces.FINISHED, end, "node", 0, 0, 0)
+        : part;
+  }
+
+  /// A trace ends with its last part. But if a part has hit a limit, that is the reason to tell.
+  private static Trace sum(Trace one, Trace other) {
+    Trace last =
+        one.endedAt() == null || other.endedAt() != null && one.endedAt().isAfter(other.endedAt())
+            ? one
+            : other;
+    String firstBy = (last == one ? other : one).endedBy();
+    boolean isCut = last.endedAt() != null && ("size".equals(firstBy) || "disk".equals(firstBy));
+    Trace sum =
+        last.with(
+            last.state(),
+            last.endedAt(),
+            isCut ? firstBy : last.endedBy(),
+            one.entries() + other.entries(),
+            one.bytes() + other.bytes(),
+            one.dropped() + other.dropped());
+    return sum.on(null, null);
+  }
+
+  // ---- downloading
+
+  /// The nodes that have a part of a trace.
+  public List<String> nodesOf(String name) {
+    return traces.stored().stream()
+        .filter(one -> one.name().equals(name))
+        .map(this::nodeOf)
+        .toList();
+  }
+
+  /// Writes the entries of these nodes in the order of their times, one on each line.
+  public void write(
+      String name, List<String> nodes, Function<TimelineEntry, String> line, OutputStream out)
+      throws IOException {
+    record Next(TimelineEntry entry, PartReader from) {}
+    var heads = new PriorityQueue<Next>(Comparator.comparing(next -> next.entry.time()));
+    Consumer<PartReader> advance =
+        part -> {
+          TimelineEntry entry = part.next();
+          if (entry != null) {
+            heads.add(new Next(entry, part));
+          }
+        };
+    nodes.forEach(node -> advance.accept(new PartReader(name, node)));
+    for (Next next; (next = heads.poll()) != null; ) {
+      out.write((line.apply(next.entry) + "\n").getBytes(UTF_8));
+      advance.accept(next.from);
+    }
+  }
+
+  private byte[] readHere(Piece piece) throws IOException {
+    return traces.read(piece.name, piece.from, PIECE_BYTES);
+  }
+
+  /// Reads the recording of one node, piece by piece.
+  private final class PartReader {
+    private final String name;
+    private final String node;
+    private byte[] piece = {};
+    private int at;
+    private long fetched;
+    private boolean isLastPiece;
+
+    PartReader(String name, String node) {
+      this.name = name;
+      this.node = node;
+    }
+
+    /// If the node fails, the last entry says so.
+    ///
+    /// @return null at the end. A line that is still being written is left out
+    @Nullable TimelineEntry next() {
+      var line = new ByteArrayOutputStream();
+      while (true) {
+        int from = at;
+        while (at < piece.length && piece[at] != '\n') {
+          at++;
+        }
+        line.write(piece, from, at - from);
+        if (at < piece.length) {
+          at++;
+          return NodeRpc.READER.forType(TimelineEntry.class).readValue(line.toByteArray());
+        }
+        if (isLastPiece) {
+          return null;
+        }
+        try {
+          fetch();
+        } catch (IOException | ApiException e) {
+          isLastPiece = true;
+          String text = "entries of the node '%s' are missing: %s".formatted(node, e.getMessage());
+          return new TimelineEntry(
+              Instant.now(),
+              "",
+              null,
+              "",
+              Direction.NOTE,
+              null,
+              0,
+              null,
+              null,
+              text,
+              null,
+              null,
+              node);
+        }
+      }
+    }
+
+    private void fetch() throws IOException {
+      var wanted = new Piece(name, fetched);
+      piece = node.equals(questions.self()) ? readHere(wanted) : read.ask(node, wanted);
+      at = 0;
+      fetched += piece.length;
+      isLastPiece = piece.length < PIECE_BYTES;
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package io.relais.admin.trace;
+
+import io.relais.admin.monitor.MetricsSampler;
+import io.relais.api.Overview;
+import io.relais.api.TimelineEntry;
+import io.relais.broker.History;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.trace.Watch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Watches clients for the live timelines of other nodes. These nodes fetch the entries several
+/// times a second. The first fetch starts a watch, and it ends when the fetches stop.
+///
+/// Owner: its lock. Limits: [#WATCHES_MAX] watches, and about [#BATCH_BYTES] in one answer.
+public final class RemoteWatches implements MetricsSampler.Watcher {
+  private static final int WATCHES_MAX = 40;
+  private static final int BATCH_BYTES = 1 << 20;
+  private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /// @param stream tells apart streams for the same client
+  public record Fetch(UUID stream, String clientId, int payloadBytes) {}
+
+  /// @param dropped since the last fetch
+  public record Batch(List<TimelineEntry> entries, long dropped) {}
+
+  private static final class Watched {
+    final WaitingEntries waiting = new WaitingEntries();
+    final Watch watch;
+    long fetchedNanos;
+    long dropped;
+
+    Watched(Fetch fetch) {
+      watch = Watch.client(fetch.clientId, fetch.payloadBytes, waiting);
+    }
+  }
+
+  private final History history;
+  private final String node;
+  private final Map<Fetch, Watched> all = new HashMap<>();
+
+  public RemoteWatches(History history, String node) {
+    this.history = history;
+    this.node = node;
+  }
+
+  public Batch fetch(Fetch fetch) throws InterruptedException {
+    CompletableFuture<?> started = CompletableFuture.completedFuture(true);
+    Batch batch;
+    synchronized (this) {
+      Watched one = all.get(fetch);
+      if (one == null) {
+        if (all.size() >= WATCHES_MAX) {
+          throw ApiException.unavailable(WATCHES_MAX + " timelines are already being followed");
+        }
+        one = new Watched(fetch);
+        all.put(fetch, one);
+        started = history.watch(one.watch);
+      }
+      batch = take(one);
+    }
+    var _ = BrokerAnswers.await(started);
+    return batch;
+  }
+
+  private Batch take(Watched one) throws InterruptedException {
+    one.fetchedNanos = System.nanoTime();
+    List<TimelineEntry> entries = new ArrayList<>();
+    for (int bytes = 0; bytes < BATCH_BYTES; ) {
+      var entry = one.waiting.next(0);
+      if (entry == null) {
+        break;
+      }
+      bytes += WaitingEntries.size(entry);
+      entries.add(WaitingEntries.told(entry, one.watch.payloadBytesMax(), node));
+    }
+    long before = one.dropped;
+    one.dropped = one.waiting.dropped();
+    return new Batch(entries, one.dropped - before);
+  }
+
+  @Override
+  public synchronized void look(Overview now) {
+    for (Iterator<Watched> each = all.values().iterator(); each.hasNext(); ) {
+      Watched one = each.next();
+      if (System.nanoTime() - one.fetchedNanos > UNUSED_NANOS) {
+        each.remove();
+        var _ = history.unwatch(one.watch);
+      }
+    }
+  }
+}

@@ -1,0 +1,403 @@
+package io.relais.admin.trace;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.api.Json;
+import io.relais.api.Trace;
+import io.relais.broker.Administration;
+import io.relais.broker.access.AddressRange;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.broker.trace.TimelineEntry;
+import io.relais.broker.trace.Watch;
+import io.relais.storage.PrivateFiles;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Records what clients do. Each trace is a file with JSON lines in the folder `traces` of the data
+/// directory, which only its owner can read, and a document that describes it. With `store:
+/// memory`, it is on the heap.
+///
+/// In a cluster, each node records its own part of a trace, with its own file and document.
+/// [ClusterTraces] puts the parts together.
+///
+/// Owner: its lock. Each running trace has a virtual thread that writes its file. Limits:
+/// [#KEPT_MAX] traces, [#RUNNING_MAX] running at a time, each with up to [#BYTES_MAX]. They are
+/// deleted [#KEPT] after they end.
+public final class Traces implements AutoCloseable {
+  static final int KEPT_MAX = 20;
+  static final int RUNNING_MAX = 5;
+  static final long BYTES_MAX = 256L << 20;
+  static final long HEAP_BYTES_MAX = 1 << 20;
+  static final Duration KEPT = Duration.ofDays(7);
+  public static final String RUNNING = "running";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Traces.class);
+  static final String FINISHED = "finished";
+  private static final String SUFFIX = ".jsonl";
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int BUFFER_BYTES = 64 * 1024;
+
+  /// A running trace.
+  ///
+  /// Owner: its thread. Others may read the volatile fields.
+  private final class Recording implements Runnable {
+    final Trace begun;
+    final Watch watch;
+    final WaitingEntries waiting = new WaitingEntries();
+    final OutputStream out;
+    final long endsNanos;
+    final Thread thread;
+    volatile long entries;
+    volatile long bytes;
+    volatile @Nullable String stopped;
+
+    Recording(Trace begun, OutputStream out) {
+      this.begun = begun;
+      this.out = out;
+      this.endsNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(begun.seconds());
+      String range = begun.address();
+      this.watch =
+          new Watch(
+              begun.clientId(),
+              begun.username(),
+              range == null ? null : AddressRange.parse(range),
+              begun.topic(),
+              begun.payloadBytes(),
+              waiting);
+      this.thread = Thread.ofVirtual().name("relais-trace-" + begun.name()).unstarted(this);
+    }
+
+    @Override
+    public void run() {
+      String endedBy = "disk";
+      try (out) {
+        endedBy = write();
+      } catch (IOException | InterruptedException e) {
+        LOG.warn("Cannot write the trace '{}': {}", begun.name(), e.toString());
+      } finally {
+        finish(this, endedBy);
+      }
+    }
+
+    private String write() throws IOException, InterruptedException {
+      for (long left; (left = endsNanos - System.nanoTime()) > 0; ) {
+        String reason = stopped;
+        if (reason != null) {
+          return reason;
+        }
+        if (broker.store().isDiskFull()) {
+          return "disk";
+        }
+        TimelineEntry entry = waiting.next(Math.min(left, LOOK_NANOS));
+        if (entry == null) {
+          continue;
+        }
+        byte[] line =
+            (Json.MAPPER.writeValueAsString(
+                        WaitingEntries.told(
+                            entry, begun.payloadBytes(), broker.store().isShared() ? node() : null))
+                    + "\n")
+                .getBytes(UTF_8);
+        if (bytes + line.length > begun.maxBytes()) {
+          return "size";
+        }
+        out.write(line);
+        count(line.length);
+        if (waiting.isEmpty()) {
+          out.flush();
+        }
+      }
+      return "time";
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    private void count(int more) {
+      entries++;
+      bytes += more;
+    }
+
+    void stop(String why) {
+      stopped = why;
+      try {
+        thread.join(Duration.ofSeconds(5));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    Trace now(String state, @Nullable Instant endedAt, @Nullable String endedBy) {
+      return begun.with(state, endedAt, endedBy, entries, bytes, waiting.dropped());
+    }
+  }
+
+  private final Administration broker;
+  private final DocumentCollection<Trace> shelf;
+  private final @Nullable Path folder;
+  private final Map<String, Recording> running = new ConcurrentHashMap<>();
+  private final Map<String, ByteArrayOutputStream> onHeap = new ConcurrentHashMap<>();
+
+  /// @param data the data directory; null: nothing is stored on disk
+  public Traces(Administration broker, @Nullable Path data) {
+    this.broker = broker;
+    this.shelf = new DocumentCollection<>(broker, "traces", Trace.class);
+    this.folder = data == null ? null : data.resolve("traces");
+    restore();
+    broker.documentChanges().follow("traces", this::removeForgotten);
+  }
+
+  public String node() {
+    return broker.store().node();
+  }
+
+  private boolean isOwn(Trace trace) {
+    return !broker.store().isShared() || node().equals(trace.node());
+  }
+
+  /// The ID of the document for the part of this node. A trace from before the cluster keeps its
+  /// ID.
+  private String id(String name) {
+    Trace plain = shelf.get(name);
+    return !broker.store().isShared() || plain != null && isOwn(plain) ? name : name + "@" + node();
+  }
+
+  /// Ends traces that were running when the node stopped. Deletes files without a document, and
+  /// documents without a file.
+  private void restore() {
+    for (String id : List.copyOf(shelf.ids())) {
+      Trace trace = shelf.get(id);
+      if (trace == null || !isOwn(trace)) {
+        continue;
+      }
+      Path file = file(trace.name());
+      if (file == null || !Files.exists(file)) {
+        shelf.drop(id);
+      } else if (trace.state().equals(RUNNING)) {
+        shelf.put(id, ended(trace, file));
+      }
+    }
+    removeForgotten();
+  }
+
+  /// Stops and deletes recordings whose traces were removed, possibly through another node.
+  private synchronized void removeForgotten() {
+    for (String name : running.keySet()) {
+      if (!shelf.ids().contains(id(name))) {
+        end(name, "removed");
+      }
+    }
+    onHeap.keySet().removeIf(name -> !shelf.ids().contains(id(name)));
+    Path there = folder;
+    if (there == null || !Files.isDirectory(there)) {
+      return;
+    }
+    try (Stream<Path> files = Files.list(there)) {
+      for (Path file : files.toList()) {
+        String name = String.valueOf(file.getFileName()).replace(SUFFIX, "");
+        if (!shelf.ids().contains(id(name))) {
+          Files.delete(file);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("Cannot remove old traces in {}: {}", there, e.toString());
+    }
+  }
+
+  private static Trace ended(Trace trace, Path file) {
+    try (Stream<String> lines = Files.lines(file)) {
+      return trace.with(
+          FINISHED,
+          Files.getLastModifiedTime(file).toInstant(),
+          "node",
+          lines.count(),
+          Files.size(file),
+          trace.dropped());
+    } catch (IOException | UncheckedIOException e) {
+      LOG.warn("Cannot read the trace {}: {}", file, e.toString());
+      return trace.with(FINISHED, trace.startedAt(), "node", 0, 0, trace.dropped());
+    }
+  }
+
+  private @Nullable Path file(String name) {
+    return folder == null ? null : folder.resolve(name + SUFFIX);
+  }
+
+  /// The maximum size of a trace.
+  public long bytesMax() {
+    return folder == null ? HEAP_BYTES_MAX : BYTES_MAX;
+  }
+
+  synchronized void start(Trace trace) throws IOException {
+    String name = trace.name();
+    removeForgotten();
+    List<Trace> others =
+        stored().stream()
+            .filter(
+                one ->
+                    !one.name().equals(name)
+                        || isOwn(one)
+                        || !one.startedAt().equals(trace.startedAt()))
+            .toList();
+    if (others.stream().anyMatch(one -> one.name().equals(name))) {
+      throw ApiException.conflict("The trace '" + name + "' already exists");
+    }
+    if (running.size() >= RUNNING_MAX) {
+      throw ApiException.conflict(RUNNING_MAX + " traces are running; stop one first, or wait");
+    }
+    if (others.stream().map(Trace::name).distinct().count() >= KEPT_MAX) {
+      throw ApiException.conflict(KEPT_MAX + " traces are stored; delete one first");
+    }
+    var recording = new Recording(trace, open(name));
+    try {
+      if (!shelf.create(id(name), trace)) {
+        throw ApiException.conflict("There is a trace '" + name + "' already");
+      }
+    } catch (RuntimeException e) {
+      forget(name, recording.out);
+      throw e;
+    }
+    running.put(name, recording);
+    recording.thread.start();
+    var _ = BrokerAnswers.await(broker.history().watch(recording.watch));
+  }
+
+  /// Deletes a trace that could not be started.
+  private void forget(String name, OutputStream out) throws IOException {
+    out.close();
+    onHeap.remove(name);
+    Path file = file(name);
+    if (file != null) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  private OutputStream open(String name) throws IOException {
+    Path there = folder;
+    if (there == null) {
+      var memory = new ByteArrayOutputStream();
+      onHeap.put(name, memory);
+      return memory;
+    }
+    PrivateFiles.createFolder(there);
+    FileChannel file =
+        PrivateFiles.open(
+            there.resolve(name + SUFFIX), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    return new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
+  }
+
+  private void finish(Recording recording, String endedBy) {
+    var _ = broker.history().unwatch(recording.watch);
+    String name = recording.begun.name();
+    if (!endedBy.equals("removed") && shelf.ids().contains(id(name))) {
+      try {
+        shelf.put(
+            id(name),
+            recording.now(FINISHED, Instant.now().truncatedTo(ChronoUnit.MILLIS), endedBy));
+      } catch (ApiException e) {
+        LOG.debug("The end of the trace '{}' was not recorded: {}", name, e.getMessage());
+      }
+    }
+    running.remove(name, recording);
+  }
+
+  /// The parts of all nodes, as their documents describe them.
+  List<Trace> stored() {
+    return shelf.ids().stream().map(shelf::get).filter(Objects::nonNull).toList();
+  }
+
+  /// The parts of this node, with the current counts.
+  List<Trace> own() {
+    return stored().stream()
+        .filter(this::isOwn)
+        .map(one -> get(one.name()))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  private @Nullable Trace get(String name) {
+    Recording recording = running.get(name);
+    return recording == null ? shelf.get(id(name)) : recording.now(RUNNING, null, null);
+  }
+
+  /// Some bytes of the JSON lines that this node has recorded; none at the end.
+  byte[] read(String name, long from, int most) throws IOException {
+    Trace trace = get(name);
+    if (trace == null) {
+      return new byte[0];
+    }
+    Path file = file(trace.name());
+    ByteArrayOutputStream memory = onHeap.getOrDefault(name, new ByteArrayOutputStream());
+    try (InputStream in =
+        file == null
+            ? new ByteArrayInputStream(memory.toByteArray())
+            : Files.newInputStream(file)) {
+      in.skipNBytes(from);
+      return in.readNBytes(most);
+    }
+  }
+
+  /// Stops the part of this node, if it is running, and keeps it.
+  synchronized void stop(String name) {
+    end(name, "stopped");
+  }
+
+  private void end(String name, String why) {
+    Recording recording = running.get(name);
+    if (recording != null) {
+      recording.stop(why);
+    }
+  }
+
+  /// Stops and deletes all parts of a trace. The other nodes notice that their documents are gone.
+  public synchronized void remove(String name) {
+    end(name, "removed");
+    shelf.dropAll(
+        shelf.ids().stream().filter(id -> id.equals(name) || id.startsWith(name + "@")).toList());
+    removeForgotten();
+  }
+
+  /// Deletes old traces.
+  public void sweep(Instant now) {
+    Map<String, Boolean> old = new TreeMap<>();
+    for (Trace part : stored()) {
+      Instant ended =
+          Objects.requireNonNullElse(part.endedAt(), part.startedAt().plusSeconds(part.seconds()));
+      old.merge(part.name(), ended.plus(KEPT).isBefore(now), Boolean::logicalAnd);
+    }
+    old.forEach(
+        (name, isOld) -> {
+          if (isOld && broker.store().hasQuorum()) {
+            remove(name);
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    running.values().forEach(recording -> recording.stop("node"));
+  }
+}

@@ -1,0 +1,124 @@
+package io.relais.admin.account;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.broker.control.ApiException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class SignInLimitsTest {
+  private final AtomicLong seconds = new AtomicLong(1_000);
+  private final SignInLimits limits = new SignInLimits(seconds::get);
+  private final AtomicInteger checked = new AtomicInteger();
+
+  private void guess(String account, String address) {
+    String right =
+        limits.attempt(
+            account,
+            address,
+            () -> {
+              checked.incrementAndGet();
+              return null;
+            });
+    assertThat(right).isNull();
+  }
+
+  @Test
+  void guesses_at_the_same_time_are_counted_like_others() throws InterruptedException {
+    List<Future<?>> all = new ArrayList<>();
+    int refused = 0;
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < 300; i++) {
+        all.add(threads.submit(() -> guess("admin", "192.0.2.1")));
+      }
+      for (Future<?> one : all) {
+        try {
+          one.get();
+        } catch (ExecutionException e) {
+          assertThat(e.getCause())
+              .isInstanceOfSatisfying(
+                  ApiException.class, f -> assertThat(f.status()).isEqualTo(429));
+          refused++;
+        }
+      }
+    }
+
+    assertThat(checked).hasValue(5);
+    assertThat(refused).isEqualTo(295);
+    guess("admin", "192.0.2.2");
+    guess("bob", "192.0.2.1");
+    assertThat(checked).hasValue(7);
+  }
+
+  @Test
+  void checks_under_way_hold_up_only_their_own_account_and_address() throws Exception {
+    var free = new CountDownLatch(1);
+    var under = new CountDownLatch(105);
+    List<Future<?>> all = new ArrayList<>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      try {
+        for (int i = 0; i < 105; i++) {
+          String account = i < 5 ? "bob" : "nobody" + i;
+          all.add(
+              threads.submit(
+                  () ->
+                      limits.attempt(
+                          account,
+                          "192.0.2.1",
+                          () -> {
+                            under.countDown();
+                            await(free);
+                            return "right";
+                          })));
+        }
+        assertThat(under.await(30, TimeUnit.SECONDS)).isTrue();
+
+        assertThatThrownBy(() -> guess("bob", "192.0.2.1")).isInstanceOf(ApiException.class);
+        guess("bob", "192.0.2.2");
+        guess("admin", "192.0.2.1");
+      } finally {
+        free.countDown();
+      }
+      for (Future<?> one : all) {
+        one.get();
+      }
+    }
+    guess("bob", "192.0.2.1");
+    assertThat(checked).hasValue(3);
+  }
+
+  private static void await(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Test
+  void waits_double_and_the_right_password_ends_them() {
+    for (int i = 0; i < 5; i++) {
+      guess("admin", "192.0.2.1");
+    }
+    seconds.addAndGet(1);
+    guess("admin", "192.0.2.1");
+    seconds.addAndGet(1);
+
+    assertThatThrownBy(() -> guess("admin", "192.0.2.1")).isInstanceOf(ApiException.class);
+    seconds.addAndGet(1);
+    assertThat(limits.attempt("admin", "192.0.2.1", () -> "right")).isEqualTo("right");
+
+    guess("admin", "192.0.2.1");
+    guess("admin", "192.0.2.1");
+    assertThat(checked).hasValue(8);
+  }
+}

@@ -1,5 +1,0 @@
-/// Apache Kafka.
-@NullMarked
-package io.relais.connectors.kafka;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,169 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Authentication;
+import io.relais.broker.access.AuthenticationSource;
+import io.relais.broker.access.Ban;
+import io.relais.broker.access.BanList;
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Interception;
+import io.relais.broker.access.NamedPolicy;
+import io.relais.broker.access.Policy;
+import io.relais.broker.access.Rules;
+import io.relais.broker.rate.Flapping;
+import io.relais.broker.rewrite.Rewrites;
+import io.relais.cluster.Store;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Access rules, users, bans and rewrite rules, for operators. Changes apply at once, also to
+/// connected clients.
+///
+/// Owner: any thread.
+public final class AccessControl {
+  private final LiveRules rules;
+  private final Authentication authentication;
+  private final Flapping flapping;
+  private final Directory directory;
+  private final Store store;
+  private final List<LoopParts> loops;
+  private final Supplier<BrokerSettings> settings;
+  private final Desk desk;
+
+  AccessControl(
+      LiveRules rules,
+      Authentication authentication,
+      Flapping flapping,
+      Directory directory,
+      Store store,
+      List<LoopParts> loops,
+      Supplier<BrokerSettings> settings,
+      Desk desk) {
+    this.settings = settings;
+    this.rules = rules;
+    this.authentication = authentication;
+    this.flapping = flapping;
+    this.directory = directory;
+    this.store = store;
+    this.loops = loops;
+    this.desk = desk;
+  }
+
+  /// Replaces the access rules.
+  public void setRules(Rules next) {
+    rules.policy().setRules(next);
+    eachConnection(one -> one.admission().onPolicy());
+  }
+
+  /// Sets the policies of plugins. Call it before a listener opens.
+  public void setPoliciesOfPlugins(List<NamedPolicy> policies) {
+    rules.policy().setOfPlugins(policies);
+  }
+
+  /// Applies to clients that connect afterwards.
+  ///
+  /// @param interception null: none
+  public void setInterception(@Nullable Interception interception) {
+    rules.interception().set(interception);
+  }
+
+  /// The policies besides the access rules, in the order in which they are asked.
+  public List<NamedPolicy> policies() {
+    return rules.policy().others();
+  }
+
+  /// Replaces the policy of the program that embeds the node. The access rules apply as well.
+  public void setPolicy(Policy policy) {
+    rules.policy().set(policy);
+    eachConnection(one -> one.admission().onPolicy());
+  }
+
+  private void eachConnection(Consumer<Connection> action) {
+    loops.forEach(loop -> loop.connections().submitForEach(action));
+  }
+
+  /// Call this after an authentication source has lost users, for example a password file. It
+  /// disconnects their clients. For users in the state, [NodeEffects] does the same.
+  public void onUsersChanged(Collection<String> usernames) {
+    Set<String> changed = Set.copyOf(usernames);
+    eachConnection(one -> one.admission().onUsersChanged(changed));
+  }
+
+  /// Whether a client that may read only a part of a plain filter can subscribe to it.
+  public boolean narrowsFilters() {
+    return settings.get().narrowsFilters() && policies().isEmpty();
+  }
+
+  /// The client as access rules see it.
+  ///
+  /// @return null if it is not connected
+  public CompletableFuture<@Nullable Client> identity(String clientId) {
+    return desk.askSessions(List.of(clientId), Session::client)
+        .thenApply(found -> found.get(clientId));
+  }
+
+  /// How many logins each source of authentication has decided, in the order in which Relais asks
+  /// them.
+  public List<Authentication.SourceCounts> authentication() {
+    return authentication.counts();
+  }
+
+  /// The sources of authentication that a listener asks, in their order.
+  public List<AuthenticationSource> sourcesOf(String listener) {
+    return authentication.sourcesOf(listener);
+  }
+
+  /// Replaces the rules that rewrite topics. Existing subscriptions stay as they are.
+  public void setRewrites(Rewrites rules) {
+    this.rules.rewrites().set(rules);
+    eachConnection(
+        connection -> {
+          Session session = connection.session();
+          if (session != null) {
+            session.inbound().onRewrites();
+          }
+        });
+  }
+
+  public Rewrites rewrites() {
+    return rules.rewrites().now();
+  }
+
+  /// Replaces the bans, and disconnects the clients that a new ban applies to.
+  ///
+  /// @param added the new bans in the list
+  public void setBans(BanList bans, BanList added) {
+    rules.bans().set(bans);
+    if (added.isOfClientIds()) {
+      added.clientIds().stream()
+          .map(directory::get)
+          .filter(Objects::nonNull)
+          .forEach(
+              session ->
+                  session
+                      .loop()
+                      .eventLoop()
+                      .execute(() -> session.connection().admission().onBans(added)));
+      return;
+    }
+    eachConnection(one -> one.admission().onBans(added));
+  }
+
+  /// The ban that applies to a client, or null.
+  public @Nullable Ban ban(Client client) {
+    return rules.bans().now().of(client, store.logTimeMillis());
+  }
+
+  /// Sets who is told about clients that connect too often, with the duration of their ban. It runs
+  /// on a loop, so it must not wait.
+  public void onFlapping(BiConsumer<String, Duration> ban) {
+    flapping.onFound(ban);
+  }
+}

@@ -1,0 +1,162 @@
+package io.relais.broker;
+
+import io.relais.broker.count.Drops;
+import io.relais.broker.listener.ListenerCounters;
+import io.relais.broker.rate.Flapping;
+import io.relais.cluster.Store;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.Command;
+import io.relais.storage.Outcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// What operators can see and do. Any thread may call it. Some answers come later, on a thread of
+/// the broker. Code that continues there must not wait.
+///
+/// Owner: the broker.
+public final class Administration {
+  /// The broker has refused a request of an operator.
+  public static final class Refused extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    private final transient ReasonCode reason;
+
+    Refused(ReasonCode reason, String why) {
+      super(why);
+      this.reason = reason;
+    }
+
+    static void throwIf(Outcome outcome) {
+      if (outcome instanceof Outcome.Refused refused) {
+        throw new Refused(refused.reason(), refused.why());
+      }
+    }
+
+    public ReasonCode reason() {
+      return reason;
+    }
+  }
+
+  private final Supplier<Services> current;
+  private final Store store;
+  private final Desk desk;
+  private final Clients clients;
+  private final Devices devices;
+  private final Subscriptions subscriptions;
+  private final Messages messages;
+  private final NamedQueues queues;
+  private final ReplayStreams streams;
+  private final History history;
+  private final AccessControl access;
+  private final Measurements measurements;
+  private final DocumentChanges documents;
+
+  /// @param current has the settings for new connections
+  Administration(
+      Supplier<Services> current,
+      List<LoopParts> loops,
+      Drops drops,
+      Flapping flapping,
+      NodeCounters counters,
+      ListenerCounters listenerCounters,
+      DocumentChanges documents) {
+    this.current = current;
+    this.documents = documents;
+    Services services = current.get();
+    store = services.store();
+    Supplier<BrokerSettings> settings = () -> current.get().settings();
+    SubscriptionTree tree = services.tree();
+    Directory directory = services.directory();
+    List<Distributor> distributors = loops.stream().map(LoopParts::distributor).toList();
+    Loop first = loops.getFirst().loop();
+    desk = new Desk(store, directory, loops);
+    clients = new Clients(store, directory, desk);
+    devices = new Devices(desk);
+    subscriptions = new Subscriptions(store, directory, tree, distributors, desk, clients);
+    messages =
+        new Messages(
+            store, tree, services.remote(), services.applied(), distributors, settings, desk);
+    queues = new NamedQueues(store, tree, services.configuredQueues(), first, desk);
+    streams = new ReplayStreams(store, first, desk);
+    history = new History(tree, services.watches(), drops, loops, desk);
+    access =
+        new AccessControl(
+            services.rules(),
+            services.authentication(),
+            flapping,
+            directory,
+            store,
+            loops,
+            settings,
+            desk);
+    measurements =
+        new Measurements(
+            store,
+            tree,
+            loops,
+            services.settings().limits().connections(),
+            desk,
+            counters,
+            listenerCounters);
+  }
+
+  /// Changes the state. The result comes when the change is stored safely.
+  public CompletableFuture<Outcome> submit(Command command) {
+    return desk.submit(command);
+  }
+
+  /// The state, for reading. Use [#submit] to change it.
+  public Store store() {
+    return store;
+  }
+
+  public Clients clients() {
+    return clients;
+  }
+
+  public Devices devices() {
+    return devices;
+  }
+
+  public Subscriptions subscriptions() {
+    return subscriptions;
+  }
+
+  /// The checks for the filters of a client that connects now.
+  public FilterCheck filterCheck() {
+    return current.get().newFilterCheck();
+  }
+
+  public Messages messages() {
+    return messages;
+  }
+
+  public NamedQueues queues() {
+    return queues;
+  }
+
+  public ReplayStreams streams() {
+    return streams;
+  }
+
+  public History history() {
+    return history;
+  }
+
+  public AccessControl access() {
+    return access;
+  }
+
+  public Measurements measurements() {
+    return measurements;
+  }
+
+  /// Tells when documents have changed. In a cluster, other nodes change them too.
+  public DocumentChanges documentChanges() {
+    return documents;
+  }
+
+  void close() {
+    desk.close();
+  }
+}

@@ -1,0 +1,323 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Authentication;
+import io.relais.broker.access.Ban;
+import io.relais.broker.access.BanList;
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Policy;
+import io.relais.broker.access.Rules;
+import io.relais.broker.count.Counter;
+import io.relais.broker.listener.Peer;
+import io.relais.broker.listener.TlsSettings;
+import io.relais.broker.rate.Rates;
+import io.relais.cluster.Store;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.ReasonCode;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides whether a client may connect and stay connected. It checks bans, rate limits,
+/// credentials and access rules when the client connects, and again whenever one of them changes.
+///
+/// Owner: the connection's loop.
+final class Admission {
+  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+  private static final String BANNED = "this client is banned";
+  private static final String MAY_NOT_CONNECT = "this client may not connect under this client id";
+  private static final String USER_REMOVED = "its user was removed";
+
+  private final LiveRules rules;
+  private final Authentication authentication;
+  private final Rates rates;
+  private final Store store;
+  private final Loop loop;
+  private final Connection connection;
+  private @Nullable Client client; // from CONNECT on
+  private @Nullable Login login; // until CONNACK; for good if the client may authenticate again
+  private boolean policyAsked;
+
+  Admission(
+      Loop loop,
+      Connection connection,
+      LiveRules rules,
+      Authentication authentication,
+      Rates rates,
+      Store store) {
+    this.rules = rules;
+    this.authentication = authentication;
+    this.rates = rates;
+    this.store = store;
+    this.loop = loop;
+    this.connection = connection;
+  }
+
+  /// Null before CONNECT. Before the login, nobody has checked who it is.
+  @Nullable Client client() {
+    return client;
+  }
+
+  private Lifecycle life() {
+    return connection.life();
+  }
+
+  private ConnectionTrace trace() {
+    return connection.trace();
+  }
+
+  // ---- connecting
+
+  /// Checks whether the client may connect. Then calls [Opening#onAdmitted], or refuses the client.
+  void ask(Client asking, Packet.Connect said, Peer peer) {
+    client = asking;
+    if (connection.isOfBridge()) {
+      connection.reader().pause(PauseReason.ANSWER);
+      life().goOn(Opening::onAdmitted);
+      return;
+    }
+    loop.updateTime();
+    if (refuseIfBanned(rules.bans().now().ofAddress(peer.address(), loop.nowMillis()))
+        || refuseIfTooFast(rates.exceededBeforeLogin(asking, loop.nowMillis()))) {
+      return; // before anybody else is asked, or a password is hashed
+    }
+    TlsSettings tls = peer.listener().tls();
+    login = new Login(authentication, loop, connection);
+    login.begin(asking, said, tls == null ? null : tls.usernameFrom().of(peer.certificate()));
+  }
+
+  /// The login was successful.
+  void onLoggedIn(Client authenticated) {
+    assert loop.inEventLoop();
+    Client known = withGroups(authenticated);
+    client = known;
+    trace().onRenamed(known);
+    if (authentication.hasRemoved(known)) { // while its password was checked
+      refuseLogin(ReasonCode.BAD_USER_NAME_OR_PASSWORD, USER_REMOVED);
+      return;
+    }
+    loop.updateTime();
+    connection
+        .deadlines()
+        .onLogin(known.grant().endsAtLogMillis(loop.nowMillis(), System.currentTimeMillis()));
+    if (refuseIfBanned(rules.bans().now().of(known, loop.nowMillis()))
+        || refuseIfTooFast(rates.exceededAfterLogin(known, loop.nowMillis()))) {
+      return;
+    }
+    connection.reader().pause(PauseReason.ANSWER);
+    policyAsked = true;
+    askPolicy(known, () -> life().goOn(Opening::onAdmitted));
+  }
+
+  /// @param why for the log. The client only learns that its login was refused
+  void refuseLogin(ReasonCode reason, String why) {
+    LOG.debug("{} is refused: {}", connection, why);
+    loop.counters().increment(Counter.ofRefusedLogin(reason));
+    life().refuseLogin(reason, why);
+  }
+
+  /// @return whether the client was refused
+  private boolean refuseIfBanned(@Nullable Ban ban) {
+    if (ban == null) {
+      return false;
+    }
+    LOG.debug("{} is banned ({})", connection, ban.kind());
+    loop.counters().increment(Counter.BANNED_CONNECTS);
+    life().refuse(ReasonCode.BANNED, BANNED);
+    return true;
+  }
+
+  /// @param whose the limit that is exceeded, or null
+  /// @return whether the client was refused
+  private boolean refuseIfTooFast(@Nullable String whose) {
+    if (whose == null) {
+      return false;
+    }
+    loop.counters().increment(Counter.RATE_LIMITED_CONNECTS);
+    life()
+        .refuse(
+            ReasonCode.CONNECTION_RATE_EXCEEDED,
+            "the rate of connections is exceeded (limits.rates." + whose + ")");
+    return true;
+  }
+
+  /// Checks bans once more before CONNACK, because a ban may be newer than the first check.
+  ///
+  /// @return whether the client was refused
+  boolean refuseIfBannedSince() {
+    loop.updateTime();
+    return client != null && refuseIfBanned(rules.bans().now().of(client, loop.nowMillis()));
+  }
+
+  /// Called before CONNACK is sent.
+  void onOpen() {
+    limitRates();
+    if (!isExchange()) {
+      login = null;
+    }
+  }
+
+  private void limitRates() {
+    if (client != null && !connection.isOfBridge()) {
+      PacketReader reader = connection.reader();
+      reader.limitBy(null); // first: the client may have what it used until now
+      reader.limitBy(rates.throttle(client, loop.index(), loop.nowMillis()));
+    }
+  }
+
+  // ---- AUTH
+
+  /// Whether the client logs in with AUTH packets.
+  boolean isExchange() {
+    return login != null && login.isExchange();
+  }
+
+  /// Whether the client may send AUTH before CONNACK.
+  boolean awaitsAuth() {
+    return login != null && login.awaitsAuth();
+  }
+
+  void onAuth(Packet.Auth auth) throws MalformedPacket {
+    if (login == null || client == null) { // [MQTT-4.12.1-1]
+      throw new MalformedPacket(
+          ReasonCode.PROTOCOL_ERROR,
+          "The client sent AUTH, but its CONNECT had no authentication method");
+    }
+    login.onAuth(auth, client);
+  }
+
+  /// Adds the properties of the AUTH exchange to CONNACK.
+  void addTo(Properties.Builder properties) {
+    if (login != null) {
+      login.addTo(properties);
+    }
+  }
+
+  // ---- changes while the client is connected
+
+  /// The bans have changed.
+  void onBans(BanList bans) {
+    assert loop.inEventLoop();
+    if (client == null || life().isOver() || connection.isOfBridge()) {
+      return;
+    }
+    loop.updateTime();
+    Ban ban = bans.of(client, loop.nowMillis());
+    if (life().isOpening()) {
+      var _ = refuseIfBanned(ban);
+    } else if (ban != null) {
+      LOG.debug("{} is disconnected: it is banned now ({})", connection, ban.kind());
+      life().disconnect(ReasonCode.BANNED, BANNED);
+    }
+  }
+
+  /// The access rules have changed.
+  void onPolicy() {
+    assert loop.inEventLoop();
+    Session session = connection.session();
+    if (session != null) {
+      session.onPolicy();
+    }
+    askAgain();
+  }
+
+  /// These users have other groups, or were deleted.
+  void onUsersChanged(Set<String> usernames) {
+    assert loop.inEventLoop();
+    Client known = client;
+    if (known == null
+        || known.username() == null
+        || !usernames.contains(known.username())
+        || life().isOver()) {
+      return;
+    }
+    if (!authentication.hasRemoved(known)) {
+      if (known.grant().ofStoredUser()) {
+        become(withGroups(known));
+      }
+    } else if (life().isOpening()) {
+      refuseLogin(ReasonCode.BAD_USER_NAME_OR_PASSWORD, USER_REMOVED);
+    } else {
+      life().disconnect(ReasonCode.NOT_AUTHORIZED, USER_REMOVED);
+    }
+  }
+
+  /// @param why for the log. The client only learns that it failed
+  void refuseReauthentication(ReasonCode reason, String why) {
+    LOG.debug("{} failed to authenticate again: {}", connection, why);
+    loop.counters().increment(Counter.ofRefusedLogin(reason));
+    life().disconnect(ReasonCode.NOT_AUTHORIZED, "re-authentication failed");
+  }
+
+  /// The client has authenticated again, perhaps as another user.
+  void onReauthenticated(Client as) {
+    Client known = withGroups(as);
+    trace().onRenamed(known);
+    become(known);
+    if (life().isOpen()) {
+      limitRates();
+    }
+    onBans(rules.bans().now());
+  }
+
+  private void become(Client as) {
+    client = as;
+    Session session = connection.session();
+    if (session != null) {
+      session.onReauthenticated(as);
+    }
+    askAgain();
+  }
+
+  /// If an earlier check is still running, the client must pass both.
+  private void askAgain() {
+    if (policyAsked && client != null && !life().isOver()) {
+      askPolicy(client, () -> {});
+    }
+  }
+
+  private void askPolicy(Client who, Runnable ifAllowed) {
+    Policy.Verdict verdict =
+        rules
+            .policy()
+            .mayConnect(who, later -> loop.eventLoop().execute(() -> onVerdict(later, ifAllowed)));
+    if (verdict != Policy.Verdict.LATER) {
+      onVerdict(verdict, ifAllowed);
+    }
+  }
+
+  private void onVerdict(Policy.Verdict verdict, Runnable ifAllowed) {
+    assert loop.inEventLoop();
+    if (life().isOver()) {
+      return;
+    }
+    if (verdict == Policy.Verdict.ALLOW) {
+      ifAllowed.run();
+    } else if (life().isOpening()) {
+      loop.counters().increment(Counter.DENIED_CONNECTS);
+      life().refuseByRule(MAY_NOT_CONNECT, decidingRule());
+    } else {
+      life().disconnect(ReasonCode.NOT_AUTHORIZED, MAY_NOT_CONNECT);
+    }
+  }
+
+  private String decidingRule() {
+    Client who = Objects.requireNonNull(client);
+    Rules deciding = rules.policy().rules(who);
+    return deciding == null || deciding.onConnect(who).allowed()
+        ? PublishTracing.OTHER_POLICY
+        : PublishTracing.decided(deciding, deciding.onConnect(who), who);
+  }
+
+  /// Adds the groups of a user that the store knows. This must happen on the loop: if the groups
+  /// change at the same time, [#onUsersChanged] then finds this client.
+  private Client withGroups(Client who) {
+    String username = who.username();
+    return who.grant().ofStoredUser() && username != null
+        ? who.with(username, who.grant().ofUserIn(store.users().groups(username)))
+        : who;
+  }
+}

@@ -1,0 +1,107 @@
+package io.relais.broker;
+
+import io.relais.cluster.Lane;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Messages that reach transient subscribers when the store applies them: wills, delayed messages,
+/// and in a cluster everything that goes through the log. The first loop routes all of them, so
+/// subscribers on all nodes get them in the order of the log.
+///
+/// Owner: the applier. Any loop may call [#append]. Limits: those of [Inflow].
+final class AppliedMessages {
+  private static final Logger LOG = LoggerFactory.getLogger(AppliedMessages.class);
+
+  private final Distributor distributor;
+  private final Inflow inflow;
+  private List<Consumer<Distributor>> sends = new ArrayList<>();
+  private Map<Loop, List<Runnable>> afterwards = new HashMap<>();
+  private long bytes;
+
+  /// @param distributor that of the first loop
+  AppliedMessages(Distributor distributor, Inflow inflow) {
+    this.distributor = distributor;
+    this.inflow = inflow;
+  }
+
+  /// Sends a message of this node through the log of the cluster.
+  ///
+  /// @param send delivers it on this node, unless the store refuses it
+  /// @param stored gets the answer of the store, on the loop
+  /// @param passed runs on the loop when a message that it sends directly can no longer overtake
+  ///   this one
+  void append(
+      Loop loop,
+      Command.Append command,
+      Lane.@Nullable Series series,
+      Consumer<Distributor> send,
+      Consumer<Outcome> stored,
+      Runnable passed) {
+    // The delivery and the answer reach the loop in either order.
+    int[] missing = {2};
+    Runnable one =
+        () -> {
+          if (--missing[0] == 0) {
+            passed.run();
+          }
+        };
+    loop.lane()
+        .submit(
+            command,
+            series,
+            outcome -> {
+              if (isNew(outcome)) {
+                add(command.message(), send);
+                afterwards.computeIfAbsent(loop, _ -> new ArrayList<>()).add(one);
+              }
+            },
+            outcome -> {
+              stored.accept(outcome);
+              (isNew(outcome) ? one : passed).run();
+            });
+  }
+
+  private static boolean isNew(Outcome outcome) {
+    return outcome instanceof Outcome.Appended appended && !appended.duplicate();
+  }
+
+  void add(Message message, Consumer<Distributor> send) {
+    sends.add(send);
+    bytes += message.bytes();
+  }
+
+  /// Called at the end of a batch.
+  void flush() {
+    if (sends.isEmpty()) {
+      return;
+    }
+    List<Consumer<Distributor>> batch = sends;
+    Map<Loop, List<Runnable>> then = afterwards;
+    inflow.execute(distributor.loop(), bytes, () -> send(batch, then));
+    sends = new ArrayList<>();
+    afterwards = new HashMap<>();
+    bytes = 0;
+  }
+
+  private void send(List<Consumer<Distributor>> batch, Map<Loop, List<Runnable>> then) {
+    distributor.loop().updateTime();
+    for (Consumer<Distributor> message : batch) {
+      try {
+        message.accept(distributor);
+      } catch (RuntimeException e) { // must not hold up the messages behind it
+        LOG.error("A message is lost because of an internal error", e);
+      }
+    }
+    distributor.flush();
+    then.forEach((loop, tasks) -> loop.eventLoop().execute(() -> tasks.forEach(Runnable::run)));
+  }
+}

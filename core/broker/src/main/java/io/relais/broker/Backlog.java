@@ -1,0 +1,167 @@
+package io.relais.broker;
+
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.DropReason;
+import io.relais.storage.Message;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Messages that wait in memory because the client's window or socket is full. Transient sessions
+/// keep all their waiting messages here, persistent ones only QoS 0. Their other messages are in
+/// the queue in the store. It also keeps the QoS 1 messages of shared groups that a transient
+/// member has not acknowledged, because no queue has them.
+///
+/// Owner: the session's loop. Limits: the messages and bytes in [BrokerSettings], and the limit of
+/// the loop in [LoopBudgets]. If there is no room, the oldest messages are dropped.
+final class Backlog {
+  private static final long ENTRY_BYTES = 48;
+
+  /// Most sessions are in no shared group, and need no map of their own.
+  private static final Map<Long, Waiting> NONE_KEPT = Collections.emptyMap();
+
+  /// A waiting message.
+  ///
+  /// @param member the chosen member of a shared group; null: it came through a normal subscription
+  /// @param given the entry of a shared queue, or null
+  /// @param sinceMillis when it started to wait, in log time
+  record Waiting(
+      Message message,
+      int qos,
+      boolean retain,
+      int[] ids,
+      @Nullable Subscription member,
+      @Nullable GivenEntry given,
+      long sinceMillis) {
+
+    private long bytes() {
+      return message.bytes() + ENTRY_BYTES;
+    }
+  }
+
+  private final BrokerSettings settings;
+  private final LoopBudgets budgets;
+  private final Loop loop;
+  private final String clientId;
+  private final ArrayDeque<Waiting> ofQos0 = new ArrayDeque<>(0);
+  private final ArrayDeque<Waiting> ofQos1And2 = new ArrayDeque<>(0);
+  private Map<Long, Waiting> unacknowledged = NONE_KEPT; // by sequence
+  private long bytes;
+
+  Backlog(SessionStatus session, BrokerSettings settings, LoopBudgets budgets) {
+    this.settings = settings;
+    this.budgets = budgets;
+    this.loop = session.loop();
+    this.clientId = session.clientId();
+  }
+
+  int size() {
+    return ofQos0.size() + ofQos1And2.size();
+  }
+
+  /// Whether a message with this QoS can be sent without overtaking others.
+  boolean isEmpty(int qos) {
+    return of(qos).isEmpty();
+  }
+
+  private ArrayDeque<Waiting> of(int qos) {
+    return qos == 0 ? ofQos0 : ofQos1And2;
+  }
+
+  /// @return false if the message was dropped, because there is no room for it
+  boolean add(Waiting waiting) {
+    while (!hasRoomFor(waiting)) {
+      Waiting oldest = of(waiting.qos).poll();
+      oldest = oldest == null ? ofQos0.poll() : oldest;
+      if (oldest == null) {
+        countDrop(waiting, DropReason.QUEUE_FULL);
+        return false;
+      }
+      charge(-oldest.bytes());
+      if (oldest.given != null) {
+        oldest.given.onNotSent();
+      }
+      countDrop(oldest, oldest.qos == 0 ? DropReason.SLOW_CONSUMER : DropReason.QUEUE_FULL);
+    }
+    of(waiting.qos).add(waiting);
+    charge(waiting.bytes());
+    return true;
+  }
+
+  private void countDrop(Waiting waiting, DropReason reason) {
+    if (waiting.given == null || !waiting.given.isNamed()) { // else it returns to its queue
+      loop.dropped(reason, clientId, waiting.message, waiting.qos);
+    }
+  }
+
+  private boolean hasRoomFor(Waiting waiting) {
+    return size() < settings.limits().queueMessages() && hasBytesFor(waiting);
+  }
+
+  private boolean hasBytesFor(Waiting waiting) {
+    long more = waiting.bytes();
+    return bytes + more <= settings.limits().queueBytes() && budgets.hasBacklogRoomFor(more);
+  }
+
+  private void charge(long more) {
+    bytes += more;
+    budgets.chargeBacklog(more);
+  }
+
+  /// Removes and returns the oldest message. There must be one.
+  Waiting remove(int qos) {
+    Waiting oldest = of(qos).remove();
+    charge(-oldest.bytes());
+    return oldest;
+  }
+
+  @Nullable Waiting oldest(int qos) {
+    return of(qos).peek();
+  }
+
+  /// Keeps a message that was sent to a member of a shared group, so that another one can get it.
+  /// Without room, it is lost if this member leaves.
+  void keep(long sequence, Waiting sent) {
+    if (hasBytesFor(sent)) {
+      if (unacknowledged == NONE_KEPT) {
+        unacknowledged = new LinkedHashMap<>();
+      }
+      unacknowledged.put(sequence, sent);
+      charge(sent.bytes());
+    }
+  }
+
+  void onAcknowledged(long sequence) {
+    Waiting sent = unacknowledged.isEmpty() ? null : unacknowledged.remove(sequence);
+    if (sent != null) {
+      charge(-sent.bytes());
+    }
+  }
+
+  /// Ends the session.
+  ///
+  /// @return for each shared group, the messages that other members should get, in order
+  Map<SubscriptionFilter, List<Message>> end() {
+    Map<SubscriptionFilter, List<Message>> unsent = new LinkedHashMap<>(0);
+    for (Collection<Waiting> queue : List.of(ofQos0, unacknowledged.values(), ofQos1And2)) {
+      for (Waiting waiting : queue) {
+        if (waiting.given != null) {
+          waiting.given.ticket().giveBack();
+        } else if (waiting.member != null) {
+          SubscriptionFilter filter = waiting.member.subscription.filter();
+          unsent.computeIfAbsent(filter, absent -> new ArrayList<>()).add(waiting.message);
+        } else {
+          loop.dropped(DropReason.SESSION_ENDED, clientId, waiting.message, waiting.qos);
+        }
+      }
+      queue.clear();
+    }
+    charge(-bytes);
+    return unsent;
+  }
+}

@@ -1,0 +1,306 @@
+package io.relais.broker;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.relais.broker.access.Authentication;
+import io.relais.broker.access.Policy;
+import io.relais.broker.count.Drops;
+import io.relais.broker.listener.Listener;
+import io.relais.broker.listener.ListenerCounters;
+import io.relais.broker.listener.ListenerSettings;
+import io.relais.broker.listener.RefusalLog;
+import io.relais.broker.listener.Sockets;
+import io.relais.broker.rate.Flapping;
+import io.relais.broker.rate.Rates;
+import io.relais.broker.trace.Watches;
+import io.relais.cluster.Store;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.StoreLimits;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A running broker. It creates the loops and the listeners, and connects them with the store.
+///
+/// Owner: the caller, who must close it.
+public final class Broker implements AutoCloseable {
+  /// The client IDs of the bridges of this node begin with this. Other clients cannot use them.
+  public static final String BRIDGE_PREFIX = Opening.BRIDGE_PREFIX;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
+  private static final long GOODBYE_MILLIS = 5_000;
+
+  private final EventLoopGroup acceptor;
+  private final EventLoopGroup group;
+  private final Store store;
+  private final List<LoopParts> parts;
+  private final RefusalLog refusals;
+  private final List<OpenListener> listeners = new CopyOnWriteArrayList<>();
+  private final ListenerCounters listenerCounters = new ListenerCounters();
+  private final AtomicInteger connectionCount = new AtomicInteger();
+  private volatile Services services; // read once for each connection
+  private final SystemTopics system;
+  private final Administration administration;
+  private final Map<EventLoop, LoopParts> byEventLoop = new HashMap<>();
+
+  /// Starts everything except listeners.
+  ///
+  /// @param store must not be started yet. The broker closes it
+  /// @param limits the limits of the store
+  public Broker(
+      NodeSettings node,
+      BrokerSettings settings,
+      Store store,
+      StoreLimits limits,
+      Authentication authentication,
+      Policy policy,
+      String version) {
+    this.store = store;
+    IoHandlerFactory io = node.usesEpoll() ? Sockets.ioHandlers() : NioIoHandler.newFactory();
+    acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("relais-accept"), io);
+    group =
+        new MultiThreadIoEventLoopGroup(node.loops(), new DefaultThreadFactory("relais-loop"), io);
+    var directory = new Directory(store);
+    var drops = new Drops();
+    var tree = new SubscriptionTree(node.loops(), node.sharedPolicy());
+    var router = new Router(tree, store.durable(), node.loops(), node.ackRules());
+    List<LoopParts> made = new ArrayList<>();
+    for (EventExecutor executor : group) {
+      var thread = (EventLoop) executor;
+      var loop =
+          new Loop(
+              made.size(),
+              store.node(),
+              thread,
+              store.lane(thread),
+              store::logTimeMillis,
+              drops,
+              tree::meterDrop);
+      made.add(LoopParts.of(loop, node, router, directory, connectionCount));
+      byEventLoop.put(thread, made.getLast());
+    }
+    parts = List.copyOf(made);
+    List<Loop> loops = parts.stream().map(LoopParts::loop).toList();
+    List<Distributor> distributors = parts.stream().map(LoopParts::distributor).toList();
+
+    var dispatchers = new Dispatchers(loops, tree, store.isShared());
+    var rates =
+        new Rates(node.rates(), node.loops(), settings.limits().connections(), store.isShared());
+    var local = new LocalClients(loops.getFirst(), directory);
+    var remote = new RemoteNodes(store, tree, dispatchers, distributors, local, rates);
+    var documents = new DocumentChanges();
+    var effects =
+        new NodeEffects(
+            parts, tree, remote, directory, dispatchers, documents, drops, InstantSource.system());
+    var counters = new NodeCounters(loops, effects.counters());
+    system =
+        new SystemTopics(
+            store,
+            directory,
+            distributors.getFirst(),
+            counters,
+            (int) settings.mqtt().sysInterval().toSeconds(),
+            version);
+    var events = new ClientEvents(settings.mqtt().events(), distributors, drops);
+    drops.tell(events::dropped);
+    var flapping =
+        new Flapping(
+            settings.flapping(),
+            loops.stream().map(Loop::eventLoop).toList(),
+            store::logTimeMillis);
+    refusals = new RefusalLog(settings.logsRefusals());
+    var reports =
+        new ConnectionReports(
+            refusals, new ConnectionLog(settings.logsConnections()), events, flapping);
+    services =
+        new Services(
+            settings,
+            new LiveRules(policy),
+            store,
+            tree,
+            remote,
+            effects.published(),
+            dispatchers,
+            directory,
+            authentication,
+            rates,
+            events,
+            reports,
+            new ConfiguredQueues(),
+            system,
+            new Watches());
+    administration =
+        new Administration(
+            () -> services, parts, drops, flapping, counters, listenerCounters, documents);
+
+    parts.forEach(one -> one.start(distributors, store));
+    dispatchers.start(remote);
+    store.start(limits, effects);
+    system.start();
+    remote.start();
+  }
+
+  /// Opens a listener.
+  ///
+  /// @param ackLevel the level for its clients, unless a rule for the topic says otherwise
+  /// @throws IOException with the address and the problem
+  public OpenListener listen(ListenerSettings settings, AckLevel ackLevel) throws IOException {
+    var listener = new OpenListener(ackLevel, false);
+    listener.opened(
+        Listener.bind(
+            settings,
+            acceptor,
+            group,
+            channel -> new Connection(services, loopOf(channel.eventLoop()), listener, channel),
+            eventLoop -> loopOf(eventLoop).budgets().strangers(),
+            listenerCounters,
+            refusals));
+    listeners.add(listener);
+    return listener;
+  }
+
+  /// Connects a bridge of this node as a client. It needs no login, and access rules, bans, rate
+  /// limits and rewrite rules do not apply to it. Its listener is open only during this call, and
+  /// accepts only this socket. Any thread that may wait.
+  ///
+  /// @param socket not bound yet
+  public void connectBridge(Socket socket, int payloadBytesMax)
+      throws IOException, InterruptedException {
+    socket.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+    SocketAddress expected = socket.getLocalSocketAddress();
+    var via = new OpenListener(AckLevel.REPLICATED, true);
+    var accepted = new CountDownLatch(1);
+    Function<Channel, ChannelHandler> handler =
+        channel -> {
+          if (!expected.equals(channel.remoteAddress())) {
+            var _ = channel.close();
+            return new ChannelInboundHandlerAdapter();
+          }
+          accepted.countDown();
+          return new Connection(services.withoutRules(), loopOf(channel.eventLoop()), via, channel);
+        };
+    var settings =
+        ListenerSettings.ofBridges(
+            Math.min(
+                BrokerSettings.PACKET_BYTES_MAX,
+                payloadBytesMax + BrokerSettings.PACKET_OVERHEAD_BYTES));
+    try (Listener listener =
+        Listener.bind(
+            settings,
+            acceptor,
+            group,
+            handler,
+            eventLoop -> loopOf(eventLoop).budgets().strangers(),
+            listenerCounters,
+            refusals)) {
+      via.opened(listener);
+      socket.connect(listener.address());
+      if (!accepted.await(settings.connectTimeout().toSeconds(), TimeUnit.SECONDS)) {
+        throw new IOException("This node is too busy to accept the bridge");
+      }
+    }
+  }
+
+  public BrokerSettings settings() {
+    return services.settings();
+  }
+
+  /// Closes a listener and disconnects its clients. When this returns, its address is free.
+  public void close(OpenListener listener) {
+    listener.close();
+    listeners.remove(listener);
+    eachConnection(
+        one -> {
+          if (one.via() == listener) {
+            one.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, "the listener was closed or changed");
+          }
+        });
+  }
+
+  /// Tells all clients to use another node of the cluster. Does not wait for them.
+  public void sendClientsAway() {
+    eachConnection(one -> one.life().sendAway());
+  }
+
+  /// Stops accepting clients, and closes their connections without a word, as a crash would.
+  public void cutClients() {
+    listeners.forEach(one -> one.listener().stopAccepting());
+    parts.forEach(loop -> loop.connections().submitForEach(one -> one.life().closeNow()));
+  }
+
+  /// Changes the settings. They apply to new connections, because CONNACK has told the connected
+  /// clients the old ones.
+  public void change(BrokerSettings settings) {
+    Services before = services;
+    services = before.with(settings);
+    before.reports().change(settings);
+    system.each((int) settings.mqtt().sysInterval().toSeconds());
+  }
+
+  private void eachConnection(Consumer<Connection> action) {
+    parts.forEach(one -> one.connections().submitForEach(action));
+  }
+
+  private LoopParts loopOf(EventLoop eventLoop) {
+    LoopParts loop = byEventLoop.get(eventLoop);
+    if (loop == null) {
+      throw new IllegalStateException("A channel came on an event loop that is none of ours");
+    }
+    return loop;
+  }
+
+  /// What operators can see and do.
+  public Administration administration() {
+    return administration;
+  }
+
+  /// Disconnects all clients, applies everything they submitted, and stops. Clients have five
+  /// seconds to close their connections.
+  @Override
+  public void close() {
+    listeners.forEach(one -> one.listener().stopAccepting());
+    eachConnection(one -> one.life().shutDown());
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GOODBYE_MILLIS);
+    try {
+      while (connectionCount.get() > 0 && System.nanoTime() < deadline) {
+        TimeUnit.MILLISECONDS.sleep(5);
+      }
+      if (connectionCount.get() > 0) {
+        LOG.info("{} clients did not close in time", connectionCount.get());
+      }
+      listeners.forEach(OpenListener::close);
+      store.close();
+      services.remote().close();
+      administration.close();
+      if (group.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(2, TimeUnit.SECONDS)) {
+        parts.forEach(one -> one.buffers().close());
+      }
+      acceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(2, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.relais.broker;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.relais.protocol.AckView;
+import io.relais.protocol.PublishView;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The buffers that the connections of a loop share: some for the duration of one call, and arrays
+/// that they borrow.
+///
+/// Owner: the loop. Any thread may call [#borrowedBytes].
+final class BufferPool {
+  static final int OUTPUT_BYTES = 256 * 1024;
+  private static final int INPUT_BYTES = 256 * 1024;
+  private static final int ARRAY_BYTES = 1024;
+  private static final int ARRAY_CLASSES = 12; // 1 KiB to 2 MiB
+  private static final int CLOSELY_BYTES = 512 * 1024;
+  private static final int SPARE_BYTES_MAX = 2 << 20; // of each class
+
+  private final byte[] input = new byte[INPUT_BYTES];
+  private final ByteBuf output = Unpooled.directBuffer(OUTPUT_BYTES, OUTPUT_BYTES);
+  private final PublishView publish = new PublishView();
+  private final AckView ack = new AckView();
+  private final List<ArrayDeque<byte[]>> spare = new ArrayList<>();
+  private final AtomicLong borrowedBytes = new AtomicLong(); // only the loop adds
+
+  BufferPool() {
+    for (int i = 0; i < ARRAY_CLASSES; i++) {
+      spare.add(new ArrayDeque<>());
+    }
+  }
+
+  byte[] input() {
+    return input;
+  }
+
+  /// A buffer for writing to sockets. It is valid only during one call.
+  ByteBuf output() {
+    return output;
+  }
+
+  PublishView publishView() {
+    return publish;
+  }
+
+  AckView ackView() {
+    return ack;
+  }
+
+  /// Lends an array of at least n bytes. The caller must return it with [#giveBack].
+  byte[] borrow(int n) {
+    for (int i = 0, size = ARRAY_BYTES; i < ARRAY_CLASSES; i++, size *= 2) {
+      if (n <= size) {
+        byte[] array = spare.get(i).poll();
+        return lent(array != null ? array : new byte[size]);
+      }
+    }
+    return lent(new byte[n]);
+  }
+
+  /// Lends an array for a longer time. A large one gets exactly the requested size, because the
+  /// client pays for all of it.
+  byte[] borrowClosely(int n) {
+    return n > CLOSELY_BYTES ? lent(new byte[n]) : borrow(n);
+  }
+
+  private byte[] lent(byte[] array) {
+    borrowedBytes.setOpaque(borrowedBytes.getPlain() + array.length);
+    return array;
+  }
+
+  /// The size of all borrowed arrays. Any thread.
+  long borrowedBytes() {
+    return borrowedBytes.getOpaque();
+  }
+
+  /// Removes a borrowed array from the count, but does not lend it again.
+  void forget(byte[] array) {
+    borrowedBytes.setOpaque(borrowedBytes.getPlain() - array.length);
+  }
+
+  void giveBack(byte[] array) {
+    forget(array);
+    int i = Integer.numberOfTrailingZeros(array.length / ARRAY_BYTES);
+    if (i < ARRAY_CLASSES
+        && array.length == ARRAY_BYTES << i
+        && spare.get(i).size() < SPARE_BYTES_MAX / array.length) {
+      spare.get(i).push(array);
+    }
+  }
+
+  /// Called after the event loop has ended.
+  void close() {
+    output.release();
+  }
+}

@@ -1,0 +1,284 @@
+package io.relais.broker;
+
+import io.relais.broker.device.Traffic;
+import io.relais.broker.view.ClientQuery;
+import io.relais.broker.view.ClientState;
+import io.relais.broker.view.InFlight;
+import io.relais.broker.view.Page;
+import io.relais.cluster.Store;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.Command;
+import io.relais.storage.KeptSession;
+import io.relais.storage.Outcome;
+import io.relais.storage.QueueEntry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Clients and their sessions, for operators. Includes disconnected clients with a stored session.
+///
+/// Owner: any thread. Limits: the caller chooses the size of pages.
+public final class Clients {
+  private static final long QUEUE_PAGE_BYTES_MAX = 4 << 20;
+
+  private final Store store;
+  private final Directory directory;
+  private final Desk desk;
+
+  Clients(Store store, Directory directory, Desk desk) {
+    this.store = store;
+    this.directory = directory;
+    this.desk = desk;
+  }
+
+  /// A page of clients, sorted by id.
+  ///
+  /// @param wanted selects client ids
+  /// @param after the last id of the previous page; null: from the first
+  public CompletableFuture<Page<ClientState>> page(
+      ClientQuery query, Predicate<String> wanted, @Nullable String after, int limit) {
+    Predicate<String> all = id -> wanted.test(id) && matches(query, directory.get(id));
+    List<String> ids = ids(all, after, limit + 1);
+    List<String> some = ids.subList(0, Math.min(limit, ids.size()));
+    String next = ids.size() > limit ? some.getLast() : null;
+    // A client that came or went since then is left out. The next page still begins after its id.
+    return states(some)
+        .thenApply(states -> new Page<>(states.stream().filter(query::matches).toList(), next));
+  }
+
+  /// The connected clients that publish the most, in no order. The caller's thread chooses them, so
+  /// that no loop has to look at all of its clients.
+  ///
+  /// @param byBytes whether bytes count, or messages
+  public CompletableFuture<List<ClientState>> busiest(
+      ClientQuery query, Predicate<String> wanted, boolean byBytes, int limit) {
+    record Rated(String id, double rate) {}
+    var most =
+        new PriorityQueue<Rated>(
+            Comparator.comparingDouble(Rated::rate)
+                .thenComparing(Rated::id, Comparator.reverseOrder()));
+    long now = store.logTimeMillis();
+    for (String id : directory.clientIds()) {
+      Session session = directory.get(id);
+      if (session != null && wanted.test(id) && matches(query, session)) {
+        Traffic traffic = session.inbound().traffic();
+        double rate =
+            traffic == null
+                ? 0
+                : byBytes ? traffic.bytesPerSecond(now) : traffic.messagesPerSecond(now);
+        most.add(new Rated(id, rate));
+        if (most.size() > limit) {
+          most.poll();
+        }
+      }
+    }
+    return states(most.stream().map(Rated::id).toList());
+  }
+
+  private static boolean matches(ClientQuery query, @Nullable Session session) {
+    return session == null
+        ? query.matches(false, null, null)
+        : query.matches(true, session.username(), session.address());
+  }
+
+  /// @return null if the client is unknown
+  public CompletableFuture<@Nullable ClientState> get(String clientId) {
+    return states(List.of(clientId))
+        .thenApply(states -> states.isEmpty() ? null : states.getFirst());
+  }
+
+  /// Client ids, sorted.
+  ///
+  /// @param after the last id that the caller has; null: from the first
+  public List<String> ids(@Nullable String after, int most) {
+    return ids(id -> true, after, most);
+  }
+
+  public List<String> ids(Predicate<String> wanted, @Nullable String after, int most) {
+    var first = new PriorityQueue<String>(Comparator.reverseOrder());
+    Set<String> kept = store.clientIds();
+    gather(first, kept, wanted, after, most);
+    gather(first, directory.clientIds(), id -> !kept.contains(id) && wanted.test(id), after, most);
+    List<String> sorted = new ArrayList<>(new HashSet<>(first));
+    sorted.sort(Comparator.naturalOrder());
+    return sorted;
+  }
+
+  private static void gather(
+      PriorityQueue<String> first,
+      Collection<String> ids,
+      Predicate<String> wanted,
+      @Nullable String after,
+      int most) {
+    for (String id : ids) {
+      boolean isAfter = after == null || id.compareTo(after) > 0;
+      String last = first.size() < most ? null : first.peek();
+      if (isAfter && (last == null || id.compareTo(last) < 0) && wanted.test(id)) {
+        first.add(id);
+        if (first.size() > most) {
+          first.poll();
+        }
+      }
+    }
+  }
+
+  private CompletableFuture<List<ClientState>> states(List<String> ids) {
+    CompletableFuture<Map<String, ClientState>> connected = desk.askSessions(ids, Session::state);
+    return connected.thenCombine(
+        desk.keptSessions(ids),
+        (online, stored) -> {
+          List<ClientState> states = new ArrayList<>(ids.size());
+          for (String id : ids) {
+            ClientState live = online.get(id);
+            KeptSession session = stored.get(id);
+            if (live != null) {
+              states.add(session == null ? live : withQueue(live, session));
+            } else if (session != null) {
+              states.add(away(session));
+            }
+          }
+          return states;
+        });
+  }
+
+  private static ClientState withQueue(ClientState live, KeptSession session) {
+    long waiting = session.queuedMessages() - (long) live.inFlightMessages();
+    return live.withQueued(live.queuedMessages() + Math.max(0, waiting));
+  }
+
+  /// A client that is offline, or connected to another node, which knows more about it.
+  private static ClientState away(KeptSession session) {
+    return new ClientState(
+        session.clientId(),
+        null,
+        null,
+        null,
+        session.owner(),
+        null,
+        0,
+        0,
+        session.persistent(),
+        session.expirySeconds(),
+        session.subscriptions().size(),
+        session.queuedMessages(),
+        0,
+        0,
+        0);
+  }
+
+  /// The node to which a client is connected; null: it is offline or unknown.
+  public @Nullable String nodeOf(String clientId) {
+    return directory.nodeOf(clientId);
+  }
+
+  public int connectedCount() {
+    return directory.size();
+  }
+
+  /// Closes a client's connection.
+  ///
+  /// @param endSession whether to end its session too
+  /// @return whether there was anything to close or end
+  public CompletableFuture<Boolean> disconnect(String clientId, boolean endSession) {
+    CompletableFuture<Boolean> closed =
+        close(clientId, (life, then) -> life.end(ReasonCode.ADMINISTRATIVE_ACTION, then));
+    if (!endSession) {
+      return closed;
+    }
+    return closed.thenCompose(
+        was ->
+            desk.submit(new Command.EndSession(clientId))
+                .thenApply(outcome -> was || outcome.equals(new Outcome.Found(true))));
+  }
+
+  /// Closes a client's connection without a word, as a network would. Its will is published.
+  ///
+  /// @return whether it was connected to this node
+  public CompletableFuture<Boolean> drop(String clientId) {
+    return close(clientId, Lifecycle::drop);
+  }
+
+  private CompletableFuture<Boolean> close(String clientId, BiConsumer<Lifecycle, Runnable> how) {
+    Session session = directory.get(clientId);
+    if (session == null) {
+      return CompletableFuture.completedFuture(false);
+    }
+    var closed = new CompletableFuture<Boolean>();
+    session
+        .loop()
+        .eventLoop()
+        .execute(() -> how.accept(session.connection().life(), () -> closed.complete(true)));
+    return closed;
+  }
+
+  /// A page of stored sessions, sorted by client id.
+  ///
+  /// @param connected whether the client is connected; null: either
+  /// @param wanted selects client ids
+  /// @param after the last id of the previous page; null: from the first
+  public CompletableFuture<Page<KeptSession>> keptSessions(
+      @Nullable Boolean connected, Predicate<String> wanted, @Nullable String after, int limit) {
+    Predicate<String> all =
+        id ->
+            store.hasSession(id)
+                // A cluster also stores which node has a transient session.
+                && (!store.isShared() || store.isPersistent(id))
+                && wanted.test(id)
+                && (connected == null || connected == (nodeOf(id) != null));
+    List<String> ids = ids(all, after, limit + 1);
+    List<String> some = ids.subList(0, Math.min(limit, ids.size()));
+    String next = ids.size() > limit ? some.getLast() : null;
+    return desk.keptSessions(some)
+        .thenApply(
+            kept ->
+                new Page<>(some.stream().filter(kept::containsKey).map(kept::get).toList(), next));
+  }
+
+  /// The stored sessions of these clients, by client ID. Clients without one are left out.
+  public CompletableFuture<Map<String, KeptSession>> keptSessions(List<String> clientIds) {
+    return desk.keptSessions(clientIds);
+  }
+
+  /// The messages in the queue of a persistent session that it has not received or not
+  /// acknowledged, in order.
+  public CompletableFuture<List<QueueEntry>> queue(String clientId, long from, int limit) {
+    return desk.askState(state -> state.readQueue(clientId, from, limit, QUEUE_PAGE_BYTES_MAX));
+  }
+
+  /// The messages that a client has received but not acknowledged, oldest first.
+  ///
+  /// @return null if it is not connected
+  public CompletableFuture<@Nullable List<InFlight>> inFlight(String clientId) {
+    return desk.askSessions(List.of(clientId), session -> session.outbound().inFlight(65_535))
+        .thenApply(found -> found.get(clientId));
+  }
+
+  /// Entries of a persistent session's queue, by sequence.
+  public CompletableFuture<Map<Long, QueueEntry>> queueEntries(
+      String clientId, List<Long> sequences) {
+    return desk.askState(
+        state -> {
+          Map<Long, QueueEntry> found = new HashMap<>();
+          long next = Long.MIN_VALUE;
+          for (long sequence : sequences) {
+            if (sequence >= next && !found.containsKey(sequence)) {
+              for (QueueEntry entry : state.readQueue(clientId, sequence, 64, 1 << 20)) {
+                found.put(entry.sequence(), entry);
+                next = entry.sequence() + 1;
+              }
+            }
+          }
+          return found;
+        });
+  }
+}

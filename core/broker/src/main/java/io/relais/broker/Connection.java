@@ -1,0 +1,509 @@
+package io.relais.broker;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.relais.broker.Lifecycle.Phase;
+import io.relais.broker.access.Client;
+import io.relais.broker.count.Counter;
+import io.relais.broker.listener.Peer;
+import io.relais.broker.trace.TimelineEntry.Direction;
+import io.relais.cluster.Store;
+import io.relais.protocol.AckView;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.PacketType;
+import io.relais.protocol.Property;
+import io.relais.protocol.PublishView;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.Sender;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The connection of one client. It gets events from the channel, and passes each packet to the
+/// object that handles it.
+///
+/// - [PacketReader] turns bytes into packets.
+/// - [Opening] handles CONNECT and sends CONNACK.
+/// - [Session] handles messages and subscriptions.
+/// - [Admission] checks whether the client may connect and stay connected.
+/// - [Lifecycle] ends the connection.
+///
+/// Owner: its loop. Limits: [Deadlines], and the limits of these types.
+final class Connection extends ChannelInboundHandlerAdapter implements ConnectionControl {
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+  /// How long the store can be silent before clients are refused.
+  static final long CONNECT_STORE_MILLIS = Store.SILENCE_MILLIS_MAX;
+
+  /// How long the store can be silent before publishers are disconnected.
+  private static final long PUBLISH_STORE_MILLIS = 30_000;
+
+  static final String NO_MAJORITY = "this node cannot reach a majority of its cluster";
+
+  private final Services services;
+  private final LoopParts parts;
+  private final Loop loop;
+  private final OpenListener via;
+  private final AckLevel ackLevel;
+  private final int payloadBytesMax;
+  private final Channel channel;
+  private final ConnectionTrace trace;
+  private final Replies replies;
+  private final Lifecycle life;
+  private final Deadlines deadlines;
+  private final PacketReader reader;
+  private final Admission admission;
+  private final SessionClaim claim;
+
+  /// @param channel is active and has a [Peer#KEY]
+  Connection(Services services, LoopParts parts, OpenListener via, Channel channel) {
+    this.services = services;
+    this.parts = parts;
+    this.loop = parts.loop();
+    this.via = via;
+    this.ackLevel = via.ackLevel();
+    this.channel = channel;
+    Peer peer = peer();
+    int packetBytesMax = peer.listener().maximumPacketBytes();
+    this.payloadBytesMax =
+        packetBytesMax == BrokerSettings.PACKET_BYTES_MAX
+            ? packetBytesMax
+            : packetBytesMax - BrokerSettings.PACKET_OVERHEAD_BYTES;
+    loop.updateTime();
+    var outbox = new Outbox(loop, parts.buffers(), parts.directMemory(), channel);
+    this.trace = new ConnectionTrace(parts.timeline(), services.watches(), outbox, peer.address());
+    this.replies = new Replies(outbox, trace);
+    this.life =
+        new Lifecycle(loop, this, channel, services.store(), services.reports(), parts.devices());
+    this.deadlines = new Deadlines(loop, parts.wheel(), this, connectMillis(channel, peer));
+    this.reader =
+        new PacketReader(
+            loop, parts.buffers(), parts.budgets(), this, life, channel, packetBytesMax);
+    this.admission =
+        new Admission(
+            loop,
+            this,
+            services.rules(),
+            services.authentication(),
+            services.rates(),
+            services.store());
+    this.claim = new SessionClaim(loop, services.directory(), services.store(), services.remote());
+  }
+
+  /// The time for CONNECT that is left after the handshake.
+  private static int connectMillis(Channel channel, Peer peer) {
+    Long deadlineNanos = channel.attr(Peer.CONNECT_DEADLINE_NANOS).get();
+    return (int)
+        (deadlineNanos == null
+            ? peer.listener().connectTimeout().toMillis()
+            : Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000));
+  }
+
+  // ---- events of the channel
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    assert loop.inEventLoop();
+    if (!channel.isActive()) {
+      return; // it closed at the end of its handshake
+    }
+    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // see PacketReader
+    parts.connections().add(this);
+    deadlines.start();
+    if (reader.holdBesides(peer().listener().transport().strangerBytes()) && via.isClosed()) {
+      life.closeNow(); // the listener closed during the handshake
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object received) {
+    assert loop.inEventLoop();
+    ByteBuf in = (ByteBuf) received;
+    try {
+      if (!life.isOver()) {
+        loop.updateTime();
+        loop.counters().add(Counter.BYTES_RECEIVED, in.readableBytes());
+        reader.read(in);
+      }
+    } finally {
+      in.release();
+    }
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    assert loop.inEventLoop();
+    if (!life.isOpen() || reader.isPaused() || reader.hasEnded()) {
+      return;
+    }
+    if (outbox().isFullOfAnswers()) {
+      reader.pause(PauseReason.OUTPUT); // a client that does not take its acks has to wait
+    } else if (loop.isOverloaded()) {
+      reader.pause(PauseReason.RELIEF);
+      loop.hold(() -> resume(PauseReason.RELIEF));
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+    assert loop.inEventLoop();
+    if (channel.isWritable()) {
+      outbox().onRoom();
+      reader.resume(PauseReason.OUTPUT);
+      Session session = claim.session();
+      if (session != null && life.isOpen()) {
+        session.outbound().drain();
+      }
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    assert loop.inEventLoop();
+    if (event == ChannelInputShutdownEvent.INSTANCE) {
+      reader.endInput();
+    } else if (event == Outbox.CROWDED_OUT) {
+      life.logDisconnect(
+          ReasonCode.QUOTA_EXCEEDED, "it reads too slowly, and others need the memory");
+    }
+    ctx.fireUserEventTriggered(event);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    assert loop.inEventLoop();
+    if (reader.hasInputLeft()) {
+      outbox().close();
+      reader.onCutOff();
+    } else {
+      life.onClosed();
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    boolean theirs =
+        cause instanceof IOException || cause.getCause() instanceof IOException; // broken TLS
+    if (theirs) {
+      LOG.debug("{} went away: {}", this, cause.toString());
+    } else {
+      LOG.error("{} is disconnected because of an internal error", this, cause);
+    }
+    ctx.close();
+  }
+
+  // ---- packets
+
+  void onPacket(byte[] array, int at, int end) throws MalformedPacket {
+    trace.received(array, at, end);
+    Session session = life.isOpen() ? claim.session() : null;
+    if (session == null) {
+      onPacketBeforeConnack(array, at, end);
+      return;
+    }
+    int type = array[at] >> 4 & 15;
+    if (type == PacketType.PUBLISH.number()) {
+      PublishView view = parts.buffers().publishView();
+      PacketDecoder.publish(replies.version(), Sender.CLIENT, array, at, end, view);
+      session.inbound().accept(view);
+      reader.onPublish(end - at);
+    } else if (type >= PacketType.PUBACK.number() && type <= PacketType.PUBCOMP.number()) {
+      AckView ack = parts.buffers().ackView();
+      PacketDecoder.ack(replies.version(), array, at, end, ack);
+      onAck(session, ack);
+    } else {
+      Packet packet = PacketDecoder.decode(replies.version(), Sender.CLIENT, array, at, end);
+      trace.tell(Direction.IN, packet, replies.version(), end - at);
+      onPacket(session, packet);
+    }
+  }
+
+  private static void onAck(Session session, AckView ack) throws MalformedPacket {
+    int packetId = ack.packetId();
+    switch (ack.type()) {
+      case PUBACK -> session.outbound().onPuback(packetId);
+      case PUBREC -> session.outbound().onPubrec(packetId, ack.reasonCode());
+      case PUBREL -> session.inbound().onPubrel(packetId);
+      case PUBCOMP -> session.outbound().onPubcomp(packetId);
+      default -> throw new IllegalStateException(ack.type() + " is not an acknowledgement");
+    }
+  }
+
+  private void onPacket(Session session, Packet packet) throws MalformedPacket {
+    switch (packet) {
+      case Packet.Subscribe subscribe -> {
+        var request =
+            new SubscribeRequest(
+                session,
+                subscribe,
+                services.settings(),
+                services.newFilterCheck(),
+                services.store().durable(),
+                parts.devices());
+        reader.pause(PauseReason.ANSWER);
+        request.run(this::answerAndReadOn);
+      }
+      case Packet.Unsubscribe unsubscribe -> {
+        var request =
+            new UnsubscribeRequest(
+                session, unsubscribe, services.remote(), services.rules().rewrites().now());
+        reader.pause(PauseReason.ANSWER);
+        request.run(this::answerAndReadOn);
+      }
+      case Packet.Pingreq() -> replies.send(new Packet.Pingresp());
+      case Packet.Disconnect said -> onDisconnect(session, said);
+      case Packet.Auth auth -> admission.onAuth(auth);
+      case Packet.Connect _ -> throw secondConnect();
+      case Packet.Publish p -> throw new IllegalStateException("handled as a view: " + p);
+      case Packet.Puback p -> throw new IllegalStateException("handled as a view: " + p);
+      case Packet.Pubrec p -> throw new IllegalStateException("handled as a view: " + p);
+      case Packet.Pubrel p -> throw new IllegalStateException("handled as a view: " + p);
+      case Packet.Pubcomp p -> throw new IllegalStateException("handled as a view: " + p);
+      case Packet.Connack p -> throw fromServer(p);
+      case Packet.Suback p -> throw fromServer(p);
+      case Packet.Unsuback p -> throw fromServer(p);
+      case Packet.Pingresp p -> throw fromServer(p);
+    }
+  }
+
+  /// Until CONNACK is sent, the client may only send AUTH and DISCONNECT. [MQTT-3.1.2-30]
+  private void onPacketBeforeConnack(byte[] array, int at, int end) throws MalformedPacket {
+    Packet packet = PacketDecoder.decode(replies.version(), Sender.CLIENT, array, at, end);
+    if (packet instanceof Packet.Connect said && life.phase() == Phase.WAITING) {
+      replies.onConnect(said);
+      trace.onConnect(Opening.client(said, said.clientId(), peer()), said.username());
+      trace.received(array, at, end); // until now nobody could watch this client
+    }
+    trace.tell(Direction.IN, packet, replies.version(), end - at);
+    switch (packet) {
+      case Packet.Connect said when life.phase() == Phase.WAITING ->
+          life.onConnect(newOpening(said));
+      case Packet.Connect _ -> throw secondConnect();
+      case Packet.Auth auth when admission.awaitsAuth() -> admission.onAuth(auth);
+      case Packet.Disconnect _ -> life.closeNow();
+      default ->
+          throw new MalformedPacket(
+              ReasonCode.PROTOCOL_ERROR, packet.type() + " came before CONNACK");
+    }
+  }
+
+  private Opening newOpening(Packet.Connect said) {
+    return new Opening(
+        loop,
+        this,
+        said,
+        services.settings(),
+        services.rules(),
+        services.store(),
+        services.remote(),
+        services.reports(),
+        parts.connections());
+  }
+
+  Session newSession(Packet.Connect said, Client client, boolean persistent, long expirySeconds) {
+    return new Session(services, parts, this, said, client, persistent, expirySeconds);
+  }
+
+  private static MalformedPacket secondConnect() { // [MQTT-3.1.0-2]
+    return new MalformedPacket(ReasonCode.PROTOCOL_ERROR, "The client sent CONNECT twice");
+  }
+
+  private static MalformedPacket fromServer(Packet packet) {
+    return new MalformedPacket(ReasonCode.PROTOCOL_ERROR, "Only a server sends " + packet.type());
+  }
+
+  private void answerAndReadOn(Packet answer) {
+    if (life.isOpen()) {
+      replies.answer(answer);
+      reader.resume(PauseReason.ANSWER);
+    }
+  }
+
+  private void onDisconnect(Session session, Packet.Disconnect said) throws MalformedPacket {
+    long expiry = said.properties().longValue(Property.SESSION_EXPIRY_INTERVAL, -1);
+    if (expiry > 0 && session.expirySeconds() == 0) {
+      throw new MalformedPacket(
+          ReasonCode.PROTOCOL_ERROR, "DISCONNECT sets a session expiry, but that of CONNECT was 0");
+    }
+    long most = services.settings().limits().sessionExpiry().toSeconds();
+    life.onDisconnect(said.reason(), Math.min(expiry, most));
+  }
+
+  // ---- clients that break the protocol
+
+  void onMalformed(MalformedPacket e, byte[] array, int at, int end) {
+    loop.counters().increment(Counter.MALFORMED_PACKETS);
+    LOG.debug("{} is closed: {} ({})", this, e.getMessage(), e.reason());
+    trace.note("broke the protocol: " + e.getMessage());
+    switch (life.phase()) {
+      case WAITING -> {
+        // Answer only if the client can read the answer, and never with success.
+        int level = PacketDecoder.connectLevel(array, at, end);
+        if (level < 0) {
+          life.closeStranger(); // [MQTT-3.1.2-1]
+        } else {
+          replies.onMalformedConnect(level);
+          // Without an explanation, because the client may not accept such a large packet.
+          life.refuse(e.reason(), null); // [MQTT-3.1.2-2] [v3:MQTT-3.1.4-1]
+        }
+      }
+      case OPENING -> life.refuse(e.reason(), e.getMessage());
+      case OPEN -> life.disconnect(e.reason(), e.getMessage()); // [MQTT-4.13.1-1]
+      case CLOSING, CLOSED -> {}
+    }
+  }
+
+  /// Closes the connection because others need the memory of its incomplete packet.
+  void onCrowdedOut() {
+    assert loop.inEventLoop();
+    boolean open = life.isOpen();
+    loop.counters().increment(open ? Counter.CROWDED_OUT_SENDERS : Counter.CROWDED_OUT_CONNECTS);
+    switch (life.phase()) {
+      case WAITING -> life.closeNow();
+      case OPENING ->
+          life.refuse(ReasonCode.SERVER_BUSY, "there is no memory for more log-ins now");
+      case OPEN ->
+          life.disconnect(
+              ReasonCode.QUOTA_EXCEEDED, "there is no memory for more incomplete packets");
+      case CLOSING, CLOSED -> {}
+    }
+    reader.close();
+  }
+
+  // ---- for the session
+
+  @Override
+  public AckLevel ackLevel() {
+    return ackLevel;
+  }
+
+  @Override
+  public int payloadBytesMax() {
+    return payloadBytesMax;
+  }
+
+  @Override
+  public void send(Packet packet) {
+    replies.send(packet);
+  }
+
+  @Override
+  public void pause(PauseReason reason) {
+    reader.pause(reason);
+  }
+
+  @Override
+  public void resume(PauseReason reason) {
+    reader.resume(reason);
+  }
+
+  @Override
+  public void endIfHandled() {
+    life.endIfHandled();
+  }
+
+  @Override
+  public void closeRefused(ReasonCode reason, String why) {
+    life.closeRefused(reason, why);
+  }
+
+  @Override
+  public void disconnect(ReasonCode reason, String why) {
+    life.disconnect(reason, why);
+  }
+
+  @Override
+  public boolean isOfBridge() {
+    return via.isOfBridge();
+  }
+
+  /// The connection has closed.
+  void unregister() {
+    parts.connections().remove(this);
+  }
+
+  /// Any thread.
+  boolean isConnected() {
+    return channel.isActive();
+  }
+
+  // ---- parts
+
+  OpenListener via() {
+    return via;
+  }
+
+  Peer peer() {
+    return channel.attr(Peer.KEY).get();
+  }
+
+  @Override
+  public Outbox outbox() {
+    return replies.outbox();
+  }
+
+  @Override
+  public ConnectionTrace trace() {
+    return trace;
+  }
+
+  Replies replies() {
+    return replies;
+  }
+
+  Lifecycle life() {
+    return life;
+  }
+
+  Deadlines deadlines() {
+    return deadlines;
+  }
+
+  PacketReader reader() {
+    return reader;
+  }
+
+  Admission admission() {
+    return admission;
+  }
+
+  /// Ends the connection if its client has waited for the store for too long. Without a majority of
+  /// the cluster, the store does not answer. The client can then connect to another node.
+  void onSilentStore(long silentMillis) {
+    assert loop.inEventLoop();
+    Session session = claim.session();
+    if (session != null) {
+      session.inbound().onSilentStore();
+    }
+    if (silentMillis >= CONNECT_STORE_MILLIS && claim.isTaking()) {
+      life.refuse(ReasonCode.SERVER_UNAVAILABLE, NO_MAJORITY);
+    } else if (silentMillis >= PUBLISH_STORE_MILLIS && life.phase() == Phase.OPEN) {
+      if (session != null
+          && (session.inbound().owesAcks() || reader.isPausedFor(PauseReason.ANSWER))) {
+        life.disconnect(ReasonCode.SERVER_BUSY, NO_MAJORITY);
+      }
+    }
+  }
+
+  SessionClaim claim() {
+    return claim;
+  }
+
+  /// Null until the client asks for a session, see [SessionClaim#session].
+  @Nullable Session session() {
+    return claim.session();
+  }
+
+  /// For logs. Contains only the address and the client ID.
+  @Override
+  public String toString() {
+    return trace.toString();
+  }
+}

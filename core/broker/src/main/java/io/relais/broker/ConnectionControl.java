@@ -1,0 +1,39 @@
+package io.relais.broker;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.ReasonCode;
+
+/// What [Inbound] and [Outbound] need from the connection of their client.
+///
+/// Owner: the connection's loop.
+interface ConnectionControl {
+  Outbox outbox();
+
+  ConnectionTrace trace();
+
+  /// What the broker must do before it acknowledges messages of this client, unless a rule says
+  /// otherwise.
+  AckLevel ackLevel();
+
+  /// The largest payload that the listener accepts.
+  int payloadBytesMax();
+
+  /// Whether the client is a bridge of this node.
+  boolean isOfBridge();
+
+  void send(Packet packet);
+
+  /// Stops reading from the client, until [#resume] is called with the same reason.
+  void pause(PauseReason reason);
+
+  void resume(PauseReason reason);
+
+  /// Ends the connection if the client's input has ended, and all of it is answered.
+  void endIfHandled();
+
+  /// Ends the connection. An MQTT 5 client is told why.
+  void disconnect(ReasonCode reason, String why);
+
+  /// Ends the connection of a 3.x client, which cannot be told that its message was refused.
+  void closeRefused(ReasonCode reason, String why);
+}

@@ -1,0 +1,59 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.listener.Peer;
+import io.relais.broker.listener.RefusalLog;
+import io.relais.broker.rate.Flapping;
+import io.relais.protocol.ReasonCode;
+import org.jspecify.annotations.Nullable;
+
+/// Tells the logs, the subscribers of `$events` and the watch for flapping that clients come and
+/// go.
+///
+/// Owner: any loop.
+final class ConnectionReports {
+  private final RefusalLog refusals;
+  private final ConnectionLog log;
+  private final ClientEvents events;
+  private final Flapping flapping;
+
+  ConnectionReports(
+      RefusalLog refusals, ConnectionLog log, ClientEvents events, Flapping flapping) {
+    this.refusals = refusals;
+    this.log = log;
+    this.events = events;
+    this.flapping = flapping;
+  }
+
+  /// Any thread.
+  void change(BrokerSettings settings) {
+    flapping.change(settings.flapping());
+    events.turn(settings.mqtt().events());
+    refusals.turn(settings.logsRefusals());
+    log.turn(settings.logsConnections());
+  }
+
+  void onRefused(Peer peer, @Nullable String clientId, ReasonCode reason, @Nullable String why) {
+    refusals.onConnect(peer, clientId, reason, why);
+  }
+
+  void onConnected(
+      Loop loop, Client client, boolean cleanStart, int keepAliveSeconds, boolean isOfBridge) {
+    events.connected(loop, client);
+    log.connected(client, cleanStart, keepAliveSeconds);
+    if (!isOfBridge) {
+      flapping.onConnected(client.clientId());
+    }
+  }
+
+  /// The broker is about to end the connection of a client.
+  void onDisconnecting(Peer peer, String clientId, ReasonCode reason, @Nullable String why) {
+    refusals.onDisconnect(peer, clientId, reason, why);
+  }
+
+  /// @param reason null: the connection was lost
+  void onDisconnected(Loop loop, Client client, @Nullable ReasonCode reason) {
+    log.disconnected(client, reason);
+    events.disconnected(loop, client, reason);
+  }
+}

@@ -1,0 +1,128 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.trace.Probe;
+import io.relais.broker.trace.Timeline;
+import io.relais.broker.trace.TimelineEntry;
+import io.relais.broker.trace.TimelineEntry.Direction;
+import io.relais.broker.trace.Watch;
+import io.relais.broker.trace.Watches;
+import io.relais.protocol.Packet;
+import io.relais.protocol.ProtocolVersion;
+import java.net.SocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/// Records what operators can see of a connection. The [Timeline] of the loop always gets the
+/// important packets and events. While somebody watches the client, every packet is recorded.
+///
+/// Owner: the connection's loop.
+final class ConnectionTrace {
+  private final Timeline timeline;
+  private final Watches watches;
+  private final Outbox outbox;
+  private final SocketAddress address;
+  private @Nullable Client client; // null: CONNECT did not come yet
+  private @Nullable String claimedName; // the user name in CONNECT, until the log-in is over
+  private @Nullable Probe probe; // null: nobody watches this client
+
+  ConnectionTrace(Timeline timeline, Watches watches, Outbox outbox, SocketAddress address) {
+    this.timeline = timeline;
+    this.watches = watches;
+    this.outbox = outbox;
+    this.address = address;
+  }
+
+  /// @param claimed the user name in CONNECT, which nobody has checked yet
+  void onConnect(Client asking, @Nullable String claimed) {
+    claimedName = claimed;
+    onRenamed(asking);
+  }
+
+  /// The client has another client ID or user name than before.
+  void onRenamed(Client known) {
+    client = known;
+    lookForWatches();
+  }
+
+  /// The login is complete, so the user name in CONNECT no longer matters.
+  void onOpen() {
+    claimedName = null;
+    lookForWatches();
+  }
+
+  /// Starts or stops recording all packets, depending on whether somebody watches this client.
+  void lookForWatches() {
+    if (client == null || probe == null && watches.isEmpty()) {
+      return;
+    }
+    String id = client.clientId();
+    String name = client.username() == null ? claimedName : client.username();
+    Watch[] found = watches.of(id, name, address);
+    probe =
+        found.length == 0
+            ? null
+            : new Probe(timeline, id, name, written(), client.version(), found);
+    outbox.watch(probe);
+  }
+
+  /// Records a packet before it is handled, if somebody watches the client.
+  void received(byte[] array, int at, int end) {
+    if (probe != null) {
+      probe.received(array, at, end);
+    }
+  }
+
+  /// Records a packet in the timeline, if it is one of the important types.
+  void tell(Direction direction, Packet packet, ProtocolVersion version, int bytes) {
+    if (timeline.isOn() && Timeline.isControl(packet.type())) {
+      timeline.packet(id(), username(), written(), direction, packet, version, bytes);
+    }
+  }
+
+  /// Records an event that is not a packet.
+  void note(String sentence) {
+    if (client != null && (timeline.isOn() || probe != null)) {
+      TimelineEntry entry = timeline.note(id(), username(), written(), sentence);
+      if (probe != null) {
+        probe.tell(entry);
+      }
+    }
+  }
+
+  boolean isWatched() {
+    return probe != null;
+  }
+
+  void refusedMessage(String topic, String why) {
+    TimelineEntry entry = timeline.refusedMessage(id(), username(), written(), topic, why);
+    if (probe != null) {
+      probe.tell(entry);
+    }
+  }
+
+  /// Releases what belongs to CONNECT, because a running login check may still refer to this
+  /// connection.
+  void close() {
+    claimedName = null;
+  }
+
+  private String id() {
+    return client == null ? "" : client.clientId();
+  }
+
+  private @Nullable String username() {
+    return client == null ? null : client.username();
+  }
+
+  private String written() {
+    return Client.written(address);
+  }
+
+  /// For logs. Contains only the address and the client ID.
+  @Override
+  public String toString() {
+    return client == null
+        ? "Client at " + address
+        : "Client '" + client.clientId() + "' at " + address;
+  }
+}

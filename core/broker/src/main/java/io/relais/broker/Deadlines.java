@@ -1,0 +1,176 @@
+package io.relais.broker;
+
+import io.relais.broker.count.Counter;
+import io.relais.protocol.ReasonCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Closes the connection if the client does not act in time: it must send CONNECT, log in, send
+/// something within its keep-alive time, and close the connection at the end.
+///
+/// Owner: the connection's loop. All times are log time.
+final class Deadlines implements Wheel.Timed {
+  private static final Logger LOG = LoggerFactory.getLogger(Deadlines.class);
+
+  /// How long the client may take to close the connection after our last packet.
+  private static final long CLOSE_MILLIS = 2_000;
+
+  /// The same while somebody waits for the store to release the session, as a client does that is
+  /// sent to another node.
+  private static final long RELEASE_MILLIS = 5_000;
+
+  /// How long we handle the remaining packets of a client that has closed the connection. Rate
+  /// limits may delay them.
+  private static final long LEFT_INPUT_MILLIS = 10_000;
+
+  /// How long a login check may take, in addition to the connect timeout of the listener. The
+  /// client is waiting for us during this time.
+  private static final long LOGIN_MILLIS = 60_000;
+
+  /// So many bytes of an incomplete packet count as a sign of life. If every byte did, a client
+  /// could keep a connection open forever with a packet that never ends.
+  private static final int PROGRESS_BYTES = 1024;
+
+  private final Loop loop;
+  private final Wheel wheel;
+  private final Connection connection;
+  private final long openedMillis;
+  private final int connectMillis; // that are left for CONNECT
+  private long loginEndsMillis = Long.MAX_VALUE; // until then the client's credentials are valid
+  private long endBeganMillis; // of the client's input, or of the connection
+  private long lastSignMillis; // of life
+  private int bytesSinceSign;
+  private int keepAliveSeconds;
+  private long outputTakenBytes; // when this was last looked at
+
+  /// @param connectMillis the time that is left for CONNECT
+  Deadlines(Loop loop, Wheel wheel, Connection connection, int connectMillis) {
+    this.loop = loop;
+    this.wheel = wheel;
+    this.connection = connection;
+    this.openedMillis = loop.nowMillis();
+    this.connectMillis = connectMillis;
+    this.lastSignMillis = openedMillis;
+  }
+
+  long openedMillis() {
+    return openedMillis;
+  }
+
+  /// When the client last showed that it is alive.
+  long seenMillis() {
+    return connection.reader().isHandling() ? loop.nowMillis() : lastSignMillis;
+  }
+
+  int keepAliveSeconds() {
+    return keepAliveSeconds;
+  }
+
+  void start() {
+    wheel.add(this, openedMillis);
+  }
+
+  void onInput(int bytes) {
+    bytesSinceSign += bytes;
+    if (bytesSinceSign >= PROGRESS_BYTES) {
+      onSignOfLife();
+    }
+  }
+
+  void onSignOfLife() {
+    lastSignMillis = loop.nowMillis();
+    bytesSinceSign = 0;
+  }
+
+  /// @param endsMillis when the credentials of the client expire
+  void onLogin(long endsMillis) {
+    loginEndsMillis = endsMillis;
+  }
+
+  /// Called when CONNACK is sent.
+  void onOpen(int keepAliveSecondsOfClient) {
+    keepAliveSeconds = keepAliveSecondsOfClient;
+    onSignOfLife(); // until now the client waited for us
+    // The wheel checks this connection when the time for CONNECT ends. That may be too late.
+    if (deadlineMillis() < connectEndsMillis() || loop.nowMillis() >= connectEndsMillis()) {
+      wheel.add(this, loop.nowMillis());
+    }
+  }
+
+  /// The client has stopped sending, or we are closing the connection.
+  void onEndBegan() {
+    endBeganMillis = loop.nowMillis();
+    wheel.add(this, endBeganMillis);
+  }
+
+  @Override
+  public long deadlineMillis() {
+    return switch (connection.life().phase()) {
+      case WAITING -> connectEndsMillis();
+      case OPENING ->
+          connectEndsMillis() + (connection.admission().isExchange() ? 0 : LOGIN_MILLIS);
+      case OPEN ->
+          connection.reader().hasEnded()
+              ? endBeganMillis + LEFT_INPUT_MILLIS
+              : Math.min(keepAliveEndsMillis(), loginEndsMillis);
+      case CLOSING ->
+          endBeganMillis + (connection.claim().isAwaited() ? RELEASE_MILLIS : CLOSE_MILLIS);
+      case CLOSED -> Long.MAX_VALUE;
+    };
+  }
+
+  private long connectEndsMillis() {
+    return openedMillis + connectMillis;
+  }
+
+  private long keepAliveEndsMillis() {
+    return keepAliveSeconds == 0 ? Long.MAX_VALUE : lastSignMillis + keepAliveSeconds * 1500L;
+  }
+
+  @Override
+  public void onDeadline() {
+    switch (connection.life().phase()) {
+      case WAITING, OPENING -> {
+        LOG.debug("{} did not log in in time", connection);
+        connection.life().closeLate(); // [MQTT-3.14.0-1]
+      }
+      case OPEN -> onDeadlineWhileOpen();
+      case CLOSING -> connection.life().closeNow();
+      case CLOSED -> {}
+    }
+  }
+
+  private void onDeadlineWhileOpen() {
+    PacketReader reader = connection.reader();
+    if (reader.hasEnded()) {
+      LOG.debug("{} is closed before all was handled that it had sent", connection);
+      connection.life().closeLeftInput();
+    } else if (loop.nowMillis() >= loginEndsMillis) {
+      LOG.debug("{} is closed: what it logged in with has expired", connection);
+      connection
+          .life()
+          .disconnect(ReasonCode.NOT_AUTHORIZED, "what the client logged in with has expired");
+    } else if (reader.isPaused() && (!reader.isPausedByClient() || takesOutput())) {
+      lastSignMillis = loop.nowMillis(); // it is us who do not read
+      wheel.add(this, loop.nowMillis());
+    } else if (connection.outbox().stalledMillis() < keepAliveSeconds * 1000L) {
+      // It is still reading, and may wait for the end of a message before it sends anything.
+      lastSignMillis = loop.nowMillis() - keepAliveSeconds * 1000L;
+      wheel.add(this, loop.nowMillis());
+    } else {
+      loop.counters().increment(Counter.KEEP_ALIVE_TIMEOUTS);
+      // [MQTT-3.1.2-22]
+      connection
+          .life()
+          .disconnect(ReasonCode.KEEP_ALIVE_TIMEOUT, "nothing came for 1.5 times the keep-alive");
+    }
+  }
+
+  /// Whether the client has read anything since the last call.
+  private boolean takesOutput() {
+    long taken = connection.outbox().takenBytes();
+    boolean takes = taken != outputTakenBytes;
+    outputTakenBytes = taken;
+    return takes;
+  }
+}

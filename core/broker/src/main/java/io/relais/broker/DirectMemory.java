@@ -1,0 +1,72 @@
+package io.relais.broker;
+
+import io.netty.util.internal.PlatformDependent;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// The memory outside the heap that Netty uses for sockets. Most of it is data that clients have
+/// not read yet. If more than half of it is in use, this data may only use a quarter, so there is
+/// room for other clients.
+///
+/// Owner: the loop whose clients it closes.
+final class DirectMemory {
+  private final Loop loop;
+  private final Supplier<List<Outbox>> outboxes;
+  private final long bytesMax;
+  private final int loops;
+  private boolean relieving;
+
+  /// @param outboxes those of all clients of the loop
+  /// @param memoryBytes the memory of the broker. It is the limit if the JVM allows more
+  DirectMemory(Loop loop, Supplier<List<Outbox>> outboxes, long memoryBytes, int loops) {
+    this.loop = loop;
+    this.outboxes = outboxes;
+    this.bytesMax = Math.min(memoryBytes, PlatformDependent.maxDirectMemory());
+    this.loops = loops;
+  }
+
+  void onTick() {
+    if (PlatformDependent.usedDirectMemory() > bytesMax / 2) {
+      closeSlowReaders();
+    }
+  }
+
+  /// Does not wait for the next tick if little is left.
+  void beforeAllocating() {
+    if (PlatformDependent.usedDirectMemory() > bytesMax / 4 * 3) {
+      relieveLater();
+    }
+  }
+
+  /// Closes the slowest clients if direct memory is running out. This happens later, because the
+  /// caller may be in the middle of a delivery.
+  private void relieveLater() {
+    if (!relieving) {
+      relieving = true;
+      loop.eventLoop().execute(this::closeSlowReaders);
+    }
+  }
+
+  private void closeSlowReaders() {
+    relieving = false;
+    record Reader(Outbox outbox, long unsent, long progress) {}
+    List<Reader> readers = new ArrayList<>();
+    long unsent = 0;
+    for (Outbox outbox : outboxes.get()) {
+      long bytes = outbox.unsentBytes();
+      if (bytes > 0) {
+        readers.add(new Reader(outbox, bytes, outbox.progress()));
+        unsent += bytes;
+      }
+    }
+    readers.sort(Comparator.comparingLong(Reader::progress));
+    long most = bytesMax / 4 / loops; // of each loop
+    for (int i = 0; unsent > most; i++) {
+      Reader slowest = readers.get(i);
+      unsent -= slowest.unsent;
+      slowest.outbox.crowdOut();
+    }
+  }
+}

@@ -1,0 +1,578 @@
+package io.relais.broker;
+
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.DropReason;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.QueueEntry;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// Hands out the messages in the queue of a shared group. Each entry goes to one connected member
+/// that has room for it. The policy of the group chooses the member.
+///
+/// If the member has a persistent session, a command moves the entry into its own queue. If the
+/// member leaves without acknowledging a QoS 1 message, the entry comes back.
+///
+/// If the member has a transient session, a QoS 1 entry stays in the shared queue until the member
+/// acknowledges it. With QoS 0 and 2, the entry is removed before it is sent, so nobody can receive
+/// it twice.
+///
+/// A named queue takes more care not to lose a message. It treats QoS 2 entries for transient
+/// members like QoS 1, and keeps entries that no connected member accepts.
+///
+/// In a cluster, each node has a dispatcher for its own members, and the store decides which node
+/// gets an entry. So a command moves QoS 1 entries for transient members too. The nodes take turns
+/// with new entries. What is still there after a while, each node tries to get.
+///
+/// The dispatcher keeps some entries in memory. All entries below `next` are either in memory, on
+/// the way to a member, or finished. If it is *behind*, the store has more entries from `next` on.
+/// So it can drop the last entries from memory at any time, and read them again later.
+///
+/// Owner: its loop. Any thread may call the methods under *any thread*. Limits: [#CREDIT_MAX]
+/// entries on the way to a member; [#HELD_MAX] entries and [#HELD_BYTES_MAX] in memory, and none if
+/// no member is connected.
+final class Dispatcher {
+  private static final long NONE = Long.MAX_VALUE;
+  private static final int CREDIT_MAX = 256;
+  private static final int HELD_MAX = 1_024;
+  private static final long HELD_BYTES_MAX = 1 << 20;
+  private static final int PAGE_ENTRIES = 256;
+  private static final long PAGE_BYTES = HELD_BYTES_MAX / 4;
+
+  private final SubscriptionTree tree;
+  private final RemoteNodes remote;
+  private final Loop loop;
+  private final SubscriptionFilter filter;
+  private final long queue;
+  private final boolean clustered;
+  private final boolean named;
+  private final ConcurrentLinkedQueue<Runnable> arrived = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean woken = new AtomicBoolean();
+
+  /// Whether entries are waiting because no member has room.
+  private volatile boolean starved;
+
+  private final TreeMap<Long, QueueEntry> held = new TreeMap<>(); // by sequence
+  private long heldBytes;
+  private final Set<Long> out = new HashSet<>(); // given away, or about to be removed
+  private long next;
+  private boolean behind = true;
+  private boolean reading;
+  private boolean looksAgain;
+  private long othersFrom = NONE; // the first entry that was left to other nodes
+  private long deniedFrom = NONE; // the first entry that no member accepts
+  private long freshFrom; // other nodes have had time for the entries below this
+  private long lookedBelow; // `next` at the last look
+  private long earliest; // entry that was left for a page, since the last page was requested
+  private long latest;
+  private long leftBelow; // what waits below this ends with `left`; 0: nothing does
+  private @Nullable SharedGroup left;
+  private boolean ending;
+  private boolean ended;
+
+  // Collected during one run.
+  private final List<GivenEntry> assigning = new ArrayList<>();
+  private final List<GivenEntry> removing = new ArrayList<>();
+  private final List<GivenEntry> sending = new ArrayList<>();
+  private long[] done = new long[16];
+  private int doneCount;
+
+  /// @param queue the ID of the queue
+  Dispatcher(
+      SubscriptionTree tree,
+      RemoteNodes remote,
+      Loop loop,
+      boolean clustered,
+      SubscriptionFilter filter,
+      long queue) {
+    this.tree = tree;
+    this.remote = remote;
+    this.loop = loop;
+    this.filter = filter;
+    this.queue = queue;
+    this.named = filter.kind() == SubscriptionFilter.Kind.QUEUE;
+    this.clustered = clustered;
+  }
+
+  // ---- any thread
+
+  void wake() {
+    if (woken.compareAndSet(false, true)) {
+      loop.eventLoop().execute(this::run);
+    }
+  }
+
+  private void tell(Runnable what) {
+    arrived.add(what);
+    wake();
+  }
+
+  /// The queue has been deleted.
+  void end() {
+    tell(() -> ended = true);
+    SharedGroup group = tree.group(filter);
+    if (named && group != null) {
+      for (Subscription member : group.members()) {
+        member.outbound.onQueueDeleted();
+      }
+    }
+  }
+
+  /// The members or their rights have changed.
+  void onMembers() {
+    tell(
+        () -> {
+          if (deniedFrom < next) {
+            letGoFrom(deniedFrom);
+          }
+          deniedFrom = NONE;
+        });
+  }
+
+  /// The last persistent member has left. The queue ends when the members that are connected now
+  /// have left too. Later members do not get its old messages.
+  ///
+  /// @param below the sequence after the last old message
+  void onOrphaned(long below) {
+    SharedGroup now = tree.group(filter);
+    tell(
+        () -> {
+          left = now;
+          leftBelow = below;
+        });
+  }
+
+  /// A member has more or less to do than before.
+  void onLoad() {
+    if (starved) {
+      starved = false;
+      wake();
+    }
+  }
+
+  /// Waits if the loop is far behind.
+  void onOffered(List<QueueEntry> entries, Inflow inflow) {
+    arrived.add(() -> entries.forEach(this::takeUp));
+    inflow.execute(loop, entries.stream().mapToLong(QueueEntry::bytes).sum(), this::run);
+  }
+
+  void onAcknowledged(long sequence) {
+    tell(() -> isDone(sequence));
+  }
+
+  /// The entry is still in the queue, and will be read again.
+  void onReturned(long sequence) {
+    tell(
+        () -> {
+          out.remove(sequence);
+          if (sequence < next) {
+            letGoFrom(sequence);
+          }
+        });
+  }
+
+  // ---- its loop
+
+  private void run() {
+    assert loop.inEventLoop();
+    woken.set(false);
+    for (Runnable what; (what = arrived.poll()) != null; ) {
+      what.run();
+    }
+    if (ended) {
+      letGo();
+      return;
+    }
+    loop.updateTime();
+    handOut();
+    submit();
+  }
+
+  private void endLeft() {
+    ending = true;
+    long below = leftBelow;
+    leftBelow = 0;
+    left = null;
+    loop.lane()
+        .submit(
+            new Command.EndShared(filter, queue, below),
+            outcome -> {
+              ending = false;
+              wake();
+            });
+  }
+
+  private void takeUp(QueueEntry entry) {
+    boolean isNew = entry.sequence() >= next;
+    if (isNew && behind) {
+      earliest = Math.min(earliest, entry.sequence());
+      latest = Math.max(latest, entry.sequence());
+      return; // it will be read
+    }
+    if (isNew) {
+      takeNext(entry);
+    } else {
+      hold(entry);
+    }
+    while (held.size() > HELD_MAX || heldBytes > HELD_BYTES_MAX && held.size() > 1) {
+      letGoFrom(held.lastKey());
+    }
+  }
+
+  /// Holds the next entry, or leaves it to another node for now.
+  private void takeNext(QueueEntry entry) {
+    next = entry.sequence() + 1;
+    if (clustered && entry.sequence() >= freshFrom && isForOthers(entry)) {
+      othersFrom = Math.min(othersFrom, entry.sequence());
+    } else {
+      hold(entry);
+    }
+  }
+
+  /// Whether it is the turn of a member on another node. All nodes count the members in the same
+  /// order.
+  private boolean isForOthers(QueueEntry entry) {
+    SharedGroup group = tree.group(filter);
+    int here = group == null ? 0 : group.size();
+    int before = 0;
+    int all = here;
+    for (RemoteMembers members : tree.elsewhere(filter)) {
+      all += members.count();
+      if (members.node().name.compareTo(loop.node()) < 0) {
+        before += members.count();
+      }
+    }
+    if (all == here) {
+      return false;
+    }
+    Message message = entry.message();
+    int place =
+        SharedGroup.choose(
+            tree.policy(), message.publisher(), message.topic(), entry.sequence(), all);
+    return place < before || place >= before + here;
+  }
+
+  private void takeBack(QueueEntry entry) {
+    out.remove(entry.sequence());
+    takeUp(entry);
+  }
+
+  private void hold(QueueEntry entry) {
+    if (held.put(entry.sequence(), entry) == null) {
+      heldBytes += entry.bytes();
+    }
+  }
+
+  /// Drops all entries from memory. They will be read again.
+  private void letGo() {
+    long first = held.isEmpty() ? othersFrom : Math.min(othersFrom, held.firstKey());
+    if (first != NONE) {
+      letGoFrom(first);
+    }
+  }
+
+  private void letGoFrom(long sequence) {
+    Collection<QueueEntry> those = held.tailMap(sequence, true).values();
+    those.forEach(entry -> heldBytes -= entry.bytes());
+    those.clear();
+    next = sequence;
+    behind = true;
+    if (othersFrom >= sequence) {
+      othersFrom = NONE;
+    }
+  }
+
+  private void handOut() {
+    SharedGroup group = tree.group(filter);
+    if (leftBelow != 0 && (group == null || group != left) && remote.isWithoutMembers(filter)) {
+      endLeft();
+    }
+    if (group == null || ending) { // the next member to connect wakes this dispatcher
+      letGo();
+      return;
+    }
+    starved = true; // first: whoever gets room while we look wakes us again
+    Iterator<QueueEntry> waiting = held.values().iterator();
+    while (waiting.hasNext()) {
+      QueueEntry entry = waiting.next();
+      if (entry.message().isExpired(loop.nowMillis())) { // [MQTT-3.3.2-5]
+        loop.dropped(DropReason.EXPIRED, filter.text(), entry.message(), entry.qos());
+        isDone(entry.sequence());
+      } else {
+        Message message = entry.message();
+        Subscription[] all = group.members();
+        Subscription[] willing = named ? accepting(all, message) : all;
+        Subscription member =
+            group.choose(willing, message.publisher(), message.topic(), Dispatcher::hasRoom);
+        if (member != null) {
+          give(member, entry);
+        } else if (named && willing.length == 0) {
+          deniedFrom = Math.min(deniedFrom, entry.sequence()); // it stays in the store
+        } else if (group.choosesByMessage() || willing != all) {
+          continue; // others may have room for what is theirs
+        } else {
+          break;
+        }
+      }
+      waiting.remove();
+      heldBytes -= entry.bytes();
+    }
+    if (held.isEmpty()) {
+      starved = false;
+    }
+    read();
+    lookAgain();
+  }
+
+  /// The members that can receive a message. It is the same array if all can.
+  private static Subscription[] accepting(Subscription[] members, Message message) {
+    for (Subscription member : members) {
+      if (!member.outbound.accepts(message, member.ids)) {
+        return Arrays.stream(members)
+            .filter(one -> one.outbound.accepts(message, one.ids))
+            .toArray(Subscription[]::new);
+      }
+    }
+    return members;
+  }
+
+  /// Checks again after a while if messages are waiting. So they do not depend on a single wake-up.
+  private void lookAgain() {
+    if (held.isEmpty() && othersFrom == NONE || looksAgain) {
+      return;
+    }
+    looksAgain = true;
+    var _ =
+        loop.eventLoop()
+            .schedule(
+                () -> {
+                  looksAgain = false;
+                  freshFrom = lookedBelow;
+                  lookedBelow = Math.max(lookedBelow, next);
+                  if (othersFrom < freshFrom) {
+                    letGoFrom(othersFrom);
+                  }
+                  wake();
+                },
+                Loop.TICK_MILLIS,
+                TimeUnit.MILLISECONDS);
+  }
+
+  private static boolean hasRoom(Subscription member) {
+    Outbound outbound = member.outbound;
+    if (member.subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE
+        && (!member.isAnswered || outbound.isBusy())) {
+      return false; // another member can begin sooner
+    }
+    return outbound.load() + member.onTheWay < Math.min(outbound.windowMax(), CREDIT_MAX);
+  }
+
+  private void give(Subscription member, QueueEntry entry) {
+    var given = new GivenEntry(this, entry, member, GivenEntry.NOT_MOVED);
+    int qos = Math.min(entry.qos(), member.qos); // [MQTT-4.8.2-3]
+    member.onTheWay++;
+    out.add(entry.sequence());
+    boolean canReturn = qos == 1 || named;
+    if (qos > 0 && member.session().isPersistent() || canReturn && clustered) {
+      assigning.add(given);
+    } else if (canReturn) {
+      sending.add(given);
+    } else {
+      removing.add(given);
+    }
+  }
+
+  private void isDone(long sequence) {
+    out.add(sequence); // until the store has removed it, because a page may still contain it
+    if (doneCount == done.length) {
+      done = Arrays.copyOf(done, doneCount * 2);
+    }
+    done[doneCount++] = sequence;
+  }
+
+  private void submit() {
+    if (!sending.isEmpty()) {
+      bring(List.copyOf(sending), false);
+      sending.clear();
+    }
+    if (doneCount > 0) {
+      long[] sequences = Arrays.copyOf(done, doneCount);
+      doneCount = 0;
+      loop.lane()
+          .submitLater(
+              new Command.RemoveShared(filter, queue, sequences),
+              _ -> Arrays.stream(sequences).forEach(out::remove));
+    }
+    if (!removing.isEmpty()) {
+      List<GivenEntry> removed = List.copyOf(removing);
+      removing.clear();
+      long[] sequences = removed.stream().mapToLong(one -> one.entry().sequence()).toArray();
+      loop.lane()
+          .submit(
+              new Command.RemoveShared(filter, queue, sequences),
+              outcome -> {
+                if (outcome instanceof Outcome.SharedRemoved(List<Boolean> existed)) {
+                  onRemoved(removed, existed);
+                }
+              });
+    }
+    if (!assigning.isEmpty()) {
+      List<GivenEntry> assigned = List.copyOf(assigning);
+      assigning.clear();
+      List<Command.Assignment> entries = new ArrayList<>(assigned.size());
+      for (GivenEntry one : assigned) {
+        SessionStatus session = one.member().session();
+        long epoch = session.isPersistent() ? 0 : session.epoch();
+        entries.add(new Command.Assignment(one.entry().sequence(), session.clientId(), epoch));
+      }
+      loop.lane()
+          .submit(
+              new Command.AssignShared(filter, queue, entries),
+              outcome -> {
+                if (outcome instanceof Outcome.SharedAssigned(List<Long> sequences)) {
+                  onAssigned(assigned, sequences);
+                }
+              });
+    }
+  }
+
+  private void onRemoved(List<GivenEntry> entries, List<Boolean> existed) {
+    assert loop.inEventLoop();
+    List<GivenEntry> removed = new ArrayList<>(entries.size());
+    for (int i = 0; i < entries.size(); i++) {
+      GivenEntry one = entries.get(i);
+      if (existed.get(i)) {
+        out.remove(one.entry().sequence());
+        removed.add(one);
+      } else {
+        onMissing(one);
+      }
+    }
+    bring(removed, true);
+  }
+
+  /// The entry is no longer in the queue. That may be true for others in memory too.
+  private void onMissing(GivenEntry one) {
+    out.remove(one.entry().sequence());
+    one.member().onTheWay--;
+    letGo();
+    wake();
+  }
+
+  /// Sends entries to their members, with one task for each loop.
+  ///
+  /// @param removed whether the entries have left the queue. If not, they stay there until they are
+  ///   acknowledged
+  private void bring(List<GivenEntry> entries, boolean removed) {
+    Map<Loop, List<GivenEntry>> byLoop = new HashMap<>();
+    for (GivenEntry one : entries) {
+      Loop to = one.member().session().loop();
+      byLoop.computeIfAbsent(to, absent -> new ArrayList<>()).add(one);
+    }
+    byLoop.forEach((to, those) -> to.eventLoop().execute(() -> offer(to, those, removed)));
+  }
+
+  /// Runs on the loop of these members.
+  private void offer(Loop to, List<GivenEntry> entries, boolean removed) {
+    assert to.inEventLoop();
+    to.updateTime();
+    for (GivenEntry one : entries) {
+      Outbound outbound = one.member().outbound;
+      if (removed) {
+        outbound.offerToMember(outbound.deliveryOf(one.entry().message()), one.member());
+      } else {
+        outbound.offerGiven(one);
+      }
+    }
+    // From now on, the load of the members includes these entries.
+    tell(() -> entries.forEach(one -> one.member().onTheWay--));
+  }
+
+  private void onAssigned(List<GivenEntry> assigned, List<Long> sequences) {
+    assert loop.inEventLoop();
+    Map<Loop, List<Subscription>> taken = new HashMap<>();
+    List<GivenEntry> moved = new ArrayList<>();
+    for (int i = 0; i < assigned.size(); i++) {
+      GivenEntry one = assigned.get(i);
+      Subscription member = one.member();
+      long sequence = sequences.get(i);
+      if (sequence == Outcome.NO_ENTRY) {
+        onMissing(one);
+      } else if (sequence == Outcome.NO_MEMBER) {
+        member.onTheWay--;
+        takeBack(one.entry());
+      } else {
+        out.remove(one.entry().sequence());
+        if (member.session().isPersistent()) {
+          taken.computeIfAbsent(member.session().loop(), absent -> new ArrayList<>()).add(member);
+        } else {
+          moved.add(one.movedTo(sequence));
+        }
+      }
+    }
+    bring(moved, false);
+    // The load of the members includes these entries after their loops have handled this batch.
+    taken.forEach(
+        (to, members) ->
+            to.eventLoop().execute(() -> tell(() -> members.forEach(one -> one.onTheWay--))));
+    wake();
+  }
+
+  private void read() {
+    if (!behind
+        || reading
+        || held.size() > HELD_MAX - PAGE_ENTRIES
+        || heldBytes > HELD_BYTES_MAX - PAGE_BYTES) {
+      return;
+    }
+    reading = true;
+    earliest = Long.MAX_VALUE;
+    latest = -1;
+    long from = next;
+    loop.lane()
+        .readShared(
+            filter,
+            from,
+            PAGE_ENTRIES,
+            PAGE_BYTES,
+            page -> {
+              reading = false;
+              if (from == next) {
+                onPage(page);
+              }
+              wake();
+            });
+  }
+
+  private void onPage(List<QueueEntry> page) {
+    assert loop.inEventLoop();
+    long bytes = 0;
+    for (QueueEntry entry : page) {
+      if (out.contains(entry.sequence())) {
+        next = entry.sequence() + 1;
+      } else {
+        takeNext(entry);
+      }
+      bytes += entry.bytes();
+    }
+    // Entries that were added after the page was read may already have been offered.
+    behind = page.size() == PAGE_ENTRIES || bytes >= PAGE_BYTES || latest >= next;
+    if (earliest < next) { // it went in front of what this page begins with
+      letGoFrom(earliest);
+    }
+  }
+}

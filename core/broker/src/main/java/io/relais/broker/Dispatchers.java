@@ -1,0 +1,94 @@
+package io.relais.broker;
+
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.QueueEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// The dispatchers of this node, one for each shared queue.
+///
+/// Owner: the applier adds and removes them, any loop may look one up.
+final class Dispatchers {
+  private final Map<SubscriptionFilter, Dispatcher> byFilter = new ConcurrentHashMap<>();
+  private final Map<Dispatcher, List<QueueEntry>> offered = new HashMap<>(); // in this batch
+  private final List<Loop> loops;
+  private final SubscriptionTree tree;
+  private final boolean clustered;
+  private @Nullable RemoteNodes remote;
+
+  Dispatchers(List<Loop> loops, SubscriptionTree tree, boolean clustered) {
+    this.loops = loops;
+    this.tree = tree;
+    this.clustered = clustered;
+  }
+
+  /// Called once, before the applier runs.
+  void start(RemoteNodes nodes) {
+    remote = nodes;
+  }
+
+  void begin(SubscriptionFilter filter, long queue) {
+    if (remote == null) {
+      throw new IllegalStateException("A queue begins before the broker has started");
+    }
+    Loop loop = loops.get(Math.floorMod(filter.hashCode(), loops.size()));
+    var dispatcher = new Dispatcher(tree, remote, loop, clustered, filter, queue);
+    byFilter.put(filter, dispatcher);
+    dispatcher.wake();
+  }
+
+  void orphaned(SubscriptionFilter filter, long below) {
+    Dispatcher dispatcher = byFilter.get(filter);
+    if (dispatcher != null) {
+      dispatcher.onOrphaned(below);
+    }
+  }
+
+  void end(SubscriptionFilter filter) {
+    Dispatcher dispatcher = byFilter.remove(filter);
+    if (dispatcher != null) {
+      offered.remove(dispatcher);
+      dispatcher.end();
+    }
+  }
+
+  void offered(SubscriptionFilter filter, QueueEntry entry) {
+    Dispatcher dispatcher = byFilter.get(filter);
+    if (dispatcher != null) {
+      offered.computeIfAbsent(dispatcher, absent -> new ArrayList<>()).add(entry);
+    }
+  }
+
+  /// Called at the end of a batch.
+  void flush(Inflow inflow) {
+    if (!offered.isEmpty()) {
+      offered.forEach((dispatcher, entries) -> dispatcher.onOffered(entries, inflow));
+      offered.clear();
+    }
+  }
+
+  /// This node now knows the members on another one. Any thread.
+  void onNodeKnown() {
+    byFilter.values().forEach(Dispatcher::wake);
+  }
+
+  /// A member has joined or left, here or on another node, or has other rights. Any thread.
+  void onMembers(SubscriptionFilter filter) {
+    Dispatcher dispatcher = byFilter.get(filter);
+    if (dispatcher != null) {
+      dispatcher.onMembers();
+    }
+  }
+
+  /// A member has more or less to do than before. Any loop.
+  void onLoad(SubscriptionFilter filter) {
+    Dispatcher dispatcher = byFilter.get(filter);
+    if (dispatcher != null) {
+      dispatcher.onLoad();
+    }
+  }
+}

@@ -1,0 +1,526 @@
+package io.relais.broker;
+
+import io.relais.broker.count.TopicMeter;
+import io.relais.broker.trace.MessageTrace;
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.PublishView;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.DropReason;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.StoredSubscription;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Sends the current message of its loop to connected subscribers: directly if they are on the same
+/// loop, otherwise with a [HandOff].
+///
+/// Owner: the loop.
+final class Distributor implements Loop.HandOffs {
+  private final Loop loop;
+  private final Router router;
+  private final PublishTracing tracing;
+  private final RouteCache routes;
+  private final Delivery delivery;
+  private final PublishView handed = new PublishView();
+  private final ArrayList<Outbound> touched = new ArrayList<>();
+  private final ArrayDeque<RemoteNode> sentTo = new ArrayDeque<>();
+  private HandOff[] handOffs = {};
+  private long behind;
+  private long stamp; // tells messages apart
+
+  Distributor(Loop loop, Router router, PublishTracing tracing) {
+    this.loop = loop;
+    this.router = router;
+    this.tracing = tracing;
+    this.routes = new RouteCache(router);
+    this.delivery = new Delivery(loop.counters(), loop.index());
+  }
+
+  /// Called once, before there are connections.
+  void start(List<Distributor> all) {
+    handOffs = all.stream().map(to -> new HandOff(loop, to)).toArray(HandOff[]::new);
+    loop.start(all.stream().map(Distributor::loop).toList(), this);
+  }
+
+  Loop loop() {
+    return loop;
+  }
+
+  Router router() {
+    return router;
+  }
+
+  RouteCache routes() {
+    return routes;
+  }
+
+  /// The message that the loop is handling.
+  Delivery delivery() {
+    return delivery;
+  }
+
+  /// Reads a PUBLISH that another loop has already checked.
+  PublishView frame(byte[] array, int start, int end, boolean v5) {
+    PacketDecoder.publishTrusted(
+        v5 ? ProtocolVersion.MQTT_5 : ProtocolVersion.MQTT_3_1_1, array, start, end, handed);
+    return handed;
+  }
+
+  @Override
+  public void endTurn() {
+    delivery.end();
+    flush();
+  }
+
+  /// Called at the end of a turn.
+  void flush() {
+    assert loop.inEventLoop();
+    for (HandOff handOff : handOffs) {
+      handOff.flush();
+    }
+    for (RemoteNode node; (node = sentTo.poll()) != null; ) {
+      node.flush(loop, behind);
+    }
+  }
+
+  /// Whether another loop cannot keep up with this one.
+  @Override
+  public boolean isAhead() {
+    for (HandOff handOff : handOffs) {
+      if (handOff.isFull()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// From now on, other nodes deliver what this loop sends them only after the messages of the log
+  /// up to a position.
+  void sendBehind(long position) {
+    behind = Math.max(behind, position);
+  }
+
+  // ---- all loops
+
+  /// Sends a message that was published on this node to its subscribers on all nodes.
+  ///
+  /// @param stored persistent sessions get the message from their queues, and other nodes through
+  ///   the log
+  void distribute(Route route, ChosenMembers chosen, boolean stored) {
+    assert loop.inEventLoop();
+    distributeHere(route, chosen, stored, true);
+    if (!stored) {
+      for (RemoteNode node : route.nodes()) {
+        send(node, null);
+      }
+      sendToChosenNodes(chosen);
+    }
+  }
+
+  /// @param once whether this node does what must happen only once in a cluster
+  private void distributeHere(Route route, ChosenMembers chosen, boolean stored, boolean once) {
+    tap(route, once);
+    TopicMeter[] meters = route.meters();
+    if (meters != null && once) {
+      delivery.meterIn(meters);
+    }
+    sendToLoops(route, stored);
+    for (int i = 0; i < chosen.here().size(); i++) {
+      distributeToMember(chosen.here().get(i), route);
+    }
+  }
+
+  /// Sends a client's message after it was stored.
+  void distributeStored(
+      Message message, Route route, ChosenMembers chosen, @Nullable MessageTrace trace) {
+    delivery.begin(message, loop.nowMillis());
+    delivery.follow(trace);
+    distribute(route, chosen, true);
+    delivery.end();
+  }
+
+  /// Sends a message of another node to the subscribers on this one.
+  void distributeFromNode(Route route) {
+    delivery.follow(tracing.resume(delivery, route));
+    tap(route, false);
+    sendToLoops(route, false);
+  }
+
+  /// Sends the message to a member of a shared group on this node. If there is none any more,
+  /// another node gets the message for one of its members.
+  void distributeToMember(SubscriptionFilter filter, Route route) {
+    SharedGroup group = router.group(filter);
+    Subscription member =
+        group == null ? null : group.choose(delivery.publisher(), delivery.topic());
+    if (member != null) {
+      distributeToMember(member, route);
+      return;
+    }
+    for (RemoteGroup remote : route.remoteGroups()) {
+      RemoteNode node =
+          remote.filter().equals(filter)
+              ? remote.choose(loop.node(), delivery.publisher(), delivery.topic())
+              : null;
+      if (node != null) {
+        send(node, filter);
+        return;
+      }
+    }
+    noMember(filter);
+  }
+
+  private void tap(Route route, boolean once) {
+    for (Tap tap : route.taps()) {
+      if (once || !tap.isOncePerCluster()) {
+        tap.offer(delivery.message());
+      }
+    }
+  }
+
+  /// @param group only a member of it gets the message; null: all subscribers
+  private void send(RemoteNode node, @Nullable SubscriptionFilter group) {
+    if (node.add(loop, behind, delivery, group)) {
+      sentTo.add(node);
+      loop.arm();
+    }
+  }
+
+  private void sendToLoops(Route route, boolean stored) {
+    SubscriptionList[] @Nullable [] receivers = route.receivers(stored);
+    for (int i = 0; i < receivers.length; i++) {
+      if (receivers[i] == null) {
+        continue;
+      }
+      if (i == loop.index()) {
+        deliver(route, stored);
+      } else {
+        handOffs[i].add(delivery, route, stored, null);
+      }
+    }
+  }
+
+  /// Sends the message to the chosen member of a shared group.
+  void distributeToMember(Subscription member, Route route) {
+    Loop owner = member.session().loop();
+    if (owner == loop) {
+      deliverToMember(member);
+    } else {
+      handOffs[owner.index()].add(delivery, route, false, member);
+    }
+  }
+
+  // ---- shared groups
+
+  /// Chooses a member of each shared group. Groups with a queue choose later.
+  ChosenMembers choose(Route route) {
+    if (route.groups().length == 0 && route.remoteGroups().length == 0) {
+      return ChosenMembers.NOBODY;
+    }
+    // Only the route says which groups have a queue. A second look could find something else, and a
+    // group would get the message twice or not at all.
+    return choose(route, route.queued());
+  }
+
+  /// The same for a message that the loop does not deal with yet.
+  ChosenMembers choose(Message one, Route route) {
+    delivery.begin(one, loop.nowMillis());
+    ChosenMembers chosen = choose(route);
+    delivery.end();
+    return chosen;
+  }
+
+  private ChosenMembers choose(Route route, List<SubscriptionFilter> withQueue) {
+    List<SubscriptionFilter> queued = delivery.qos() > 0 ? withQueue : List.of();
+    List<ChosenMembers.Elsewhere> elsewhere = List.of();
+    Set<SubscriptionFilter> done = Set.of();
+    for (RemoteGroup group : route.remoteGroups()) {
+      RemoteNode node =
+          queued.contains(group.filter())
+              ? null
+              : group.choose(loop.node(), delivery.publisher(), delivery.topic());
+      if (node != null) {
+        elsewhere = elsewhere.isEmpty() ? new ArrayList<>(2) : elsewhere;
+        elsewhere.add(new ChosenMembers.Elsewhere(group.filter(), node));
+        done = done.isEmpty() ? new HashSet<>() : done;
+        done.add(group.filter());
+      }
+    }
+    List<Subscription> here = new ArrayList<>(route.groups().length);
+    for (SharedGroup group : route.groups()) {
+      if (!done.contains(group.filter) && !queued.contains(group.filter)) {
+        Subscription member = choose(group);
+        if (member != null) {
+          here.add(member);
+        }
+      }
+    }
+    return new ChosenMembers(here, elsewhere, queued);
+  }
+
+  /// @return null if the group has no members left. This counts as a drop
+  private @Nullable Subscription choose(SharedGroup group) {
+    Subscription member = group.choose(delivery.publisher(), delivery.topic());
+    if (member == null) {
+      noMember(group.filter);
+    }
+    return member;
+  }
+
+  private void sendToChosenNodes(ChosenMembers chosen) {
+    for (int i = 0; i < chosen.elsewhere().size(); i++) {
+      ChosenMembers.Elsewhere other = chosen.elsewhere().get(i);
+      send(other.node(), other.group());
+    }
+  }
+
+  private void noMember(SubscriptionFilter group) {
+    delivery.countDrop(loop, DropReason.NO_MEMBER, null);
+    PublishTracing.noMember(delivery.trace(), group);
+  }
+
+  // ---- messages of the broker, and messages that are sent again
+
+  /// Publishes a message of the broker that is not stored, such as an event.
+  void publish(Message own) {
+    Route route = begin(own, false, true);
+    distribute(route, choose(route), false);
+    delivery.end();
+  }
+
+  /// Publishes a message of the broker after it was stored.
+  void publishStored(Message own, ChosenMembers chosen) {
+    distribute(begin(own, true, true), chosen, true);
+    delivery.end();
+  }
+
+  /// Publishes a will or a delayed message. In a cluster, all nodes do that.
+  ///
+  /// @param queued shared groups that already have it in their queue
+  /// @param once whether this node does what must happen only once
+  void publishFromState(Message own, List<SubscriptionFilter> queued, boolean once) {
+    Route route = begin(own, true, once);
+    ChosenMembers chosen = once ? choose(route, queued) : ChosenMembers.NOBODY;
+    distributeHere(route, chosen, true, once);
+    sendToChosenNodes(chosen);
+    delivery.end();
+  }
+
+  /// Publishes a message that another node has stored.
+  ///
+  /// @param chosen the shared groups for which that node has chosen this one
+  /// @param unknown whether that node did not know a group, so that a member on this one gets it
+  void publishFromNode(
+      Message stored, List<SubscriptionFilter> chosen, Predicate<SubscriptionFilter> unknown) {
+    Route route = begin(stored, true, false);
+    List<Subscription> members = new ArrayList<>(route.groups().length);
+    for (SharedGroup group : route.groups()) {
+      Subscription member =
+          unknown.test(group.filter) && (stored.qos() < 2 || isFirst(group, route))
+              ? choose(group)
+              : null;
+      if (member != null) {
+        members.add(member);
+      }
+    }
+    distributeHere(route, ChosenMembers.onlyHere(members), true, false);
+    delivery.end();
+    chosen.forEach(group -> chooseAgain(stored, group));
+  }
+
+  /// Whether this node has the first name among the nodes with members of a group. If nobody has
+  /// chosen a node for a QoS 2 message, this keeps it from arriving twice.
+  private boolean isFirst(SharedGroup group, Route route) {
+    return Arrays.stream(route.remoteGroups())
+        .filter(remote -> remote.filter().equals(group.filter))
+        .flatMap(remote -> remote.elsewhere().stream())
+        .allMatch(members -> loop.node().compareTo(members.node().name) < 0);
+  }
+
+  /// Makes a message the loop's current one.
+  ///
+  /// @param once whether this node does what must happen only once in a cluster
+  private Route begin(Message own, boolean stored, boolean once) {
+    assert loop.inEventLoop();
+    loop.updateTime();
+    Route route = routes.of(own.topic(), own.topicBytes());
+    delivery.begin(own, loop.nowMillis());
+    delivery.follow(
+        once ? tracing.beginOwn(delivery, route, stored) : tracing.resume(delivery, route));
+    return route;
+  }
+
+  /// Sends messages to other members of a shared group, because the chosen member did not get them.
+  /// If the group has a queue, they go there.
+  void passOn(List<Message> messages, SubscriptionFilter filter) {
+    assert loop.inEventLoop();
+    if (!router.hasQueue(filter)) {
+      messages.forEach(one -> chooseAgain(one, filter));
+      return;
+    }
+    List<Message> forQueue = messages.stream().filter(one -> one.qos() > 0).toList();
+    messages.stream().filter(one -> one.qos() == 0).forEach(one -> chooseAgain(one, filter));
+    if (!forQueue.isEmpty()) {
+      loop.lane()
+          .submit(
+              new Command.PutBack(filter, forQueue),
+              outcome -> {
+                if (!(outcome instanceof Outcome.Found(boolean found)) || !found) {
+                  forQueue.forEach(one -> chooseAgain(one, filter));
+                }
+              });
+    }
+  }
+
+  /// Sends a stored message to groups whose queue ended before the store received it.
+  void chooseWhereQueueEnded(Message message, ChosenMembers chosen, Outcome.Appended stored) {
+    for (int i = 0; i < chosen.queued().size(); i++) {
+      SubscriptionFilter group = chosen.queued().get(i);
+      if (!stored.groups().contains(group)) {
+        chooseAgain(message, group);
+      }
+    }
+  }
+
+  /// Sends a message to any member of a shared group.
+  void chooseAgain(Message one, SubscriptionFilter filter) {
+    assert loop.inEventLoop();
+    loop.updateTime();
+    Route route = routes.of(one.topic(), one.topicBytes());
+    delivery.begin(one, loop.nowMillis());
+    distributeToMember(filter, route);
+    delivery.end();
+  }
+
+  // ---- this loop
+
+  /// Sends the message to the subscribers of this loop, once to each session. This must not end a
+  /// session, because it would change the lists.
+  void deliver(Route route, boolean stored) {
+    assert loop.inEventLoop();
+    SubscriptionList[] lists = route.receivers(stored)[loop.index()];
+    if (lists == null) {
+      return;
+    }
+    MessageTrace trace = delivery.trace();
+    if (trace != null) {
+      deliverTraced(lists, trace);
+    } else if (lists.length > 1) {
+      deliverMerged(lists);
+    } else {
+      SubscriptionList list = lists[0];
+      for (int i = 0, n = list.size(); i < n; i++) {
+        Subscription subscriber = list.get(i);
+        if (!isEcho(subscriber)) {
+          subscriber.outbound.offer(delivery, subscriber);
+        }
+      }
+    }
+  }
+
+  /// If several subscriptions of a session match, it gets one message with the highest QoS and all
+  /// identifiers. [MQTT-3.3.4-2] [MQTT-3.3.4-4]
+  private void deliverMerged(SubscriptionList[] lists) {
+    stamp++;
+    for (SubscriptionList list : lists) {
+      for (int i = 0, n = list.size(); i < n; i++) {
+        Subscription subscriber = list.get(i);
+        if (!isEcho(subscriber) && subscriber.outbound.merge(stamp, subscriber)) {
+          touched.add(subscriber.outbound);
+        }
+      }
+    }
+    try {
+      for (int i = 0; i < touched.size(); i++) {
+        touched.get(i).offerMerged(delivery);
+      }
+    } finally { // they must not get the next message
+      touched.clear();
+    }
+  }
+
+  /// The same, but it also records the outcome for the first sessions.
+  private void deliverTraced(SubscriptionList[] lists, MessageTrace trace) {
+    stamp++;
+    Map<Outbound, String> filters = new HashMap<>();
+    for (SubscriptionList list : lists) {
+      for (int i = 0, n = list.size(); i < n; i++) {
+        Subscription subscriber = list.get(i);
+        Outbound to = subscriber.outbound;
+        String filter = "'" + subscriber.subscription.filter().text() + "'";
+        if (isEcho(subscriber)) {
+          trace.add(
+              "deliver",
+              "skipped",
+              "the publisher does not want its own messages (No Local), subscription " + filter);
+          continue;
+        }
+        if (to.merge(stamp, subscriber)) {
+          touched.add(to);
+        }
+        if (touched.size() <= MessageTrace.TOLD_MAX || filters.containsKey(to)) {
+          filters.merge(to, filter, (some, more) -> some + ", " + more);
+        }
+      }
+    }
+    int told = Math.min(touched.size(), MessageTrace.TOLD_MAX);
+    for (int i = 0; i < touched.size(); i++) {
+      Outbound to = touched.get(i);
+      int qos = to.mergedQos(delivery);
+      DeliveryOutcome outcome = to.offerMerged(delivery);
+      String by = i < told ? filters.get(to) : null;
+      PublishTracing.delivered(trace, to.clientId(), by, qos, outcome, loop.lastDrop());
+    }
+    if (touched.size() > told) {
+      trace.add("deliver", "more", (touched.size() - told) + " more subscribers");
+    }
+    touched.clear();
+  }
+
+  /// Sends the message to the chosen member of a shared group.
+  void deliverToMember(Subscription member) {
+    Outbound to = member.outbound;
+    DeliveryOutcome outcome = to.offerToMember(delivery, member);
+    MessageTrace trace = delivery.trace();
+    if (trace != null) {
+      String filter = "'" + member.subscription.filter().text() + "'";
+      int qos = Math.min(delivery.qos(), member.qos);
+      PublishTracing.delivered(trace, to.clientId(), filter, qos, outcome, loop.lastDrop());
+    }
+  }
+
+  /// [MQTT-3.8.3-3]
+  private boolean isEcho(Subscription subscriber) {
+    return subscriber.noLocal && subscriber.session().clientId().equals(delivery.publisher());
+  }
+
+  /// The sessions of this loop that match a route, with their subscriptions.
+  Map<String, List<StoredSubscription>> matching(Route route) {
+    assert loop.inEventLoop();
+    SubscriptionList[] lists = route.byLoop()[loop.index()];
+    if (lists == null) {
+      return Map.of();
+    }
+    Map<String, List<StoredSubscription>> found = new LinkedHashMap<>();
+    for (SubscriptionList list : lists) {
+      for (int i = 0, n = list.size(); i < n; i++) {
+        Subscription subscriber = list.get(i);
+        found
+            .computeIfAbsent(subscriber.session().clientId(), absent -> new ArrayList<>(1))
+            .add(subscriber.subscription);
+      }
+    }
+    return found;
+  }
+}

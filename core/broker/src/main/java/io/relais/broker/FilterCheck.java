@@ -1,0 +1,115 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.rewrite.LiveRewrites;
+import io.relais.broker.rewrite.Rewrites;
+import io.relais.cluster.Store;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.protocol.Topics;
+import io.relais.storage.StreamState;
+
+/// Rewrites and checks a filter that a client asks for. These checks need no session, so a
+/// SUBSCRIBE and its explanation share them. The access rules come afterwards.
+///
+/// Owner: any thread.
+public final class FilterCheck {
+  private static final int QUEUE_CHARS_MAX = 512; // so that it fits into the URL that deletes it
+
+  /// Nodes of the version before would store `$queue` and `$replay` as plain filters.
+  private static final Refused NOT_FINALIZED =
+      new Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, Store.NOT_FINALIZED);
+
+  public sealed interface Result {}
+
+  /// @param filter after rewriting
+  /// @param qos what the broker grants
+  public record Passed(SubscriptionFilter filter, int qos) implements Result {}
+
+  public record Refused(ReasonCode reason, String why) implements Result {}
+
+  private final BrokerSettings settings;
+  private final LiveRewrites rewrites;
+  private final Store store;
+  private final ConfiguredQueues configuredQueues;
+
+  FilterCheck(
+      BrokerSettings settings,
+      LiveRewrites rewrites,
+      Store store,
+      ConfiguredQueues configuredQueues) {
+    this.settings = settings;
+    this.rewrites = rewrites;
+    this.store = store;
+    this.configuredQueues = configuredQueues;
+  }
+
+  public Result of(Client client, SubscriptionFilter asked, int qos, boolean noLocal) {
+    SubscriptionFilter filter = asked;
+    switch (rewrites.now().ofFilter(asked, client)) {
+      case Rewrites.Outcome.Same() -> {}
+      case Rewrites.Outcome.Other(String other, int _) -> filter = Rewrites.with(asked, other);
+      case Rewrites.Outcome.Refused(String why, int _) -> {
+        return invalid(why);
+      }
+    }
+    int levels = Topics.levels(filter.filter());
+    if (levels > settings.limits().topicLevels()) {
+      return invalid(
+          "the filter has %d levels, the limit is %d (limits.topic-levels)"
+              .formatted(levels, settings.limits().topicLevels()));
+    }
+    if (asked.isIncomplete() || filter.isIncomplete()) {
+      return invalid("expected $queue/<name>/<filter> or $replay/<from>/<filter>");
+    }
+    if (filter.group() != null && Topics.problemWithFilter(filter.text()) != null) {
+      return invalid("the rewritten filter is too long");
+    }
+    var passed = new Passed(filter, Math.min(qos, settings.mqtt().maxQos())); // [MQTT-3.2.2-10]
+    boolean isOn = store.isFinalized();
+    return switch (filter.kind()) {
+      case PLAIN, SHARED, EXCLUSIVE -> passed;
+      case QUEUE -> isOn ? checkQueue(passed, noLocal, !filter.equals(asked)) : NOT_FINALIZED;
+      case REPLAY -> isOn ? checkReplay(passed) : NOT_FINALIZED;
+    };
+  }
+
+  private Result checkQueue(Passed passed, boolean noLocal, boolean isRewritten) {
+    SubscriptionFilter filter = passed.filter();
+    if (filter.text().length() > QUEUE_CHARS_MAX) {
+      return invalid("a $queue filter can have at most " + QUEUE_CHARS_MAX + " characters");
+    }
+    SubscriptionFilter configured = configuredQueues.withNameOf(filter);
+    if (configured != null
+        && !configured.equals(filter)
+        && !isRewritten // tenants use the same name for different queues
+        && !store.durable().hasQueue(filter)) {
+      return invalid(
+          "this queue is configured with another filter; subscribe to %s, or choose another name"
+              .formatted(configured.text()));
+    }
+    if (passed.qos() == 0 || noLocal) {
+      return new Refused(
+          ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+          "subscribe to a queue with QoS 1 or 2, and without No Local");
+    }
+    return passed;
+  }
+
+  private Result checkReplay(Passed passed) {
+    StreamState stream = ReplayStart.stream(store.replayStreams(), passed.filter());
+    if (stream == null) {
+      return invalid(
+          "no stream has all topics of this filter; add one to 'streams' in the configuration");
+    }
+    if (ReplayStart.position(stream, passed.filter(), System.currentTimeMillis()) == null) {
+      return invalid(
+          "a replay begins at an age like 10m, a time like 2027-01-31T12:00:00Z, or an offset");
+    }
+    return passed;
+  }
+
+  private static Refused invalid(String why) {
+    return new Refused(ReasonCode.TOPIC_FILTER_INVALID, why);
+  }
+}

@@ -1,0 +1,82 @@
+package io.relais.broker;
+
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.QueueEntry;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An entry of a shared queue on its way to a member. A QoS 1 entry for a transient member stays in
+/// the store until the member acknowledges it or leaves. On a single node, it stays in the shared
+/// queue. In a cluster, a command has moved it into the queue of the session, so that no other node
+/// sends it too.
+///
+/// @param moved its sequence in the queue of the session; [#NOT_MOVED]: it is in the shared queue
+record GivenEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, long moved) {
+  static final long NOT_MOVED = -1;
+
+  GivenEntry movedTo(long sequence) {
+    return new GivenEntry(dispatcher, entry, member, sequence);
+  }
+
+  /// Whether it belongs to a `$queue` filter.
+  boolean isNamed() {
+    return member.subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE;
+  }
+
+  /// The member cannot get the entry, although its session continues. A named queue takes it back,
+  /// and a shared group deletes it. Called on the loop of the member.
+  void onNotSent() {
+    if (!isNamed()) {
+      ticket().acknowledge();
+    } else if (moved == NOT_MOVED) {
+      ticket().giveBack();
+    } else {
+      // In this order, so that a crash in between does not lose the message.
+      var back = new Command.PutBack(member.subscription.filter(), List.of(entry.message()));
+      member.session().loop().lane().submit(back, _ -> {});
+      ticket().acknowledge();
+    }
+  }
+
+  Ticket ticket() {
+    boolean mayLoseQueue = moved != NOT_MOVED && !isNamed();
+    return new Ticket(
+        dispatcher, entry.sequence(), member, moved, mayLoseQueue ? entry.message() : null);
+  }
+
+  /// What is left of an entry until the member acknowledges it. Used on the loop of the member.
+  ///
+  /// @param message null if the store can return it, so that it takes no memory
+  record Ticket(
+      Dispatcher dispatcher,
+      long sequence,
+      Subscription member,
+      long moved,
+      @Nullable Message message) {
+
+    /// The member has finished with the entry, so it is deleted.
+    void acknowledge() {
+      if (moved == NOT_MOVED) {
+        dispatcher.onAcknowledged(sequence);
+      } else {
+        member.outbound.acknowledgeMoved(moved);
+      }
+    }
+
+    /// The member has left, so another one can get the entry.
+    void giveBack() {
+      if (moved == NOT_MOVED) {
+        dispatcher.onReturned(sequence);
+        return;
+      }
+      // The store returns it when the session ends, unless the shared queue has ended before.
+      SubscriptionFilter filter = member.subscription.filter();
+      Message kept = message;
+      if (kept != null) {
+        member.outbound.passOnWithoutQueue(kept, filter);
+      }
+    }
+  }
+}

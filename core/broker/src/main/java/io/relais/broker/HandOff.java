@@ -1,0 +1,178 @@
+package io.relais.broker;
+
+import io.relais.broker.trace.MessageTrace;
+import io.relais.protocol.PublishView;
+import io.relais.storage.Message;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends messages from one loop to another. It collects the messages of a turn in a batch and sends
+/// them with one task. Small messages are copied as bytes, large ones are objects that the loops
+/// share.
+///
+/// Owner: the source loop collects a batch, the target loop delivers it. Limits: if more than
+/// [#FULL_BYTES] are on the way, the source loop stops reading from its publishers.
+final class HandOff {
+  private static final Logger LOG = LoggerFactory.getLogger(HandOff.class);
+  static final long FULL_BYTES = 16 << 20;
+  private static final int COPIED_MAX = 4096;
+
+  /// A message that is being traced.
+  private record Followed(Message message, MessageTrace trace) {}
+
+  /// The messages of one turn.
+  private final class Batch implements Runnable {
+    byte[] bytes = new byte[16 * 1024];
+    int used;
+    int count;
+    long charged;
+    @Nullable Object[] what = new Object[16]; // a Message, Followed, or null where bytes stand
+    Route[] routes = new Route[16];
+    @Nullable Subscription[] members = new Subscription[16]; // chosen by a shared group
+    @Nullable String[] publishers = new String[16];
+    int[] ends = new int[16];
+    byte[] flags = new byte[16];
+    long[] expiries = new long[16];
+
+    void grow() {
+      int more = count * 2;
+      what = Arrays.copyOf(what, more);
+      routes = Arrays.copyOf(routes, more);
+      members = Arrays.copyOf(members, more);
+      publishers = Arrays.copyOf(publishers, more);
+      ends = Arrays.copyOf(ends, more);
+      flags = Arrays.copyOf(flags, more);
+      expiries = Arrays.copyOf(expiries, more);
+    }
+
+    /// Runs on the target loop.
+    @Override
+    public void run() {
+      to.loop().updateTime();
+      int start = 0;
+      for (int i = 0; i < count; i++) {
+        try {
+          deliver(i, start);
+        } catch (RuntimeException e) { // must not hold up the messages behind it
+          LOG.error("A message is lost because of an internal error", e);
+        }
+        if (what[i] == null) {
+          start = ends[i];
+        }
+      }
+      onTheWay.addAndGet(-charged);
+      Arrays.fill(what, 0, count, null);
+      Arrays.fill(members, 0, count, null);
+      used = 0;
+      count = 0;
+      charged = 0;
+      if (bytes.length > FULL_BYTES / 4) {
+        bytes = new byte[16 * 1024];
+      }
+      spare.set(this);
+      if (from.waitsForRelief()) {
+        from.eventLoop().execute(from::relieve);
+      }
+    }
+
+    /// @param start where the message begins if it was copied as bytes
+    private void deliver(int i, int start) {
+      Delivery delivery = to.delivery();
+      Object one = what[i];
+      if (one instanceof Message message) {
+        delivery.begin(message, to.loop().nowMillis());
+      } else if (one instanceof Followed(Message message, MessageTrace trace)) {
+        delivery.begin(message, to.loop().nowMillis());
+        delivery.follow(trace);
+      } else {
+        boolean v5 = (flags[i] & V5) != 0;
+        PublishView view = to.frame(bytes, start, ends[i], v5);
+        delivery.begin(view, true, routes[i], publishers[i], expiries[i], to.loop().nowMillis());
+      }
+      Subscription member = members[i];
+      if (member != null) {
+        to.deliverToMember(member);
+      } else {
+        to.deliver(routes[i], (flags[i] & STORED) != 0);
+      }
+      delivery.end();
+    }
+  }
+
+  private static final byte STORED = 1; // persistent sessions get it from their queues
+  private static final byte V5 = 2;
+
+  private final Loop from;
+  private final Distributor to;
+  private final AtomicReference<@Nullable Batch> spare = new AtomicReference<>();
+  private final AtomicLong onTheWay = new AtomicLong();
+  private @Nullable Batch gathering;
+
+  HandOff(Loop from, Distributor to) {
+    this.from = from;
+    this.to = to;
+  }
+
+  boolean isFull() {
+    return onTheWay.get() > FULL_BYTES;
+  }
+
+  /// Called on the source loop.
+  ///
+  /// @param stored persistent sessions get the message from their queues
+  /// @param member the chosen member of a shared group; null: all subscribers on the target loop
+  void add(Delivery delivery, Route route, boolean stored, @Nullable Subscription member) {
+    Batch batch = gathering;
+    if (batch == null) {
+      batch = spare.getAndSet(null);
+      if (batch == null) {
+        batch = new Batch();
+      }
+      gathering = batch;
+      from.arm();
+    }
+    if (batch.count == batch.ends.length) {
+      batch.grow();
+    }
+    int i = batch.count++;
+    batch.routes[i] = route;
+    batch.members[i] = member;
+    batch.flags[i] = stored ? STORED : 0;
+    PublishView view = delivery.frame();
+    int length = view == null ? 0 : view.end() - view.start();
+    MessageTrace trace = delivery.trace();
+    if (view == null || length > COPIED_MAX || trace != null) {
+      Message message = delivery.message();
+      batch.what[i] = trace == null ? message : new Followed(message, trace);
+      batch.charged += message.bytes();
+      return;
+    }
+    if (batch.used + length > batch.bytes.length) {
+      batch.bytes =
+          Arrays.copyOf(batch.bytes, Math.max(batch.bytes.length * 2, batch.used + length));
+    }
+    System.arraycopy(view.array(), view.start(), batch.bytes, batch.used, length);
+    batch.used += length;
+    batch.charged += length;
+    batch.ends[i] = batch.used;
+    batch.publishers[i] = delivery.publisher();
+    batch.expiries[i] = delivery.expiresAtMillis();
+    if (view.version().isV5()) {
+      batch.flags[i] |= V5;
+    }
+  }
+
+  /// Called at the end of the source loop's turn.
+  void flush() {
+    Batch batch = gathering;
+    if (batch != null) {
+      gathering = null;
+      onTheWay.addAndGet(batch.charged);
+      to.loop().eventLoop().execute(batch);
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package io.relais.broker;
+
+import io.relais.broker.count.Drop;
+import io.relais.broker.count.Drops;
+import io.relais.broker.trace.MessageTrace;
+import io.relais.broker.trace.Timeline;
+import io.relais.broker.trace.TimelineEntry;
+import io.relais.broker.trace.Watch;
+import io.relais.broker.trace.Watches;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/// What clients did, and what happened to messages. The broker remembers recent events, and can
+/// record new ones.
+///
+/// Owner: any thread.
+public final class History {
+  private final SubscriptionTree tree;
+  private final Watches watches;
+  private final Drops drops;
+  private final List<LoopParts> loops;
+  private final Desk desk;
+
+  History(SubscriptionTree tree, Watches watches, Drops drops, List<LoopParts> loops, Desk desk) {
+    this.tree = tree;
+    this.watches = watches;
+    this.drops = drops;
+    this.loops = loops;
+    this.desk = desk;
+  }
+
+  /// The recent packets and events of a client, oldest first.
+  public CompletableFuture<List<TimelineEntry>> timeline(String clientId) {
+    String remembered = Timeline.shortened(clientId);
+    return desk.askLoops(
+            loop -> loop.timeline().entries(entry -> entry.clientId().equals(remembered)))
+        .thenApply(
+            entries ->
+                entries.stream()
+                    .sorted(
+                        Comparator.comparingLong(TimelineEntry::micros)
+                            .thenComparingInt(TimelineEntry::loop))
+                    .toList());
+  }
+
+  /// Recent messages and what happened to them, newest first.
+  public CompletableFuture<List<MessageTrace>> traces(Predicate<MessageTrace> wanted, int limit) {
+    return desk.askLoops(loop -> loop.traces().newest(wanted, limit))
+        .thenApply(
+            traces ->
+                traces.stream()
+                    .sorted(
+                        Comparator.comparingLong(MessageTrace::micros)
+                            .thenComparingInt(MessageTrace::loop)
+                            .reversed())
+                    .limit(limit)
+                    .toList());
+  }
+
+  /// A sample of dropped messages for each reason, newest first.
+  public List<Drop> drops() {
+    return drops.recent();
+  }
+
+  /// Records everything that the watch asks for, until [#unwatch]. This includes clients that are
+  /// already connected.
+  ///
+  /// @return completes when all loops know the watch
+  public CompletableFuture<Void> watch(Watch watch) {
+    if (watch.filter() != null) {
+      tree.add(watch.filter(), new WatchedTopics(watch));
+      return CompletableFuture.completedFuture(null);
+    }
+    watches.add(watch);
+    return lookForWatches();
+  }
+
+  public CompletableFuture<Void> unwatch(Watch watch) {
+    if (watch.filter() != null) {
+      tree.remove(watch.filter(), watch);
+      return CompletableFuture.completedFuture(null);
+    }
+    watches.remove(watch);
+    return lookForWatches();
+  }
+
+  private CompletableFuture<Void> lookForWatches() {
+    return CompletableFuture.allOf(
+        loops.stream()
+            .map(
+                loop ->
+                    CompletableFuture.runAsync(
+                        () -> loop.connections().forEach(one -> one.trace().lookForWatches()),
+                        loop.loop().eventLoop()))
+            .toArray(CompletableFuture[]::new));
+  }
+}

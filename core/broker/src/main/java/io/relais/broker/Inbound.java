@@ -1,0 +1,551 @@
+package io.relais.broker;
+
+import io.relais.broker.PublishAcks.Owed;
+import io.relais.broker.access.Interception;
+import io.relais.broker.access.Policy;
+import io.relais.broker.count.Counter;
+import io.relais.broker.device.DeviceMemory;
+import io.relais.broker.device.Traffic;
+import io.relais.cluster.Lane;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.PublishView;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.Command;
+import io.relais.storage.DropReason;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Handles the messages that a client publishes. [#accept] checks a message, [#judge] asks the
+/// access rules, [#intercept] asks plugins, and [#publish] sends it to subscribers and to the
+/// store. If the acknowledgement must wait for the store, [#onStored] sends it.
+///
+/// The message is always in the loop's [Delivery], even if it had to wait for the access rules.
+///
+/// Owner: the session's loop. Limits: those of [PublishedTopics] and [PublishAcks].
+final class Inbound {
+
+  private final SessionStatus session;
+  private final ConnectionControl connection;
+  private final BrokerSettings settings;
+  private final Loop loop;
+  private final Distributor distributor;
+  private final PublishTracing tracing;
+  private final DeviceMemory devices;
+  private final @Nullable Interception interception;
+  private final String clientId;
+  private final boolean v5;
+  private final boolean persistent;
+  private final PublishPaths paths;
+  private final PublishedTopics topics;
+  private final PublishAcks acks;
+
+  private @Nullable AckLevel asked; // by the PUBLISH at hand
+  private @Nullable Route allowed; // by the policy, with this QoS and flag
+  private int allowedQos;
+  private boolean allowedRetain;
+  private @Nullable Traffic traffic;
+  private Lane.@Nullable Series series;
+
+  Inbound(
+      SessionStatus session,
+      ConnectionControl connection,
+      BrokerSettings settings,
+      PublishedTopics topics,
+      PublishPaths paths,
+      Distributor distributor,
+      PublishTracing tracing,
+      DeviceMemory devices,
+      @Nullable Interception interception) {
+    this.interception = interception;
+    this.session = session;
+    this.connection = connection;
+    this.settings = settings;
+    this.loop = session.loop();
+    this.distributor = distributor;
+    this.tracing = tracing;
+    this.devices = devices;
+    this.clientId = session.clientId();
+    this.v5 = session.client().version().isV5();
+    this.persistent = session.isPersistent();
+    this.paths = paths;
+    this.topics = topics;
+    this.acks = new PublishAcks(session, connection, settings.limits().receiveMaximum());
+  }
+
+  void open(Outcome.Claimed claimed) {
+    acks.open(claimed);
+  }
+
+  /// The connection has ended.
+  void end() {
+    topics.end();
+  }
+
+  /// The access rules may have changed.
+  void onPolicy() {
+    assert loop.inEventLoop();
+    allowed = null;
+  }
+
+  /// The rewrite rules or the client's name have changed.
+  void onRewrites() {
+    assert loop.inEventLoop();
+    topics.onRewrites();
+  }
+
+  /// Null until the client publishes. Any thread.
+  @Nullable Traffic traffic() {
+    return traffic;
+  }
+
+  /// Whether the client is waiting for acknowledgements.
+  boolean owesAcks() {
+    return !acks.isEmpty();
+  }
+
+  /// The cluster has had no majority for some seconds.
+  void onSilentStore() {
+    assert loop.inEventLoop();
+    paths.onSilentStore();
+  }
+
+  void onPubrel(int packetId) {
+    assert loop.inEventLoop();
+    acks.onPubrel(packetId);
+  }
+
+  // ---- checks
+
+  /// Handles a PUBLISH. The decoder has checked everything but the topic.
+  void accept(PublishView view) throws MalformedPacket {
+    assert loop.inEventLoop();
+    int payloadBytes = view.end() - view.payloadStart();
+    loop.counters().increment(Counter.PUBLISH_RECEIVED);
+    loop.counters().add(Counter.PUBLISH_BYTES_RECEIVED, payloadBytes);
+    if (traffic == null) {
+      traffic = new Traffic();
+    }
+    traffic.onMessage(loop.nowMillis(), payloadBytes);
+    if (payloadBytes > connection.payloadBytesMax()) {
+      throw new MalformedPacket(
+          ReasonCode.PACKET_TOO_LARGE,
+          "The payload has %d bytes, the limit is %d (limits.payload-bytes)"
+              .formatted(payloadBytes, connection.payloadBytesMax()));
+    }
+    Route route = topics.route(view);
+    if (!route.isPortable() || !view.hasPortableProperties()) {
+      onControlCharacters(route);
+    }
+    int qos = view.qos();
+    int packetId = view.packetId();
+    asked = qos == 0 ? null : AckLevel.asked(view);
+    if (qos == 2 && acks.isOpen(packetId)) {
+      if (view.dup() || !connection.isOfBridge()) {
+        acks.repeat(packetId, asked);
+        return;
+      }
+      acks.forget(packetId); // the other broker has lost its session, so this is a new message
+    }
+    checkQos(qos);
+    String notRewritten = topics.refusal();
+    if (notRewritten != null) {
+      noteRefusal(route.topic(), ReasonCode.TOPIC_NAME_INVALID, notRewritten);
+      refuse(qos, packetId, ReasonCode.TOPIC_NAME_INVALID, notRewritten);
+      return;
+    }
+    Delivery delivery = distributor.delivery();
+    delivery.begin(view, !topics.isRewritten(), route, clientId, expiry(view), loop.nowMillis());
+    act(judge(delivery, route, packetId), delivery, route, packetId);
+    delivery.end();
+  }
+
+  private void onControlCharacters(Route route) throws MalformedPacket {
+    if (settings.mqtt().refusesControlCharacters()) {
+      ReasonCode reason =
+          route.isPortable() ? ReasonCode.MALFORMED_PACKET : ReasonCode.TOPIC_NAME_INVALID;
+      noteRefusal(route.topic(), reason, BrokerSettings.CONTROL_CHARACTERS);
+      throw new MalformedPacket(reason, BrokerSettings.CONTROL_CHARACTERS);
+    }
+    loop.onControlCharacters(clientId, route.topic());
+  }
+
+  private void checkQos(int qos) throws MalformedPacket {
+
+    if (qos > settings.mqtt().maxQos()) { // [MQTT-3.2.2-11]
+      throw new MalformedPacket(
+          ReasonCode.QOS_NOT_SUPPORTED,
+          "QoS " + qos + " is above the maximum " + settings.mqtt().maxQos());
+    }
+    // 3.x has no such limit. For these clients, we stop reading when too many acknowledgements are
+    // waiting.
+    if (v5 && qos > 0 && acks.isAtReceiveMaximum()) { // [MQTT-3.3.4-7]
+      throw new MalformedPacket(
+          ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
+          "More than %d messages are not acknowledged"
+              .formatted(settings.limits().receiveMaximum()));
+    }
+  }
+
+  /// When the message expires; 0: never.
+  private long expiry(PublishView view) {
+    long seconds = view.messageExpirySeconds();
+    // A message with expiry 0 is not stored, but connected subscribers still get it.
+    return seconds < 0 ? 0 : loop.nowMillis() + Math.max(1, seconds * 1000);
+  }
+
+  // ---- access rules
+
+  /// Checks whether the client may publish the message. The answer for the last message is
+  /// remembered.
+  ///
+  /// @return LATER if the policy calls [#onVerdict] with its answer
+  private Policy.Verdict judge(Delivery delivery, Route route, int packetId) {
+    Policy policy = session.policy();
+    int qos = delivery.qos();
+    boolean retain = delivery.retain();
+    if (policy.isOpen() || route == allowed && qos == allowedQos && retain == allowedRetain) {
+      return Policy.Verdict.ALLOW;
+    }
+    return ask(policy, delivery, route, packetId);
+  }
+
+  private Policy.Verdict ask(Policy policy, Delivery delivery, Route route, int packetId) {
+    Message[] copy = {null};
+    int version = session.policyVersion();
+    Policy.Verdict verdict =
+        policy.mayPublish(
+            session.client(),
+            route.topic(),
+            delivery.qos(),
+            delivery.retain(),
+            later ->
+                loop.eventLoop()
+                    .execute(() -> onVerdict(later, version, copy[0], route, packetId)));
+    if (verdict == Policy.Verdict.ALLOW) {
+      rememberAllowed(delivery, route);
+    }
+    if (verdict == Policy.Verdict.LATER) {
+      // The message must be copied, because its bytes are gone after this turn. The answer comes
+      // later than that.
+      copy[0] = delivery.message();
+    }
+    return verdict;
+  }
+
+  private void rememberAllowed(Delivery delivery, Route route) {
+    if (session.policy().isStable()) {
+      allowed = route;
+      allowedQos = delivery.qos();
+      allowedRetain = delivery.retain();
+    }
+  }
+
+  /// The policy has answered, and the message has waited for that.
+  ///
+  /// @param version the version of the access rules that were asked
+  private void onVerdict(
+      Policy.Verdict verdict, int version, @Nullable Message waited, Route route, int packetId) {
+    assert loop.inEventLoop();
+    if (!session.isOpen() || waited == null) {
+      return;
+    }
+    Delivery delivery = distributor.delivery();
+    delivery.begin(waited, loop.nowMillis());
+    boolean isCurrent = version == session.policyVersion(); // else other rules were asked
+    Policy.Verdict now = isCurrent ? verdict : judge(delivery, route, packetId);
+    if (isCurrent && verdict == Policy.Verdict.ALLOW) {
+      rememberAllowed(delivery, route);
+    }
+    boolean waits = act(now, delivery, route, packetId);
+    delivery.end();
+    if (!waits) {
+      connection.resume(PauseReason.POLICY);
+    }
+  }
+
+  /// @return whether the message waits for an answer
+  private boolean act(Policy.Verdict verdict, Delivery delivery, Route route, int packetId) {
+    switch (verdict) {
+      case ALLOW -> {
+        if (interception != null && route.refusal() == null && interception.wants(route.topic())) {
+          intercept(interception, delivery.message(), packetId);
+          return true;
+        }
+        publish(delivery, route, packetId);
+      }
+      case DENY -> {
+        tracing.denied(session, delivery, route, packetId);
+        noteRefusal(route.topic(), ReasonCode.NOT_AUTHORIZED, null);
+        String why = "not authorized to publish to this topic";
+        refuse(delivery.qos(), packetId, ReasonCode.NOT_AUTHORIZED, why);
+      }
+      case LATER -> connection.pause(PauseReason.POLICY);
+    }
+    return verdict == Policy.Verdict.LATER;
+  }
+
+  private void intercept(Interception by, Message message, int packetId) {
+    connection.pause(PauseReason.POLICY);
+    by.intercept(
+        session.client(),
+        message,
+        connection.payloadBytesMax(),
+        result -> loop.eventLoop().execute(() -> onIntercepted(result, message, packetId)));
+  }
+
+  private void onIntercepted(Interception.Result result, Message given, int packetId) {
+    assert loop.inEventLoop();
+    if (!session.isOpen()) {
+      loop.dropped(DropReason.SESSION_ENDED, null, given, given.qos());
+      return;
+    }
+    switch (result) {
+      case Interception.Passed(Message message) -> {
+        Delivery delivery = distributor.delivery();
+        delivery.begin(message, loop.nowMillis());
+        publish(delivery, distributor.routes().of(message.topic(), message.topicBytes()), packetId);
+        delivery.end();
+      }
+      case Interception.Refused(ReasonCode reason, String why) -> {
+        noteRefusal(given.topic(), reason, why);
+        refuse(given.qos(), packetId, reason, why);
+      }
+    }
+    connection.resume(PauseReason.POLICY);
+  }
+
+  private void refuse(int qos, int packetId, ReasonCode reason, String why) {
+    loop.counters().increment(Counter.PUBLISH_REFUSED);
+    acks.refuse(qos, packetId, reason, why);
+  }
+
+  /// Shows a refused message to operators: each one while somebody watches, otherwise a sample.
+  ///
+  /// @param why null: the access rules denied the message in the loop's [Delivery]
+  private void noteRefusal(String topic, ReasonCode reason, @Nullable String why) {
+    boolean isSample = devices.wantsRefusedMessage() && traffic != null && traffic.takeRefusal();
+    if (!isSample && !connection.trace().isWatched()) {
+      return;
+    }
+    String detail = why != null ? why : PublishTracing.why(session, distributor.delivery());
+    connection.trace().refusedMessage(topic, detail);
+    if (isSample) {
+      devices.onRefusedMessage(
+          session.client(), loop.nowMillis(), topic, ClientEvents.word(reason), detail);
+    }
+  }
+
+  // ---- sending
+
+  private void publish(Delivery delivery, Route route, int packetId) {
+    if (paths.wouldOvertake(delivery)) {
+      Message waiting = delivery.message();
+      paths.afterCrossing(() -> onCrossed(waiting, route));
+      return;
+    }
+    delivery.follow(tracing.begin(session, delivery, route, packetId));
+    if (route.refusal() != null) {
+      noteRefusal(route.topic(), route.refusal().reason(), route.refusal().why());
+      refuse(delivery.qos(), packetId, route.refusal().reason(), route.refusal().why());
+      return;
+    }
+    if (traffic != null && traffic.isSample() && devices.wantsValue(traffic.isQuiet())) {
+      remember(delivery);
+    } else if (traffic != null) {
+      traffic.onSkipped(loop.nowMillis());
+    }
+    if (route.delayed() != null) {
+      delay(delivery, route, route.delayed(), packetId);
+    } else {
+      send(delivery, route, packetId);
+    }
+  }
+
+  private void remember(Delivery message) {
+    devices.onValue(
+        session.client(),
+        loop.nowMillis(),
+        message.topic(),
+        message.payloadArray(),
+        message.payloadStart(),
+        message.payloadBytes());
+  }
+
+  private void onCrossed(Message waited, Route route) {
+    assert loop.inEventLoop();
+    if (!session.isOpen()) {
+      loop.dropped(DropReason.SESSION_ENDED, null, waited, 0);
+      return;
+    }
+    Delivery delivery = distributor.delivery();
+    delivery.begin(waited, loop.nowMillis());
+    publish(delivery, distributor.router().renewed(route), 0);
+    delivery.end();
+  }
+
+  /// Sends the message to connected subscribers. If it must be stored, also sends it to the store.
+  private void send(Delivery delivery, Route route, int packetId) {
+    int qos = delivery.qos();
+    ChosenMembers members = distributor.choose(route);
+    boolean survives = delivery.retain() || route.isDurable(qos);
+    boolean mustStore = survives || qos == 2 && persistent; // the store remembers the packet ID
+    boolean isComplete = paths.isComplete(qos, route);
+    boolean toStore = paths.takesStore(qos, route, mustStore, isComplete);
+    if (route.isEmpty()) {
+      loop.counters().increment(Counter.PUBLISH_UNMATCHED);
+    }
+    if (qos == 2) {
+      acks.begin(packetId);
+    }
+    if (toStore) {
+      Owed owed = owe(delivery, route, packetId, survives);
+      store(delivery, route, members, isComplete && route.isEmpty(), owed);
+      return;
+    }
+    if (route.recorded()) {
+      loop.record(delivery.message());
+    }
+    distributor.distribute(route, members, false);
+    if (qos > 0) {
+      acks.acknowledge(qos, packetId, reason(route.isEmpty()), asked, delivery.trace());
+    }
+  }
+
+  /// Sends the message to the store, which puts it into the queues of persistent sessions. With QoS
+  /// 2, and in a cluster, the other subscribers also get it only after it is stored.
+  ///
+  /// @param unmatched whether it is certain that the message has no subscribers
+  private void store(
+      Delivery delivery, Route route, ChosenMembers members, boolean unmatched, Owed owed) {
+    Message message = delivery.message();
+
+    var append =
+        new Command.Append(
+            message,
+            clientId,
+            session.epoch(),
+            trackedId(owed),
+            members.served(loop.node()),
+            route.arrivalMillis());
+    Consumer<Outcome> stored =
+        outcome -> {
+          if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
+            paths.onStored(message, true, route, members, owed.trace());
+            distributor.chooseWhereQueueEnded(message, members, appended);
+          } else {
+            paths.onStored(message, false, route, members, owed.trace());
+          }
+          onStored(outcome, message, unmatched, owed);
+        };
+    paths.append(append, series(owed), route, members, owed.trace(), stored);
+    tracing.queues(route, owed.trace());
+    if (owed.isAhead()) {
+      acks.acknowledgeAhead(owed, reason(unmatched));
+    }
+  }
+
+  /// Sends a delayed message to the store, which publishes it later.
+  private void delay(Delivery delivery, Route route, DelayedTopic delayed, int packetId) {
+    long delayMillis = delayed.seconds() * 1000;
+    // The expiry starts when the message is published.
+    Message message = delivery.message().delayed(delayed.topic(), delayMillis);
+    if (message.qos() == 2) {
+      acks.begin(packetId);
+    }
+    Owed owed = owe(delivery, route, packetId, true);
+    long atMillis = loop.nowMillis() + delayMillis;
+    loop.lane()
+        .submit(
+            new Command.Delay(message, atMillis, clientId, session.epoch(), trackedId(owed)),
+            outcome -> onStored(outcome, message, false, owed));
+    if (owed.isAhead()) {
+      acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
+    }
+  }
+
+  // ---- answers
+
+  private Owed owe(Delivery delivery, Route route, int packetId, boolean survives) {
+    AckLevel configured = route.ackLevel() == null ? connection.ackLevel() : route.ackLevel();
+    AckLevel required = asked == null ? configured : configured.or(asked);
+    return acks.owe(delivery.qos(), packetId, required, asked, survives, delivery.trace());
+  }
+
+  /// A 3.x client learns of a refusal only by losing its connection. It then sends the message
+  /// again, and all that followed it.
+  private Lane.@Nullable Series series(Owed owed) {
+    if (v5 || owed.qos() == 0 || owed.isAhead()) {
+      return null;
+    }
+    if (series == null) {
+      series = new Lane.Series();
+    }
+    return series;
+  }
+
+  /// The packet ID that the store must remember until PUBREL arrives; 0: none.
+  private int trackedId(Owed owed) {
+    return persistent && owed.qos() == 2 ? owed.packetId() : 0;
+  }
+
+  private ReasonCode reason(boolean unmatched) {
+    return v5 && unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS;
+  }
+
+  /// The store has answered.
+  ///
+  /// @param unmatched whether the route had no subscribers
+  private void onStored(Outcome outcome, Message message, boolean unmatched, Owed owed) {
+    assert loop.inEventLoop();
+    PublishTracing.stored(owed.trace(), outcome);
+    if (owed.isAhead()) {
+      if (outcome instanceof Outcome.Refused refused) {
+        loop.dropped(refused.cause(), null, message, owed.qos());
+      }
+      acks.onCaughtUp();
+      return;
+    }
+    if (!session.isOpen()) {
+      return;
+    }
+    switch (outcome) {
+      case Outcome.Appended appended -> {
+        if (owed.qos() > 0) {
+          boolean nobody = unmatched && !appended.duplicate() && appended.matched() == 0;
+          acks.complete(owed, reason(nobody), level(owed, appended));
+        }
+      }
+      case Outcome.Refused refused -> onRefused(refused, message, owed);
+      default -> throw new IllegalStateException("A message came to " + outcome);
+    }
+  }
+
+  private void onRefused(Outcome.Refused refused, Message message, Owed owed) {
+    if (refused.reason() == ReasonCode.SESSION_TAKEN_OVER) {
+      return; // the connection is about to end; no ack that is not true
+    }
+    loop.counters().increment(Counter.PUBLISH_REFUSED);
+    loop.dropped(refused.cause(), null, message, owed.qos());
+    noteRefusal(message.topic(), refused.reason(), refused.why());
+    if (owed.qos() > 0 && !v5) {
+      connection.closeRefused(refused.reason(), refused.why());
+    } else if (owed.qos() > 0) {
+      Properties why = Properties.builder().add(Property.REASON_STRING, refused.why()).build();
+      acks.complete(owed, refused.reason(), why);
+    }
+  }
+
+  /// The level that was reached, if the client asked for it.
+  private Properties level(Owed owed, Outcome.Appended appended) {
+    if (owed.asked() == null) {
+      return Properties.NONE;
+    }
+    boolean survives = owed.survives() || appended.matched() > 0;
+    return (survives ? paths.storedLevel() : AckLevel.RECEIVED).answer();
+  }
+}

@@ -1,0 +1,427 @@
+package io.relais.broker;
+
+import io.netty.channel.Channel;
+import io.relais.broker.access.Client;
+import io.relais.broker.count.Counter;
+import io.relais.broker.device.DeviceMemory;
+import io.relais.broker.trace.Timeline;
+import io.relais.cluster.ClusterControl;
+import io.relais.cluster.Store;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.Command;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The phases of a connection, and all ways to end it. Whatever the reason, [#leave] first releases
+/// the session. Then the channel closes, either at once or after our last packet.
+///
+/// Owner: the connection's loop.
+final class Lifecycle {
+  private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
+
+  /// How long a client that is sent away waits for the store, which may have no majority.
+  private static final long RELEASE_MILLIS = 3_000;
+
+  /// A connection never returns to an earlier phase, but may skip one.
+  enum Phase {
+    /// Before CONNECT.
+    WAITING,
+    /// Between CONNECT and CONNACK.
+    OPENING,
+    OPEN,
+    /// The broker accepts no more packets. The session has ended, or is ending.
+    CLOSING,
+    CLOSED
+  }
+
+  private final Store store;
+  private final ConnectionReports reports;
+  private final DeviceMemory devices;
+  private final Loop loop;
+  private final Connection connection;
+  private final Channel channel;
+  private Phase phase = Phase.WAITING;
+  private @Nullable Opening opening; // only while the phase is OPENING
+
+  Lifecycle(
+      Loop loop,
+      Connection connection,
+      Channel channel,
+      Store store,
+      ConnectionReports reports,
+      DeviceMemory devices) {
+    this.store = store;
+    this.reports = reports;
+    this.devices = devices;
+    this.loop = loop;
+    this.connection = connection;
+    this.channel = channel;
+  }
+
+  Phase phase() {
+    return phase;
+  }
+
+  boolean isOpening() {
+    return phase == Phase.OPENING;
+  }
+
+  boolean isOpen() {
+    return phase == Phase.OPEN;
+  }
+
+  /// Whether the broker accepts no more packets.
+  boolean isOver() {
+    return phase == Phase.CLOSING || phase == Phase.CLOSED;
+  }
+
+  // ---- connecting
+
+  void onConnect(Opening begun) {
+    phase = Phase.OPENING;
+    opening = begun;
+    opening.begin();
+  }
+
+  /// Continues with CONNECT, unless the connection has ended.
+  void goOn(Consumer<Opening> then) {
+    assert loop.inEventLoop();
+    if (opening != null) {
+      then.accept(opening);
+    }
+  }
+
+  /// The same from any thread.
+  void whileOpening(Consumer<Opening> then) {
+    loop.eventLoop().execute(() -> goOn(then));
+  }
+
+  void onOpen() {
+    phase = Phase.OPEN;
+    opening = null;
+  }
+
+  // ---- reasons to end a connection
+
+  void refuse(ReasonCode reason, @Nullable String why) {
+    refuse(reason, why, Properties.builder());
+  }
+
+  /// Sends a negative CONNACK, if this MQTT version has one for the reason, and closes the
+  /// connection. [MQTT-3.2.2-7]
+  void refuse(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
+    logRefusal(reason, why);
+    sendRefusal(reason, why, properties);
+  }
+
+  /// @param why for the log. The client only learns that its login was refused
+  void refuseLogin(ReasonCode reason, String why) {
+    logRefusal(reason, why);
+    sendRefusal(
+        reason,
+        reason == ReasonCode.SERVER_BUSY ? why : "the log-in was refused",
+        Properties.builder());
+  }
+
+  /// The access rules do not let the client connect.
+  ///
+  /// @param rule which one decided. The client does not learn that
+  void refuseByRule(String why, String rule) {
+    logRefusal(ReasonCode.NOT_AUTHORIZED, why + ": " + rule);
+    sendRefusal(ReasonCode.NOT_AUTHORIZED, why, Properties.builder());
+  }
+
+  /// The first bytes are not a CONNECT, so the client could not read an answer.
+  void closeStranger() {
+    logRefusal(ReasonCode.MALFORMED_PACKET, "it did not send an MQTT CONNECT");
+    closeNow();
+  }
+
+  /// The client has not logged in in time.
+  void closeLate() {
+    logRefusal(ReasonCode.MAXIMUM_CONNECT_TIME, "it did not log in in time (connect-timeout)");
+    closeNow();
+  }
+
+  void logDisconnect(ReasonCode reason, @Nullable String why) {
+    Client client = connection.admission().client();
+    if (client != null && phase == Phase.OPEN) {
+      reports.onDisconnecting(connection.peer(), client.clientId(), reason, why);
+    }
+  }
+
+  private void logRefusal(ReasonCode reason, @Nullable String why) {
+    if (opening != null) {
+      String word = ClientEvents.word(reason);
+      connection.trace().note(Timeline.REFUSED + (why == null ? word : why));
+      devices.onRefusedLogin(opening.asking(), store.logTimeMillis(), word, why);
+    }
+    Client client = connection.admission().client();
+    reports.onRefused(connection.peer(), client == null ? null : client.clientId(), reason, why);
+  }
+
+  private void sendRefusal(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
+    loop.counters().increment(Counter.REFUSED_CONNECTS);
+    LOG.debug("{} is refused: {} ({})", connection, why, reason);
+    // Without the will, because the client was never connected.
+    if (connection.replies().refuse(reason, why, properties)) {
+      closeAfterSending(null, Command.Parting.GOODBYE);
+    } else {
+      closeNow(null, Command.Parting.GOODBYE, -1);
+    }
+  }
+
+  /// Sends DISCONNECT, if this MQTT version has it, and closes the connection. The will is
+  /// published.
+  void disconnect(ReasonCode reason, @Nullable String why) {
+    logDisconnect(reason, why);
+    disconnect(reason, why, Command.Parting.LOST);
+  }
+
+  private void disconnect(ReasonCode reason, @Nullable String why, Command.Parting parting) {
+    if (phase == Phase.OPEN) {
+      connection.replies().disconnect(reason, why, Properties.builder());
+      closeAfterSending(reason, parting);
+    } else {
+      closeNow(reason, parting, -1);
+    }
+  }
+
+  /// This node drains. Tells the client to use another one. Its will is published only if it does
+  /// not come back in time.
+  void sendAway() {
+    assert loop.inEventLoop();
+    ClusterControl cluster = store.control();
+    String other = cluster == null ? null : cluster.otherServer();
+    Properties.Builder properties = Properties.builder();
+    if (other != null) {
+      properties.add(Property.SERVER_REFERENCE, other);
+    }
+    String why = "this node is draining";
+    if (phase == Phase.OPEN) {
+      Runnable tell =
+          () -> {
+            if (phase == Phase.CLOSING) {
+              connection.replies().disconnect(ReasonCode.USE_ANOTHER_SERVER, why, properties);
+              connection.deadlines().onEndBegan();
+              finishSending();
+            }
+          };
+      // Tell the client only when the store has released the session. A claim from another node
+      // that came first would count as a takeover, and publish the will.
+      var anyway = loop.eventLoop().schedule(tell, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
+      connection
+          .claim()
+          .whenEnded(
+              () -> {
+                if (anyway.cancel(false)) {
+                  tell.run();
+                }
+              });
+      beginToClose(ReasonCode.USE_ANOTHER_SERVER, Command.Parting.BY_SERVER);
+    } else if (phase == Phase.OPENING) {
+      refuse(ReasonCode.USE_ANOTHER_SERVER, why, properties);
+    }
+  }
+
+  /// The broker stops.
+  void shutDown() {
+    assert loop.inEventLoop();
+    if (!isOver() || !store.isDraining()) { // else it still reads where to go
+      disconnect(ReasonCode.SERVER_SHUTTING_DOWN, null, Command.Parting.BY_SERVER);
+    }
+  }
+
+  /// Closes the connection of a 3.x client, because its message was refused. An acknowledgement of
+  /// 3.x cannot say that.
+  void closeRefused(ReasonCode reason, String why) {
+    LOG.debug("{} is closed: {} ({})", connection, why, reason);
+    connection.trace().note("is disconnected: " + why);
+    logDisconnect(reason, why);
+    closeAfterSending(reason, Command.Parting.LOST);
+  }
+
+  /// CONNACK is larger than the client allows. [MQTT-3.1.2-24]
+  void closeUnanswered() {
+    connection.trace().note("is closed: its Maximum Packet Size leaves no room for CONNACK");
+    logDisconnect(ReasonCode.PROTOCOL_ERROR, "its Maximum Packet Size leaves no room for CONNACK");
+    // Without the will, because the client does not know that it was connected.
+    closeNow(ReasonCode.PACKET_TOO_LARGE, Command.Parting.GOODBYE, -1);
+  }
+
+  /// The client sent DISCONNECT.
+  ///
+  /// @param newExpirySeconds the new expiry of the session; -1: unchanged
+  void onDisconnect(ReasonCode said, long newExpirySeconds) {
+    connection.outbox().resume(); // what the client is owed for the packets before
+    if (said == ReasonCode.SUCCESS) { // [MQTT-3.14.4-3]
+      closeNow(ReasonCode.SUCCESS, Command.Parting.GOODBYE, newExpirySeconds);
+    } else {
+      closeNow(ReasonCode.DISCONNECT_WITH_WILL, Command.Parting.LOST, newExpirySeconds);
+    }
+  }
+
+  /// Ends the connection if the client has stopped sending and everything it sent has been handled.
+  void endIfHandled() {
+    PacketReader reader = connection.reader();
+    if (!reader.hasEnded() || reader.isHandling() || reader.hasInputLeft()) {
+      return;
+    }
+    Session session = connection.session();
+    boolean hearsAnswers = phase == Phase.OPEN && !reader.isCutOff();
+    boolean owesAcks = session != null && session.inbound().owesAcks();
+    if (hearsAnswers && (reader.isPaused() || owesAcks)) {
+      return;
+    }
+    if (phase == Phase.OPEN && connection.claim().isAwaited()) {
+      disconnect(ReasonCode.SESSION_TAKEN_OVER, null);
+    } else if (hearsAnswers) {
+      closeAfterSending(null, Command.Parting.LOST);
+    } else {
+      closeNow();
+    }
+  }
+
+  /// Handling the remaining packets takes too long.
+  void closeLeftInput() {
+    if (connection.claim().isAwaited()) {
+      disconnect(ReasonCode.SESSION_TAKEN_OVER, null);
+    } else {
+      closeAfterSending(null, Command.Parting.LOST);
+    }
+  }
+
+  /// The client has connected to another node, and the store has given it the session.
+  ///
+  /// @param epoch identifies the claim that the session had before
+  void onSessionTaken(long epoch) {
+    assert loop.inEventLoop();
+    Session session = connection.session();
+    if (session != null && session.epoch() == epoch && phase == Phase.OPEN) {
+      disconnect(ReasonCode.SESSION_TAKEN_OVER, null);
+    }
+  }
+
+  /// The client has connected again. The new connection waits until this one has released the
+  /// session.
+  ///
+  /// @param then runs on this loop after the session has ended
+  void yieldSession(Runnable then) {
+    assert loop.inEventLoop();
+    // Read from the socket first: perhaps the old connection has already closed, and we have not
+    // noticed.
+    var _ = loop.eventLoop().schedule(() -> onTakenOver(then), 0, TimeUnit.NANOSECONDS);
+  }
+
+  private void onTakenOver(Runnable then) {
+    PacketReader reader = connection.reader();
+    if (reader.hasInputLeft() && !reader.isPausedFor(PauseReason.RATE)) {
+      connection.claim().whenEnded(then);
+      reader.endInput(); // what the client sent before it came back still counts
+      return;
+    }
+    end(ReasonCode.SESSION_TAKEN_OVER, then);
+  }
+
+  /// Ends the connection and its session.
+  ///
+  /// @param then runs on this loop after the session has ended
+  void end(ReasonCode reason, Runnable then) {
+    assert loop.inEventLoop();
+    connection.claim().whenEnded(then);
+    if (!isOver()) {
+      disconnect(reason, null);
+    }
+  }
+
+  /// Like [#end], but tells the client nothing.
+  void drop(Runnable then) {
+    assert loop.inEventLoop();
+    connection.claim().whenEnded(then);
+    closeNow();
+  }
+
+  // ---- ending
+
+  /// Releases the session and accepts no more packets. This happens before the channel closes. So
+  /// when a client sees that the connection is closed, the session is free.
+  ///
+  /// @param reason for events; null: the connection was lost
+  /// @param newExpirySeconds the new expiry of the session; -1: unchanged
+  private void leave(@Nullable ReasonCode reason, Command.Parting parting, long newExpirySeconds) {
+    assert loop.inEventLoop();
+    if (isOver()) {
+      return;
+    }
+    Session session = connection.session();
+    boolean wasOpen = phase == Phase.OPEN;
+    phase = Phase.CLOSING;
+    opening = null; // a log-in that is still being checked must not hold on to CONNECT
+    connection.reader().limitBy(null);
+    if (wasOpen && reason == ReasonCode.SESSION_TAKEN_OVER) {
+      loop.counters().increment(Counter.SESSIONS_TAKEN_OVER);
+    }
+    if (wasOpen && session != null) {
+      String word = ClientEvents.word(reason);
+      connection.trace().note("ended: " + word);
+      session.onLeft(devices, store.logTimeMillis(), word);
+      reports.onDisconnected(loop, session.client(), reason);
+    }
+    connection.claim().end(parting, newExpirySeconds);
+  }
+
+  /// Closes our side of the connection after everything is sent. The other side stays open for a
+  /// while. Otherwise, the client might never read our last packet.
+  private void closeAfterSending(@Nullable ReasonCode reason, Command.Parting parting) {
+    if (isOver()) {
+      return;
+    }
+    beginToClose(reason, parting);
+    finishSending();
+  }
+
+  private void beginToClose(@Nullable ReasonCode reason, Command.Parting parting) {
+    leave(reason, parting, -1);
+    connection.deadlines().onEndBegan();
+    connection.reader().discard();
+  }
+
+  private void finishSending() {
+    connection.outbox().finish();
+    if (connection.reader().isCutOff()) {
+      onClosed();
+    }
+  }
+
+  void closeNow() {
+    closeNow(null, Command.Parting.LOST, -1);
+  }
+
+  private void closeNow(
+      @Nullable ReasonCode reason, Command.Parting parting, long newExpirySeconds) {
+    leave(reason, parting, newExpirySeconds);
+    if (connection.reader().isCutOff()) {
+      onClosed();
+    } else {
+      channel.close();
+    }
+  }
+
+  /// The channel is closed, and no packets are left to handle.
+  void onClosed() {
+    if (phase == Phase.CLOSED) {
+      return;
+    }
+    leave(null, Command.Parting.LOST, -1);
+    phase = Phase.CLOSED;
+    connection.reader().close();
+    connection.replies().close();
+    connection.trace().close();
+    connection.unregister();
+  }
+}

@@ -1,0 +1,23 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Interception;
+import io.relais.broker.access.LiveBans;
+import io.relais.broker.access.LivePolicy;
+import io.relais.broker.access.Policy;
+import io.relais.broker.rewrite.LiveRewrites;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// The rules for clients that operators change while the broker runs.
+///
+/// Owner: any thread.
+record LiveRules(
+    LivePolicy policy,
+    LiveBans bans,
+    LiveRewrites rewrites,
+    AtomicReference<@Nullable Interception> interception) {
+  /// Begins without bans, rewrite rules and interceptors.
+  LiveRules(Policy policy) {
+    this(new LivePolicy(policy), new LiveBans(), new LiveRewrites(), new AtomicReference<>());
+  }
+}

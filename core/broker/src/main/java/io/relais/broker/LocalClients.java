@@ -1,0 +1,37 @@
+package io.relais.broker;
+
+/// Finishes what the clients of this node have begun, before a client on another node continues.
+/// See [Barrier].
+///
+/// Owner: none, immutable. Any thread.
+record LocalClients(Loop loop, Directory directory) implements Barrier.Duties {
+  @Override
+  public void flush(Runnable then) {
+
+    // The store answers a question after it has applied all earlier commands.
+    loop.afterAllTurns(() -> loop.lane().look(_ -> true, _ -> then.run()));
+  }
+
+  @Override
+  public void release(String clientId, Runnable then) {
+    Session session = directory.get(clientId);
+    if (session == null) {
+      then.run();
+      return;
+    }
+    Connection connection = session.connection();
+    session
+        .loop()
+        .eventLoop()
+        .execute(
+            () -> {
+              if (connection.claim().isTaking()) {
+                // The client connects to two nodes at once. If each ended the other, none would
+                // stay. The later claim in the log wins.
+                then.run();
+              } else {
+                connection.life().yieldSession(then);
+              }
+            });
+  }
+}

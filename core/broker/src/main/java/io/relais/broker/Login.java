@@ -1,0 +1,219 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Answer;
+import io.relais.broker.access.Authentication;
+import io.relais.broker.access.AuthenticationSource.Exchange;
+import io.relais.broker.access.AuthenticationSource.Step;
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Grant;
+import io.relais.broker.access.Reply;
+import io.relais.broker.count.Counter;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out who the client is: by user name and password, by its certificate, or with an exchange
+/// of AUTH packets. The client can repeat such an exchange while it is connected.
+///
+/// Owner: the connection's loop. The answers of authentication sources arrive there too.
+final class Login {
+  private final Authentication authentication;
+  private final Loop loop;
+  private final Connection connection;
+  private @Nullable String method;
+  private @Nullable Exchange exchange;
+  private byte @Nullable [] lastData; // for the CONNACK
+  private boolean thinking; // a source has not answered the client's last AUTH
+
+  Login(Authentication authentication, Loop loop, Connection connection) {
+    this.authentication = authentication;
+    this.loop = loop;
+    this.connection = connection;
+  }
+
+  /// Starts the login. It ends with a call to [Admission#onLoggedIn] or [Admission#refuseLogin].
+  ///
+  /// @param certificateName the user name from the client's certificate; null: the certificate is
+  ///   not used for that
+  void begin(Client asking, Packet.Connect said, @Nullable String certificateName) {
+    method = said.properties().string(Property.AUTHENTICATION_METHOD);
+    if (method != null) {
+      exchange = authentication.begin(method, asking.withUsername(certificateName));
+      if (exchange == null) { // [MQTT-4.12.0-1]
+        admission()
+            .refuseLogin(
+                ReasonCode.BAD_AUTHENTICATION_METHOD,
+                "the authentication method is not one that is configured");
+        return;
+      }
+      step(exchange, said.properties().binary(Property.AUTHENTICATION_DATA));
+      return;
+    }
+    connection.reader().pause(PauseReason.ANSWER);
+    if (certificateName != null) {
+      admission().onLoggedIn(asking.withUsername(certificateName));
+      return;
+    }
+    // Many tools send empty fields where the user has entered nothing.
+    String username = "".equals(said.username()) ? null : said.username();
+    byte[] password = said.password();
+    boolean isAnonymous = username == null && (password == null || password.length == 0);
+    authentication.authenticate(
+        asking,
+        username,
+        isAnonymous ? null : password,
+        new Reply() {
+          @Override
+          public void accept(Answer answer) {
+            onLoop(() -> onAnswer(asking, answer));
+          }
+
+          @Override
+          public boolean isWanted() {
+            return connection.isConnected();
+          }
+        });
+  }
+
+  private Admission admission() {
+    return connection.admission();
+  }
+
+  private void onLoop(Runnable task) {
+    if (loop.eventLoop().inEventLoop()) {
+      task.run();
+    } else {
+      loop.eventLoop().execute(task);
+    }
+  }
+
+  private void onAnswer(Client asking, Answer answer) {
+    if (!connection.life().isOpening()) {
+      loop.counters().increment(Counter.LOGINS_ABANDONED);
+      return;
+    }
+    switch (answer) {
+      case Answer.Accept(String username, Grant grant) ->
+          admission().onLoggedIn(asking.with(username, grant));
+      case Answer.Refuse(ReasonCode reason, String why) -> admission().refuseLogin(reason, why);
+      case Answer.Abstain() ->
+          throw new IllegalStateException("The chain of authentication always decides");
+    }
+  }
+
+  private void step(Exchange with, byte @Nullable [] data) {
+    thinking = true;
+    with.step(data, next -> onLoop(() -> onStep(next)));
+  }
+
+  private void onStep(Step next) {
+    thinking = false;
+    Client client = admission().client();
+    Lifecycle life = connection.life();
+    if (client == null || life.isOver()) {
+      return;
+    }
+    switch (next) {
+      case Step.Continue(byte[] data) ->
+          connection
+              .replies()
+              .answer(auth(ReasonCode.CONTINUE_AUTHENTICATION, data)); // [MQTT-4.12.0-2]
+      case Step.Accept(String username, Grant grant, byte[] data) -> {
+        exchange = null;
+        Client known = client.with(username, grant);
+        if (life.isOpening()) {
+          lastData = data;
+          admission().onLoggedIn(known);
+          return;
+        }
+        admission().onReauthenticated(known);
+        if (life.isOpen()) { // else the client may not be here as who it is now
+          connection.replies().answer(auth(ReasonCode.SUCCESS, data));
+        }
+      }
+      case Step.Refuse(ReasonCode reason, String why) -> {
+        exchange = null;
+        if (life.isOpening()) {
+          admission().refuseLogin(reason, why); // [MQTT-4.12.0-4]
+        } else { // [MQTT-4.12.1-2]
+          admission().refuseReauthentication(reason, why);
+        }
+      }
+    }
+  }
+
+  /// Whether the client logs in with AUTH packets.
+  boolean isExchange() {
+    return method != null;
+  }
+
+  /// Whether the client may send AUTH before CONNACK.
+  boolean awaitsAuth() {
+    return exchange != null && !thinking;
+  }
+
+  /// Continues an exchange. After CONNACK, this can also start a new one.
+  void onAuth(Packet.Auth auth, Client client) throws MalformedPacket {
+    checkMethod(auth); // [MQTT-4.12.0-7]
+    if (thinking) {
+      throw new MalformedPacket(
+          ReasonCode.PROTOCOL_ERROR, "The client sent AUTH before it received an answer");
+    }
+    switch (auth.reason()) {
+      case REAUTHENTICATE -> {
+        if (exchange != null || method == null) {
+          throw new MalformedPacket(
+              ReasonCode.PROTOCOL_ERROR, "The client sent AUTH 0x19 during an exchange");
+        }
+        exchange = authentication.beginAgain(method, client);
+        if (exchange == null) {
+          throw new MalformedPacket(
+              ReasonCode.BAD_AUTHENTICATION_METHOD, "the method is no longer configured");
+        }
+        step(exchange, auth.properties().binary(Property.AUTHENTICATION_DATA));
+      }
+      case CONTINUE_AUTHENTICATION -> {
+        if (exchange == null) {
+          throw new MalformedPacket(
+              ReasonCode.PROTOCOL_ERROR, "The client sent AUTH 0x18 without starting an exchange");
+        }
+        step(exchange, auth.properties().binary(Property.AUTHENTICATION_DATA));
+      }
+      default ->
+          throw new MalformedPacket(
+              ReasonCode.PROTOCOL_ERROR, "a client sends AUTH with the codes 0x18 and 0x19");
+    }
+  }
+
+  private void checkMethod(Packet.Auth auth) throws MalformedPacket {
+    String said = auth.properties().string(Property.AUTHENTICATION_METHOD);
+    if (!Objects.equals(method, said)) { // [MQTT-4.12.0-5] [MQTT-4.12.1-1]
+      throw new MalformedPacket(
+          ReasonCode.PROTOCOL_ERROR, "AUTH has another authentication method than CONNECT");
+    }
+  }
+
+  /// Adds the properties of the exchange to CONNACK. [MQTT-4.12.0-5] [MQTT-4.12.0-6]
+  void addTo(Properties.Builder properties) {
+    addTo(properties, lastData);
+  }
+
+  private void addTo(Properties.Builder properties, byte @Nullable [] data) {
+    if (method != null) {
+      properties.add(Property.AUTHENTICATION_METHOD, method);
+      if (data != null) {
+        properties.add(Property.AUTHENTICATION_DATA, data);
+      }
+    }
+  }
+
+  private Packet auth(ReasonCode reason, byte @Nullable [] data) {
+    Properties.Builder properties = Properties.builder();
+    addTo(properties, data);
+    return new Packet.Auth(reason, properties.build());
+  }
+}

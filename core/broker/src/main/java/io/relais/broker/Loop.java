@@ -1,0 +1,361 @@
+package io.relais.broker;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.channel.EventLoop;
+import io.relais.broker.count.Counter;
+import io.relais.broker.count.Counters;
+import io.relais.broker.count.Drops;
+import io.relais.broker.view.ControlCharacterUse;
+import io.relais.cluster.Lane;
+import io.relais.cluster.TimeCounts;
+import io.relais.storage.Command;
+import io.relais.storage.DropReason;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// An event loop: its thread, its time, its counters, and its lane to the store.
+///
+/// In each turn, the loop reads from its sockets and handles all packets. Then [#turn] sends
+/// everything at once: commands to the store, messages to other loops, and bytes to clients.
+///
+/// Owner: its event loop. Any thread may call [#waitsForRelief] and [#controlCharacters].
+final class Loop {
+  private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
+  private static final long RELIEF_MILLIS = 2; // the store may have caught up
+  static final int TICK_MILLIS = 250;
+  private static final int ACKS_TIMED_OF_TICK = 64;
+
+  /// Collects output of one client during a turn.
+  interface Buffered {
+    void flush();
+
+    /// Ends the client's connection, because [#flush] has failed.
+    void cutBecauseOf(RuntimeException error);
+  }
+
+  /// Collects the messages for other loops and nodes during a turn.
+  interface HandOffs {
+    void endTurn();
+
+    /// Whether another loop cannot keep up with this one.
+    boolean isAhead();
+  }
+
+  private final int index;
+  private final String node;
+  private final EventLoop eventLoop;
+  private final Lane lane;
+  private final LongSupplier clock;
+  private final Drops drops;
+  private final ObjIntConsumer<String> meterDrop;
+  private final Counters counters = new Counters();
+  private final ArrayDeque<Buffered> dirty = new ArrayDeque<>();
+  private final ArrayDeque<Buffered> acknowledging = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> held = new ArrayDeque<>();
+  private final Runnable turn = this::turn;
+  private final TimeCounts ackTimes = new TimeCounts();
+  private List<Loop> all = List.of();
+  private @Nullable HandOffs handOffs; // from the start on
+  private @Nullable DropReason lastDrop;
+  private volatile @Nullable ControlCharacterUse controlCharacters;
+  private boolean armed;
+  private volatile boolean waitsForRelief;
+  private int acksToTime;
+  private long nowMillis;
+
+  /// @param node the name of this node
+  /// @param clock the log time in milliseconds
+  /// @param meterDrop gets the topic of each dropped message, and the index of the loop
+  Loop(
+      int index,
+      String node,
+      EventLoop eventLoop,
+      Lane lane,
+      LongSupplier clock,
+      Drops drops,
+      ObjIntConsumer<String> meterDrop) {
+    this.index = index;
+    this.node = node;
+    this.eventLoop = eventLoop;
+    this.lane = lane;
+    this.clock = clock;
+    this.drops = drops;
+    this.meterDrop = meterDrop;
+    this.nowMillis = clock.getAsLong();
+  }
+
+  /// Called once, before the loop gets any task.
+  ///
+  /// @param loops all loops of the node
+  void start(List<Loop> loops, HandOffs toOthers) {
+    all = loops;
+    handOffs = toOthers;
+  }
+
+  int index() {
+    return index;
+  }
+
+  /// The name of this node.
+  String node() {
+    return node;
+  }
+
+  EventLoop eventLoop() {
+    return eventLoop;
+  }
+
+  /// Whether the caller is the thread of this loop. What belongs to the loop asserts that.
+  boolean inEventLoop() {
+    return eventLoop.inEventLoop();
+  }
+
+  Lane lane() {
+    assert inEventLoop();
+    arm();
+    return lane;
+  }
+
+  Counters counters() {
+    return counters;
+  }
+
+  /// Adds a QoS 0 message to the matching streams. Nobody waits for that.
+  void record(Message message) {
+    Consumer<Outcome> stored =
+        outcome -> {
+          if (outcome instanceof Outcome.Refused refused) {
+            dropped(refused.cause(), null, message, 0);
+          }
+        };
+    if (!lane().offer(new Command.RecordMessage(message, System.currentTimeMillis()), stored)) {
+      dropped(DropReason.NOT_RECORDED, null, message, 0);
+    }
+  }
+
+  /// Counts a message that was not delivered.
+  ///
+  /// @param clientId the client that did not get it; null if it was not for a certain client
+  void dropped(DropReason reason, @Nullable String clientId, Message message, int qos) {
+    dropped(reason, clientId, message.topic(), message.publisher(), qos, message.payload().length);
+  }
+
+  void dropped(
+      DropReason reason,
+      @Nullable String clientId,
+      String topic,
+      @Nullable String publisher,
+      int qos,
+      int payloadBytes) {
+    assert inEventLoop();
+    lastDrop = reason;
+    Counter counter = Counter.of(reason);
+    counters.increment(counter);
+    drops.note(counter, nowMillis, topic, clientId, publisher, qos, payloadBytes);
+    meterDrop.accept(topic, index);
+  }
+
+  void onControlCharacters(String clientId, String topic) {
+    assert inEventLoop();
+    controlCharacters = new ControlCharacterUse(clientId, topic, nowMillis);
+  }
+
+  /// Their latest use; null: there was none.
+  @Nullable ControlCharacterUse controlCharacters() {
+    return controlCharacters;
+  }
+
+  /// Why the last drop happened.
+  @Nullable DropReason lastDrop() {
+    return lastDrop;
+  }
+
+  /// When a client starts to wait for an acknowledgement. 0 means that this one is not measured:
+  /// the loop measures only the first few in each tick, to save time.
+  long ackSinceNanos() {
+    if (acksToTime == 0) {
+      return 0;
+    }
+    acksToTime--;
+    return System.nanoTime();
+  }
+
+  /// @param sinceNanos the result of [#ackSinceNanos]
+  void onAck(long sinceNanos) {
+    if (sinceNanos != 0) {
+      ackTimes.add(System.nanoTime() - sinceNanos);
+    }
+  }
+
+  TimeCounts ackTimes() {
+    return ackTimes;
+  }
+
+  long nowMillis() {
+    return nowMillis;
+  }
+
+  void updateTime() {
+    assert inEventLoop();
+    nowMillis = clock.getAsLong();
+  }
+
+  /// Called every [#TICK_MILLIS].
+  void onTick() {
+    updateTime();
+    acksToTime = ACKS_TIMED_OF_TICK;
+  }
+
+  /// Makes sure that [#turn] runs after the current reads.
+  void arm() {
+    assert inEventLoop();
+    if (!armed) {
+      armed = true;
+      eventLoop.execute(turn);
+    }
+  }
+
+  /// Runs a task on this loop after it has read its sockets once more and has finished that turn.
+  /// Any thread.
+  void afterTurn(Runnable then) {
+    // A scheduled task runs after the next reads, and the turn that they cause is ahead of `then`.
+    var _ = eventLoop.schedule(() -> eventLoop.execute(then), 0, TimeUnit.NANOSECONDS);
+  }
+
+  /// Runs a task on this loop after every loop has read its sockets and has sent on what it had.
+  void afterAllTurns(Runnable then) {
+    var left = new AtomicInteger(all.size());
+    for (Loop each : all) {
+      each.afterTurn(
+          () -> {
+            if (left.decrementAndGet() == 0) {
+              eventLoop.execute(then);
+            }
+          });
+    }
+  }
+
+  /// Runs a task on this loop after all loops have sent the store everything that they have routed
+  /// so far. If a message was routed before a new subscription, it is then already among the
+  /// retained messages.
+  void afterAllSubmitted(Runnable then) {
+    if (all.size() == 1) {
+      then.run();
+      return;
+    }
+    var left = new AtomicInteger(all.size() - 1);
+    for (Loop other : all) {
+      if (other != this) {
+        other
+            .eventLoop()
+            .execute(
+                () -> {
+                  other.lane().flush();
+                  if (left.decrementAndGet() == 0) {
+                    eventLoop.execute(then);
+                  }
+                });
+      }
+    }
+  }
+
+  void markDirty(Buffered outbox) {
+    dirty.add(outbox);
+    arm();
+  }
+
+  void markAcknowledging(Buffered queue) {
+    acknowledging.add(queue);
+    arm();
+  }
+
+  private void turn() {
+    flush(acknowledging);
+    boolean failed = false;
+    try {
+      lane.flush();
+      requireNonNull(handOffs).endTurn();
+    } catch (RuntimeException e) { // must not hold up what is behind it
+      LOG.error("Messages of a turn are lost because of an internal error", e);
+      failed = true;
+    }
+    armed = false; // a flush may bring new things, which want another turn
+    if (failed) {
+      arm(); // for what was not flushed
+    }
+    flush(dirty);
+  }
+
+  private static void flush(ArrayDeque<Buffered> waiting) {
+    for (Buffered one; (one = waiting.poll()) != null; ) {
+      try {
+        one.flush();
+      } catch (RuntimeException e) { // must not hold up the clients behind it
+        one.cutBecauseOf(e);
+      }
+    }
+  }
+
+  /// Whether the store or another loop cannot keep up. Then connections should stop reading from
+  /// publishers.
+  boolean isOverloaded() {
+    return lane.isCongested() || isAhead();
+  }
+
+  /// Whether another loop cannot keep up with this one.
+  boolean isAhead() {
+    return requireNonNull(handOffs).isAhead();
+  }
+
+  /// Runs a task when the loop is no longer overloaded.
+  void hold(Runnable resume) {
+    assert inEventLoop();
+    held.add(resume);
+    if (!waitsForRelief) {
+      waitsForRelief = true;
+      lookForRelief();
+    }
+  }
+
+  private void lookForRelief() {
+    var _ =
+        eventLoop.schedule(
+            () -> {
+              relieve();
+              if (waitsForRelief) {
+                lookForRelief();
+              }
+            },
+            RELIEF_MILLIS,
+            TimeUnit.MILLISECONDS);
+  }
+
+  boolean waitsForRelief() {
+    return waitsForRelief;
+  }
+
+  void relieve() {
+    assert inEventLoop();
+    if (isOverloaded()) {
+      return;
+    }
+    waitsForRelief = false;
+    for (int n = held.size(); n > 0; n--) {
+      Runnable resume = held.poll();
+      if (resume != null) {
+        resume.run();
+      }
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.relais.broker;
+
+import io.relais.broker.access.ByteBudget;
+import io.relais.broker.access.HeldMemory;
+
+/// How much memory the clients of a loop may hold together. The loops get equal parts of the
+/// broker's memory.
+///
+/// Owner: the loop.
+final class LoopBudgets {
+  private static final long STRANGERS_BYTES_MIN = 1 << 20; // where many loops share a small heap
+  private static final long UNFINISHED_BYTES_MIN = 4 << 20;
+  private static final long LONG_NAMES_BYTES_MIN = 1 << 20;
+
+  private final HeldMemory strangers;
+  private final HeldMemory unfinished;
+  private final ByteBudget longNames;
+  private final ReadingTurns readingTurns = new ReadingTurns();
+  private final long backlogBytesMax;
+  private long backlogBytes; // of all messages that wait in backlogs
+
+  /// @param memoryBytes of the whole broker
+  LoopBudgets(long memoryBytes, int loops) {
+    this.strangers = held(memoryBytes / 8 / loops, STRANGERS_BYTES_MIN);
+    this.unfinished = held(memoryBytes / 8 / loops, UNFINISHED_BYTES_MIN);
+    this.longNames = new ByteBudget(Math.max(memoryBytes / 16 / loops, LONG_NAMES_BYTES_MIN));
+    this.backlogBytesMax = memoryBytes / 4 / loops;
+  }
+
+  private static HeldMemory held(long share, long atLeast) {
+    return new HeldMemory(Math.max(share, atLeast), System::nanoTime);
+  }
+
+  /// Memory of clients that are not logged in yet.
+  HeldMemory strangers() {
+    return strangers;
+  }
+
+  /// Memory for incomplete packets.
+  HeldMemory unfinished() {
+    return unfinished;
+  }
+
+  /// Memory for long filters and topic aliases, see [LongNames].
+  ByteBudget longNames() {
+    return longNames;
+  }
+
+  /// Limits the pages that are read from queues at a time.
+  ReadingTurns readingTurns() {
+    return readingTurns;
+  }
+
+  boolean hasBacklogRoomFor(long bytes) {
+    return backlogBytes + bytes <= backlogBytesMax;
+  }
+
+  /// @param bytes negative if messages leave a backlog
+  void chargeBacklog(long bytes) {
+    backlogBytes += bytes;
+  }
+}

@@ -1,0 +1,58 @@
+package io.relais.broker;
+
+import io.relais.broker.count.Counter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/// The connections of a loop.
+///
+/// Owner: the loop.
+final class LoopConnections {
+  private final Loop loop;
+  private final AtomicInteger ofNode;
+  private final Set<Connection> connections = new HashSet<>();
+
+  /// @param ofNode counts the connections of all loops
+  LoopConnections(Loop loop, AtomicInteger ofNode) {
+    this.loop = loop;
+    this.ofNode = ofNode;
+  }
+
+  void add(Connection connection) {
+    assert loop.inEventLoop();
+    connections.add(connection);
+    loop.counters().increment(Counter.CONNECTIONS_OPENED);
+    ofNode.incrementAndGet();
+  }
+
+  void remove(Connection connection) {
+    assert loop.inEventLoop();
+    if (connections.remove(connection)) {
+      loop.counters().increment(Counter.CONNECTIONS_CLOSED);
+      ofNode.decrementAndGet();
+    }
+  }
+
+  /// The number of connections of all loops. Any thread.
+  int countOfNode() {
+    return ofNode.get();
+  }
+
+  void forEach(Consumer<Connection> action) {
+    assert loop.inEventLoop();
+    // Copy the list, because the action may close connections.
+    List.copyOf(connections).forEach(action);
+  }
+
+  /// Runs an action for each connection, on the loop. Any thread.
+  void submitForEach(Consumer<Connection> action) {
+    loop.eventLoop().execute(() -> forEach(action));
+  }
+
+  List<Outbox> outboxes() {
+    return connections.stream().map(Connection::outbox).toList();
+  }
+}

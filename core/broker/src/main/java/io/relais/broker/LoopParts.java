@@ -1,0 +1,96 @@
+package io.relais.broker;
+
+import io.relais.broker.device.DeviceMemory;
+import io.relais.broker.trace.MessageTraces;
+import io.relais.broker.trace.Timeline;
+import io.relais.broker.trace.TraceLimits;
+import io.relais.cluster.Store;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Builds what exists once for each loop, and keeps its timers running. [Connection] and [Session]
+/// pass these objects on to their parts. Operators reach them with a task on the loop.
+///
+/// Owner: none, immutable. The parts belong to the loop.
+record LoopParts(
+    Loop loop,
+    BufferPool buffers,
+    LoopBudgets budgets,
+    DirectMemory directMemory,
+    LoopConnections connections,
+    Wheel wheel,
+    Distributor distributor,
+    Replays replays,
+    SlowSubscribers slow,
+    Timeline timeline,
+    MessageTraces traces,
+    PublishTracing tracing,
+    DeviceMemory devices) {
+
+  /// @param connectionCount counts the connections of all loops
+  static LoopParts of(
+      Loop loop,
+      NodeSettings node,
+      Router router,
+      Directory directory,
+      AtomicInteger connectionCount) {
+    int loops = node.loops();
+    TraceLimits limits = node.traces();
+    var timeline = new Timeline(loop.index(), share(limits.controlPackets(), loops));
+    var traces =
+        new MessageTraces(
+            timeline,
+            share(limits.messages(), loops),
+            share(limits.messagesPerSecond(), loops * 1_000 / Loop.TICK_MILLIS));
+    var tracing = new PublishTracing(loop, traces, clientId -> directory.nodeOf(clientId) != null);
+    var connections = new LoopConnections(loop, connectionCount);
+    return new LoopParts(
+        loop,
+        new BufferPool(),
+        new LoopBudgets(node.memoryBytes(), loops),
+        new DirectMemory(loop, connections::outboxes, node.memoryBytes(), loops),
+        connections,
+        new Wheel(),
+        new Distributor(loop, router, tracing),
+        new Replays(loop),
+        new SlowSubscribers(),
+        timeline,
+        traces,
+        tracing,
+        new DeviceMemory(node.memoryBytes(), loops));
+  }
+
+  /// The share of one loop in a limit of the node, rounded up.
+  private static int share(int ofNode, int parts) {
+    return (ofNode + parts - 1) / parts;
+  }
+
+  /// Called once, before there are connections.
+  void start(List<Distributor> all, Store store) {
+    distributor.start(all);
+    every(Loop.TICK_MILLIS, this::onTick);
+    every(1_000, () -> onSecond(store.silentMillis()));
+  }
+
+  private void every(long millis, Runnable task) {
+    var _ = loop.eventLoop().scheduleAtFixedRate(task, millis, millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void onTick() {
+    loop.onTick();
+    traces.onTick();
+    replays.onTick();
+    wheel.advance(loop.nowMillis());
+    directMemory.onTick();
+    slow.tick(loop.nowMillis());
+  }
+
+  private void onSecond(long silentMillis) {
+    budgets.unfinished().look();
+    devices.onSecond();
+    if (silentMillis >= Connection.CONNECT_STORE_MILLIS) {
+      connections.forEach(connection -> connection.onSilentStore(silentMillis));
+    }
+  }
+}

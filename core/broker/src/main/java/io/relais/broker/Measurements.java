@@ -1,0 +1,178 @@
+package io.relais.broker;
+
+import io.relais.broker.count.Counter;
+import io.relais.broker.count.TopicMeter;
+import io.relais.broker.listener.ListenerCounters;
+import io.relais.broker.view.ControlCharacterUse;
+import io.relais.broker.view.HeldBytes;
+import io.relais.broker.view.SlowLimits;
+import io.relais.broker.view.SlowSubscriber;
+import io.relais.cluster.Store;
+import io.relais.cluster.TimeCounts;
+import io.relais.storage.KeptSession;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The counters and measurements of the broker, for operators.
+///
+/// Owner: any thread.
+public final class Measurements {
+  private final Store store;
+  private final SubscriptionTree tree;
+  private final List<LoopParts> loops;
+  private final int connectionsMax;
+  private final Desk desk;
+  private final NodeCounters counters;
+  private final ListenerCounters listenerCounters;
+  private volatile SlowLimits slowLimits =
+      new SlowLimits(Duration.ZERO, 100, Duration.ofMinutes(5));
+
+  Measurements(
+      Store store,
+      SubscriptionTree tree,
+      List<LoopParts> loops,
+      int connectionsMax,
+      Desk desk,
+      NodeCounters counters,
+      ListenerCounters listenerCounters) {
+    this.store = store;
+    this.tree = tree;
+    this.loops = loops;
+    this.connectionsMax = connectionsMax;
+    this.desk = desk;
+    this.counters = counters;
+    this.listenerCounters = listenerCounters;
+  }
+
+  // ---- the node
+
+  public long count(Counter counter) {
+    return counters.sum(counter);
+  }
+
+  /// The number of dropped messages, for all reasons.
+  public long droppedMessages() {
+    return counters.drops();
+  }
+
+  public ListenerCounters listenerCounters() {
+    return listenerCounters;
+  }
+
+  /// The times from PUBLISH to PUBACK or PUBREC, for a sample of the messages that waited for the
+  /// store. One value for each loop.
+  public List<TimeCounts> ackTimes() {
+    return loops.stream().map(LoopParts::loop).map(Loop::ackTimes).toList();
+  }
+
+  /// Open connections, including those that have not sent CONNECT yet.
+  public int connections() {
+    return loops.getFirst().connections().countOfNode();
+  }
+
+  public int connectionsMax() {
+    return connectionsMax;
+  }
+
+  public HeldBytes heldBytes() {
+    return new HeldBytes(
+        loops.stream().mapToLong(loop -> loop.budgets().strangers().bytes()).sum(),
+        loops.stream().mapToLong(loop -> loop.budgets().unfinished().bytes()).sum(),
+        loops.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum());
+  }
+
+  public int loops() {
+    return loops.size();
+  }
+
+  /// Sends an empty task to a thread, and completes when it runs. This shows how busy the thread
+  /// is.
+  ///
+  /// @param index the index of a loop, or [#loops()] for the applier
+  public CompletableFuture<?> reach(int index) {
+    if (index == loops()) {
+      return desk.askState(state -> Boolean.TRUE);
+    }
+    return CompletableFuture.runAsync(() -> {}, loops.get(index).loop().eventLoop());
+  }
+
+  // ---- topics
+
+  /// The latest message or will with control characters; null: there was none.
+  public @Nullable ControlCharacterUse controlCharacters() {
+    return loops.stream()
+        .map(LoopParts::loop)
+        .map(Loop::controlCharacters)
+        .filter(Objects::nonNull)
+        .max(Comparator.comparingLong(ControlCharacterUse::millis))
+        .orElse(null);
+  }
+
+  /// Starts to count the messages whose topics match the filter.
+  public TopicMeter startMeter(String filter) {
+    var meter = new TopicMeter(filter, loops.size());
+    tree.add(meter);
+    updateLoops();
+    return meter;
+  }
+
+  public void stop(TopicMeter meter) {
+    tree.remove(meter);
+    updateLoops();
+  }
+
+  private void updateLoops() {
+    for (LoopParts parts : loops) {
+      Distributor one = parts.distributor();
+      one.loop()
+          .eventLoop()
+          .execute(() -> one.delivery().meterBy(tree.hasMeters() ? one.routes() : null));
+    }
+  }
+
+  // ---- slow subscribers
+
+  /// Replaces the limits, and forgets the slow subscribers that were found by the old ones.
+  public void setSlowLimits(SlowLimits limits) {
+    slowLimits = limits;
+    for (LoopParts parts : loops) {
+      parts.loop().eventLoop().execute(() -> parts.slow().limit(limits));
+    }
+  }
+
+  public SlowLimits slowLimits() {
+    return slowLimits;
+  }
+
+  /// The slowest subscribers of each loop, in no order.
+  public CompletableFuture<List<SlowSubscriber>> slowSubscribers() {
+    return desk.askLoops(loop -> loop.slow().worst(store.logTimeMillis()))
+        .thenCompose(
+            slow ->
+                desk.keptSessions(slow.stream().map(SlowSubscriber::clientId).toList())
+                    .thenApply(
+                        kept ->
+                            slow.stream()
+                                .map(one -> withStored(one, kept.get(one.clientId())))
+                                .toList()));
+  }
+
+  /// A loop counts by the sequences of the queue, and so includes messages that the store dropped.
+  private static SlowSubscriber withStored(SlowSubscriber one, @Nullable KeptSession session) {
+    return session == null
+        ? one
+        : one.withStored(Math.max(0, session.queuedMessages() - one.inFlightMessages()));
+  }
+
+  public CompletableFuture<?> forgetSlowSubscribers() {
+    return desk.askLoops(
+        loop -> {
+          loop.slow().clear();
+          return List.of();
+        });
+  }
+}

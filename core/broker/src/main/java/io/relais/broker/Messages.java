@@ -1,0 +1,202 @@
+package io.relais.broker;
+
+import io.relais.cluster.Store;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.Topics;
+import io.relais.storage.Command;
+import io.relais.storage.DelayedMessage;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.State.RetainedPage;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Publishes messages for operators, and shows them published, retained and delayed messages.
+///
+/// Owner: any thread.
+public final class Messages {
+  private final Store store;
+  private final SubscriptionTree tree;
+  private final RemoteNodes remote;
+  private final AppliedMessages applied;
+  private final List<Distributor> distributors;
+  private final Supplier<BrokerSettings> settings;
+  private final Desk desk;
+
+  Messages(
+      Store store,
+      SubscriptionTree tree,
+      RemoteNodes remote,
+      AppliedMessages applied,
+      List<Distributor> distributors,
+      Supplier<BrokerSettings> settings,
+      Desk desk) {
+    this.settings = settings;
+    this.store = store;
+    this.tree = tree;
+    this.remote = remote;
+    this.applied = applied;
+    this.distributors = distributors;
+    this.desk = desk;
+  }
+
+  /// Publishes a message. Access rules do not apply.
+  ///
+  /// @return fails with [Administration.Refused] if the store refuses the message
+  public CompletableFuture<AckLevel> publish(Message message) {
+    if (settings.get().mqtt().refusesControlCharacters()
+        && !isPortable(message)
+        && !isDeletion(message)) {
+      return refused(ReasonCode.TOPIC_NAME_INVALID, BrokerSettings.CONTROL_CHARACTERS);
+    }
+    DelayedTopic delayed = DelayedTopic.parse(message.topic());
+    if (delayed != null) {
+      return delay(message, delayed);
+    }
+    if (message.topic().startsWith(DelayedTopic.PREFIX)) {
+      return refused(ReasonCode.TOPIC_NAME_INVALID, "expected " + DelayedTopic.SHAPE);
+    }
+    if (Topics.isReserved(message.topic())) {
+      return refused(ReasonCode.NOT_AUTHORIZED, "only the broker publishes there");
+    }
+    return send(message);
+  }
+
+  private static boolean isPortable(Message message) {
+    return Topics.isPortable(message.topic())
+        && Topics.isPortable(PacketDecoder.trustedProperties(message.properties()));
+  }
+
+  /// Operators must be able to delete a retained message that was allowed earlier.
+  private static boolean isDeletion(Message message) {
+    return message.retain() && message.payload().length == 0;
+  }
+
+  private static CompletableFuture<AckLevel> refused(ReasonCode reason, String why) {
+    return CompletableFuture.failedFuture(new Administration.Refused(reason, why));
+  }
+
+  private CompletableFuture<AckLevel> delay(Message message, DelayedTopic delayed) {
+    long millis = delayed.seconds() * 1000;
+    long dueMillis = store.logTimeMillis() + millis;
+    return desk.submit(
+            new Command.Delay(message.delayed(delayed.topic(), millis), dueMillis, null, 0, 0))
+        .thenApply(
+            outcome -> {
+              Administration.Refused.throwIf(outcome);
+              return AckLevel.of(store);
+            });
+  }
+
+  /// The publisher, or else the topic, selects the loop, so that its messages stay in order.
+  private CompletableFuture<AckLevel> send(Message message) {
+    Distributor distributor =
+        distributors.get(
+            Math.floorMod(
+                Objects.requireNonNullElse(message.publisher(), message.topic()).hashCode(),
+                distributors.size()));
+    Loop loop = distributor.loop();
+    var sent = new CompletableFuture<AckLevel>();
+    loop.eventLoop()
+        .execute(
+            () -> {
+              loop.updateTime();
+              Route route = distributor.routes().of(message.topic(), message.topicBytes());
+              boolean keeps =
+                  message.retain()
+                      || route.isDurable(message.qos())
+                      || message.qos() > 0 && store.isShared();
+              if (!keeps) {
+                if (route.recorded()) {
+                  loop.record(message);
+                }
+                distributor.publish(message);
+                sent.complete(AckLevel.RECEIVED);
+                return;
+              }
+              store(distributor, message, distributor.choose(message, route), sent);
+            });
+    return sent;
+  }
+
+  private void store(
+      Distributor distributor,
+      Message message,
+      ChosenMembers chosen,
+      CompletableFuture<AckLevel> sent) {
+    Loop loop = distributor.loop();
+    boolean shared = store.isShared();
+    var append =
+        new Command.Append(
+            message, null, 0, 0, chosen.served(store.node()), System.currentTimeMillis());
+    Consumer<Outcome> answer =
+        outcome -> {
+          if (outcome instanceof Outcome.Appended stored) {
+            if (!shared) {
+              distributor.publishStored(message, chosen);
+            }
+            distributor.chooseWhereQueueEnded(message, chosen, stored);
+            sent.complete(AckLevel.of(store));
+          } else if (outcome instanceof Outcome.Refused refused) {
+            sent.completeExceptionally(new Administration.Refused(refused.reason(), refused.why()));
+          }
+        };
+    if (shared) {
+      applied.append(loop, append, null, to -> to.publishStored(message, chosen), answer, () -> {});
+    } else {
+      loop.lane().submit(append, answer);
+    }
+  }
+
+  /// Publishes an event of the broker itself at QoS 0, if events are on.
+  ///
+  /// @param topic begins with `$events/`
+  public void publishEvent(String topic, byte[] payload) {
+    if (!settings.get().mqtt().events()) {
+      return;
+    }
+    Distributor distributor = distributors.getFirst();
+    Loop loop = distributor.loop();
+    try {
+      loop.eventLoop().execute(() -> distributor.publish(Message.of(topic, payload, 0, false)));
+    } catch (RejectedExecutionException e) {
+      throw new IllegalStateException("The broker ends", e);
+    }
+  }
+
+  /// Passes all messages that match the filter to the tap, until [#untap].
+  public void tap(String filter, Tap tap) {
+    tree.add(filter, tap);
+  }
+
+  /// Completes when messages from all nodes reach the taps of this one, and their earlier retained
+  /// messages are stored here.
+  public CompletableFuture<Boolean> afterAllKnow() {
+    var known = new CompletableFuture<Boolean>();
+    Loop loop = distributors.getFirst().loop();
+    remote.afterAllKnow(
+        false, loop, () -> remote.afterCatchingUp(loop, () -> known.complete(true)));
+    return known;
+  }
+
+  public void untap(String filter, Tap tap) {
+    tree.remove(filter, tap);
+  }
+
+  public CompletableFuture<RetainedPage> retained(
+      String filter, @Nullable String after, int limit) {
+    return desk.askState(state -> state.readRetained(filter, after, limit));
+  }
+
+  /// Messages that will be published later, in the order in which they were received.
+  public CompletableFuture<List<DelayedMessage>> delayed(long afterId, int limit) {
+    return desk.askState(state -> state.readDelayed(afterId, limit));
+  }
+}

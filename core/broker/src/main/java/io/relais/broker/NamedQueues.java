@@ -1,0 +1,72 @@
+package io.relais.broker;
+
+import io.relais.broker.count.Counter;
+import io.relais.cluster.Store;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.KeptQueue;
+import io.relais.storage.KeptState;
+import io.relais.storage.Outcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// The queues of `$queue` filters, for operators and the configuration.
+///
+/// Owner: any thread.
+public final class NamedQueues {
+  private final Store store;
+  private final SubscriptionTree tree;
+  private final ConfiguredQueues configuredQueues;
+  private final Loop loop;
+  private final Desk desk;
+
+  NamedQueues(
+      Store store, SubscriptionTree tree, ConfiguredQueues configuredQueues, Loop loop, Desk desk) {
+    this.store = store;
+    this.tree = tree;
+    this.configuredQueues = configuredQueues;
+    this.loop = loop;
+    this.desk = desk;
+  }
+
+  /// Creates the configured queues. One that is no longer configured stays, with its messages.
+  public CompletableFuture<Void> configure(List<SubscriptionFilter> queues) {
+    configuredQueues.set(queues);
+    return CompletableFuture.allOf(
+        queues.stream()
+            .filter(one -> !store.durable().hasQueue(one))
+            .map(
+                one ->
+                    desk.submit(new Command.OpenQueue(one, Integer.MAX_VALUE))
+                        .thenAccept(Administration.Refused::throwIf))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  public boolean isConfigured(SubscriptionFilter queue) {
+    return queue.equals(configuredQueues.withNameOf(queue));
+  }
+
+  public CompletableFuture<List<KeptQueue>> list() {
+    return desk.askState(KeptState::namedQueues);
+  }
+
+  /// The connected consumers on all nodes.
+  public int consumers(SubscriptionFilter queue) {
+    SharedGroup here = tree.group(queue);
+    return (here == null ? 0 : here.size())
+        + tree.elsewhere(queue).stream().mapToInt(RemoteMembers::count).sum();
+  }
+
+  /// Deletes a queue with its messages and subscriptions, and disconnects its consumers.
+  public CompletableFuture<Void> delete(SubscriptionFilter queue) {
+    return desk.submit(new Command.DropQueue(queue))
+        .thenAcceptAsync(
+            outcome -> {
+              Administration.Refused.throwIf(outcome);
+              if (outcome instanceof Outcome.QueueDropped(int messages)) {
+                loop.counters().add(Counter.DROPPED_QUEUE_DELETED, messages);
+              }
+            },
+            loop.eventLoop());
+  }
+}

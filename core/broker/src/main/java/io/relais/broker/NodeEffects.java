@@ -1,0 +1,258 @@
+package io.relais.broker;
+
+import io.relais.broker.count.Counter;
+import io.relais.broker.count.Counters;
+import io.relais.broker.count.Drops;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.DropReason;
+import io.relais.storage.Effects;
+import io.relais.storage.Message;
+import io.relais.storage.QueueEntry;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Tells the loops what the applier has done. Sessions learn about new entries in their queues,
+/// with one task for each loop and batch. Loops also get wills, delayed messages, and messages from
+/// other nodes, and publish them.
+///
+/// Owner: the applier's thread. Limits: about [#HELD_BYTES_MAX] wait for a flush.
+final class NodeEffects implements Effects {
+  private static final long HELD_BYTES_MAX = 32 << 20;
+
+  /// The new queue entries for the sessions of one loop.
+  private static final class Wakes implements Runnable {
+    private static final int ENTRY_BYTES = 64;
+
+    final List<Session> sessions = new ArrayList<>();
+    final List<QueueEntry> entries = new ArrayList<>();
+    long[] epochs = new long[16];
+    long bytes;
+
+    /// @return the memory that it takes
+    long add(Session session, long epoch, QueueEntry entry) {
+      if (sessions.size() == epochs.length) {
+        epochs = Arrays.copyOf(epochs, epochs.length * 2);
+      }
+      epochs[sessions.size()] = epoch;
+      boolean isNew = entries.isEmpty() || entries.getLast().message() != entry.message();
+      long taken = ENTRY_BYTES + (isNew ? entry.message().bytes() : 0L);
+      bytes += taken;
+      sessions.add(session);
+      entries.add(entry);
+      return taken;
+    }
+
+    @Override
+    public void run() {
+      sessions.getFirst().loop().updateTime();
+      for (int i = 0; i < sessions.size(); i++) {
+        sessions.get(i).outbound().onQueued(epochs[i], entries.get(i));
+      }
+    }
+  }
+
+  private final Directory directory;
+  private final Dispatchers dispatchers;
+  private final Drops drops;
+  private final InstantSource clock;
+  private final Counters counters = new Counters();
+  private final List<LoopParts> loops;
+  private final SubscriptionTree tree;
+  private final RemoteNodes remote;
+  private final Wakes[] wakes;
+
+  private final Inflow inflow = new Inflow();
+  private final AppliedMessages published;
+  private String sender = ""; // of the current entry
+
+  private long heldBytes; // by the entries that wait for the next flush
+  private boolean isOwnEntry = true;
+  private long chosenAt; // position of the last message for which this node was chosen; 0: none
+  private final DocumentChanges documents;
+  private final Set<String> changedUsers = new HashSet<>();
+
+  /// @param tree the subscriptions of connected sessions
+  NodeEffects(
+      List<LoopParts> loops,
+      SubscriptionTree tree,
+      RemoteNodes remote,
+      Directory directory,
+      Dispatchers dispatchers,
+      DocumentChanges documents,
+      Drops drops,
+      InstantSource clock) {
+    this.loops = loops;
+    this.published = new AppliedMessages(loops.getFirst().distributor(), inflow);
+    this.tree = tree;
+    this.remote = remote;
+    this.wakes = new Wakes[loops.size()];
+    Arrays.setAll(wakes, i -> new Wakes());
+    this.directory = directory;
+    this.dispatchers = dispatchers;
+    this.documents = documents;
+    this.drops = drops;
+    this.clock = clock;
+  }
+
+  AppliedMessages published() {
+    return published;
+  }
+
+  Counters counters() {
+    return counters;
+  }
+
+  @Override
+  public void queued(String clientId, long epoch, QueueEntry entry) {
+    Session session = directory.get(clientId);
+    if (session != null) {
+      heldBytes += wakes[session.loop().index()].add(session, epoch, entry);
+    }
+  }
+
+  @Override
+  public void offered(SubscriptionFilter filter, QueueEntry entry) {
+    dispatchers.offered(filter, entry);
+    heldBytes += entry.bytes();
+  }
+
+  @Override
+  public void sharedQueueBegan(SubscriptionFilter filter, long queue) {
+    dispatchers.begin(filter, queue);
+  }
+
+  @Override
+  public void sharedQueueOrphaned(SubscriptionFilter filter, long below) {
+    dispatchers.orphaned(filter, below);
+  }
+
+  @Override
+  public void sharedQueueEnded(SubscriptionFilter filter) {
+    dispatchers.end(filter);
+  }
+
+  @Override
+  public void dropped(String clientId, Message message, DropReason reason) {
+    if (!isOwnEntry) {
+      return; // another node counts it
+    }
+    Counter counter = Counter.of(reason);
+    counters.increment(counter);
+    drops.note(
+        counter,
+        clock.millis(),
+        message.topic(),
+        clientId.isEmpty() ? null : clientId,
+        message.publisher(),
+        message.qos(),
+        message.payload().length);
+    tree.meterDrop(message.topic(), loops.size());
+  }
+
+  @Override
+  public void published(Message message, List<SubscriptionFilter> groups) {
+    boolean once = isOwnEntry;
+    if (!once && message.qos() == 1 && !remote.isLinked(sender)) {
+      // That node cannot choose members of shared groups on this one.
+      published.add(
+          message, to -> to.publishFromNode(message, List.of(), group -> !groups.contains(group)));
+    } else {
+      published.add(message, to -> to.publishFromState(message, groups, once));
+    }
+  }
+
+  @Override
+  public void publishedElsewhere(
+      long position,
+      Message message,
+      List<SubscriptionFilter> chosen,
+      Predicate<SubscriptionFilter> unknown) {
+    if (!chosen.isEmpty()) {
+      chosenAt = position;
+    }
+    published.add(message, to -> to.publishFromNode(message, chosen, unknown));
+  }
+
+  @Override
+  public void entrusted(long position, Message message, List<Command.Served> served) {
+    for (Command.Served one : served) {
+      remote.entrust(one.node(), new Entrusted.Entry(position, message, one.group()));
+    }
+  }
+
+  @Override
+  public void onEntry(String node, boolean isOwn) {
+    sender = node;
+    isOwnEntry = isOwn;
+  }
+
+  @Override
+  public void taken(String clientId, long epoch) {
+    Session session = directory.get(clientId);
+    if (session != null) {
+      // As a task, because the answer to the older claim may still be on its way to this loop.
+      session.loop().eventLoop().execute(() -> session.connection().life().onSessionTaken(epoch));
+    }
+  }
+
+  @Override
+  public void ended(String clientId) {
+    if (isOwnEntry) {
+      counters.increment(Counter.SESSIONS_EXPIRED);
+    }
+  }
+
+  @Override
+  public void userChanged(String username) {
+    changedUsers.add(username);
+  }
+
+  @Override
+  public void documentChanged(String collection) {
+    documents.note(collection);
+  }
+
+  @Override
+  public void replayStreamsChanged() {
+    loops.forEach(loop -> loop.replays().onStreamsChanged());
+  }
+
+  @Override
+  public boolean isFull() {
+    return heldBytes > HELD_BYTES_MAX;
+  }
+
+  @Override
+  public void flush() {
+    heldBytes = 0;
+    dispatchers.flush(inflow);
+    if (!changedUsers.isEmpty()) {
+      Set<String> changed = Set.copyOf(changedUsers);
+      changedUsers.clear();
+      loops.forEach(
+          loop -> loop.connections().submitForEach(one -> one.admission().onUsersChanged(changed)));
+    }
+    published.flush();
+    if (chosenAt != 0) {
+      remote.tellReached(chosenAt);
+      chosenAt = 0;
+    }
+    for (int i = 0; i < wakes.length; i++) {
+      if (!wakes[i].sessions.isEmpty()) {
+        inflow.execute(loops.get(i).loop(), wakes[i].bytes, wakes[i]);
+        wakes[i] = new Wakes();
+      }
+    }
+  }
+
+  @Override
+  public void applied(long position) {
+    remote.onApplied(position);
+  }
+}

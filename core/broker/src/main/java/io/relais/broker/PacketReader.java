@@ -1,0 +1,312 @@
+package io.relais.broker;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.relais.broker.Lifecycle.Phase;
+import io.relais.broker.count.Counter;
+import io.relais.broker.rate.Throttle;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.PacketType;
+import io.relais.protocol.ReasonCode;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Splits the bytes from a client into packets, and passes them to its [Connection].
+///
+/// Each read goes into an array that all connections of the loop share, and the packets are handled
+/// there. Only what cannot be handled yet is copied into [UnfinishedInput]: an incomplete packet,
+/// or everything that arrives while reading is paused.
+///
+/// A client may send its last packets and close the connection without waiting for answers. So the
+/// connection ends only after these packets have been handled.
+///
+/// Owner: the connection's loop. Limits: the packet size of the listener, and [#CONNECT_BYTES_MAX]
+/// before CONNACK.
+final class PacketReader {
+  /// Enough for a will and a token of maximum size, or for a client ID and a will.
+  private static final int CONNECT_BYTES_MAX = 128 * 1024;
+
+  /// What the client can still send.
+  private enum Source {
+    OPEN,
+    /// Nothing: the client has closed its side, or another connection takes over its session.
+    ENDED,
+    /// Nothing, and it cannot receive anything either: the channel is closed.
+    CUT_OFF
+  }
+
+  private final Loop loop;
+  private final BufferPool buffers;
+  private final Connection connection;
+  private final Lifecycle life;
+  private final Channel channel;
+  private final UnfinishedInput unfinished;
+  private @Nullable Throttle throttle; // null: the client may send as fast as it likes
+  private Source source = Source.OPEN;
+  private int pauses; // bits of PauseReason
+  private int packetBytesMax;
+  private boolean handling; // packets, further up the stack
+  private boolean stopped; // reading the socket
+
+  PacketReader(
+      Loop loop,
+      BufferPool buffers,
+      LoopBudgets budgets,
+      Connection connection,
+      Lifecycle life,
+      Channel channel,
+      int packetBytesMaxOfListener) {
+    this.loop = loop;
+    this.buffers = buffers;
+    this.connection = connection;
+    this.life = life;
+    this.channel = channel;
+    this.unfinished = new UnfinishedInput(buffers, budgets, connection);
+    this.packetBytesMax = Math.min(packetBytesMaxOfListener, CONNECT_BYTES_MAX);
+  }
+
+  // ---- reading packets
+
+  /// Handles the packets that arrived. While reading is paused, it only keeps them.
+  void read(ByteBuf in) {
+    int n = in.readableBytes();
+    connection.deadlines().onInput(n);
+    byte[] array = buffers.input();
+    int kept = unfinished.length();
+    int all = kept + n;
+    if (pauses != 0 || handling || all > array.length || !unfinished.isEnough(all)) {
+      if (unfinished.append(in, n) && pauses == 0 && !handling) {
+        handleUnfinished();
+      }
+      return;
+    }
+    System.arraycopy(unfinished.array(), 0, array, 0, kept);
+    in.readBytes(array, kept, n);
+    handle(array, all);
+  }
+
+  private void handleUnfinished() {
+    int end = unfinished.length();
+    if (unfinished.isEnough(end)) {
+      handle(unfinished.array(), end);
+    }
+  }
+
+  private void handle(byte[] array, int end) {
+    int handled = handlePackets(array, end);
+    if (life.isOver()) {
+      unfinished.end(false);
+    } else {
+      var _ = unfinished.keep(array, handled, end);
+    }
+  }
+
+  /// The only place that catches [MalformedPacket].
+  ///
+  /// @return the position of the first packet that was not handled
+  private int handlePackets(byte[] array, int end) {
+    int at = 0;
+    handling = true;
+    unfinished.needs(0);
+    try {
+      while (pauses == 0 && !life.isOver() && at < end) {
+        if (life.phase() == Phase.WAITING && !isConnect(array[at])) { // [MQTT-3.1.0-1]
+          throw new MalformedPacket(ReasonCode.PROTOCOL_ERROR, "The first packet is not CONNECT");
+        }
+        int length =
+            PacketDecoder.frameLength(
+                connection.replies().version(), array, at, end, packetBytesMax);
+        if (length == 0 || length > end - at) {
+          unfinished.needs(length);
+          break;
+        }
+        loop.counters().increment(Counter.PACKETS_RECEIVED);
+        connection.onPacket(array, at, at + length);
+        at += length;
+      }
+    } catch (MalformedPacket e) {
+      connection.onMalformed(e, array, at, end);
+    } finally {
+      handling = false;
+    }
+    if (at > 0) {
+      connection.deadlines().onSignOfLife();
+    }
+    readOn();
+    return at;
+  }
+
+  private static boolean isConnect(byte header) {
+    return (header >> 4 & 15) == PacketType.CONNECT.number();
+  }
+
+  // ---- memory
+
+  /// Counts other memory that the connection uses while its client is not logged in.
+  ///
+  /// @return false if there is not enough memory. Then the connection ends
+  boolean holdBesides(int bytes) {
+    return unfinished.holdBesides(bytes);
+  }
+
+  /// @return false if there is not enough memory for the packets that the client has already sent.
+  ///   Then the connection ends
+  boolean onOpen(int packetBytesMaxOfListener) {
+    packetBytesMax = packetBytesMaxOfListener;
+    return unfinished.onOpen();
+  }
+
+  // ---- pausing
+
+  boolean isPaused() {
+    return pauses != 0;
+  }
+
+  boolean isPausedFor(PauseReason reason) {
+    return (pauses & reason.bit) != 0;
+  }
+
+  /// Whether reading is paused only because the client does not read.
+  boolean isPausedByClient() {
+    return pauses == PauseReason.OUTPUT.bit;
+  }
+
+  void pause(PauseReason reason) {
+    assert loop.inEventLoop();
+    pauses |= reason.bit;
+    if (!stopped) {
+      stopped = true;
+      channel.config().setAutoRead(false);
+    }
+  }
+
+  /// Continues if there is no other reason to pause. First handles what arrived during the pause.
+  void resume(PauseReason reason) {
+    assert loop.inEventLoop();
+    if (!isPausedFor(reason)) {
+      return;
+    }
+    pauses &= ~reason.bit;
+    if (pauses != 0 || handling || life.phase() == Phase.CLOSED) {
+      return;
+    }
+    if (unfinished.length() > 0 && !life.isOver()) {
+      handleUnfinished();
+    }
+    readOn();
+    life.endIfHandled();
+  }
+
+  private void readOn() {
+    if (stopped && pauses == 0 && source == Source.OPEN) {
+      stopped = false;
+      channel.config().setAutoRead(true);
+    }
+  }
+
+  // ---- rate limits
+
+  /// @param by null: no limits
+  void limitBy(@Nullable Throttle by) {
+    if (throttle != null) {
+      throttle.release(loop.nowMillis());
+    }
+    throttle = by;
+  }
+
+  /// Counts one more filter in a SUBSCRIBE, and says whether the limits allow it.
+  boolean maySubscribe() {
+    return throttle == null || throttle.maySubscribe(loop.nowMillis());
+  }
+
+  /// Counts a message, and pauses reading if the client publishes too fast.
+  void onPublish(int bytes) {
+    long millis = throttle == null ? 0 : throttle.onPublish(bytes, loop.nowMillis());
+    if (millis == 0) {
+      return;
+    }
+    if (connection.claim().isAwaited()) {
+      life.disconnect(ReasonCode.SESSION_TAKEN_OVER, null); // which does not wait for rates
+      return;
+    }
+    loop.counters().increment(Counter.RATE_LIMITED_READS);
+    pause(PauseReason.RATE);
+    lookAtRatesAfter(millis);
+  }
+
+  private void lookAtRatesAfter(long millis) {
+    var _ = loop.eventLoop().schedule(this::lookAtRates, millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void lookAtRates() {
+    if (!isPausedFor(PauseReason.RATE)) {
+      return; // the connection is over
+    }
+    loop.updateTime();
+    long more = throttle == null ? 0 : throttle.moreMillis(loop.nowMillis());
+    if (more > 0) {
+      lookAtRatesAfter(more);
+    } else {
+      resume(PauseReason.RATE);
+    }
+  }
+
+  // ---- ending
+
+  /// Reads nothing more, because the client has stopped sending, or because another connection
+  /// takes over its session. Everything that has arrived is still handled.
+  void endInput() {
+    end(Source.ENDED);
+  }
+
+  /// The channel has closed, but some packets are not handled yet.
+  void onCutOff() {
+    end(Source.CUT_OFF);
+  }
+
+  private void end(Source how) {
+    boolean wasOpen = source == Source.OPEN;
+    if (source != Source.CUT_OFF) {
+      source = how;
+    }
+    if (wasOpen) {
+      loop.updateTime();
+      connection.deadlines().onEndBegan();
+      resume(PauseReason.OUTPUT); // few answers are left to send
+    }
+    life.endIfHandled();
+  }
+
+  boolean hasEnded() {
+    return source != Source.OPEN;
+  }
+
+  boolean isCutOff() {
+    return source == Source.CUT_OFF;
+  }
+
+  /// Whether this is called while packets are being handled.
+  boolean isHandling() {
+    return handling;
+  }
+
+  /// Whether packets are waiting to be handled.
+  boolean hasInputLeft() {
+    return unfinished.length() > 0 && (life.isOpening() || life.isOpen() && pauses != 0);
+  }
+
+  /// From now on, ignores everything that the client sends.
+  void discard() {
+    if (!handling) {
+      unfinished.end(false);
+    }
+    pauses = 0;
+    readOn();
+  }
+
+  /// Releases the memory of packets that were not handled.
+  void close() {
+    unfinished.end(handling);
+  }
+}

@@ -1,0 +1,23 @@
+package io.relais.broker;
+
+/// Why the broker has stopped reading from a connection. There can be several reasons at once.
+enum PauseReason {
+  /// Waiting for an answer to CONNECT, SUBSCRIBE or UNSUBSCRIBE: from the store, the login check or
+  /// the access rules.
+  ANSWER,
+  /// Waiting for a policy or an interceptor to decide about a message.
+  POLICY,
+  /// Too many messages of the client are unacknowledged.
+  ACKS,
+  /// In a cluster: the client's next message would overtake earlier ones.
+  ORDER,
+  /// The store or another loop cannot keep up.
+  RELIEF,
+  /// The client does not read the answers to its packets.
+  OUTPUT,
+  /// The client exceeds its rate limits.
+  RATE;
+
+  /// One bit for each reason, so that a connection needs no set.
+  final int bit = 1 << ordinal();
+}

@@ -1,0 +1,271 @@
+package io.relais.broker;
+
+import io.relais.broker.trace.MessageTrace;
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketType;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.Command;
+import io.relais.storage.Outcome;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/// The acknowledgements for a publisher, which are sent in the order of its packets, and its
+/// unfinished QoS 2 messages.
+///
+/// Owner: the session's loop. Limits: the receive maximum. 3.x clients do not know it, so the
+/// broker stops reading if so many acknowledgements wait for the store. For all clients, it also
+/// stops if so many messages were acknowledged before the store has answered.
+final class PublishAcks {
+  /// The acknowledgement for a message that was sent to the store.
+  ///
+  /// @param ticket its place in the order; [#NO_TICKET] if it does not wait for the store
+  /// @param asked the level that the client asked for, or null
+  /// @param survives whether the message itself is stored
+  /// @param sinceNanos when the client started to wait; 0: not measured
+  /// @param trace records it; null: nothing does
+  record Owed(
+      int qos,
+      int packetId,
+      long ticket,
+      @Nullable AckLevel asked,
+      boolean survives,
+      long sinceNanos,
+      @Nullable MessageTrace trace) {
+    private static final long NO_TICKET = -1;
+
+    /// Whether it is sent before the store has answered.
+    boolean isAhead() {
+      return qos > 0 && ticket == NO_TICKET;
+    }
+  }
+
+  private final SessionStatus session;
+  private final int receiveMaximum;
+  private final Loop loop;
+  private final ConnectionControl connection;
+  private final Outbox out;
+  private final ProtocolVersion version;
+  private final boolean v5;
+  private final AckRing waiting = new AckRing();
+  private final BitSet openIds = new BitSet(); // QoS 2, between PUBLISH and PUBCOMP
+  private int unacknowledged; // QoS 1 and 2 whose exchange is not over
+  private int ahead; // acknowledged, and the store has not answered
+
+  PublishAcks(SessionStatus session, ConnectionControl connection, int receiveMaximum) {
+    this.session = session;
+    this.receiveMaximum = receiveMaximum;
+    this.loop = session.loop();
+    this.connection = connection;
+    this.out = connection.outbox();
+    this.version = session.client().version();
+    this.v5 = version.isV5();
+  }
+
+  /// Restores the QoS 2 messages that an earlier connection has published and not released. If the
+  /// client sends one of them again, it must get PUBREC, even if a new message would be refused
+  /// now. Otherwise it would reuse the packet ID, and its next message would look like a
+  /// repetition.
+  void open(Outcome.Claimed claimed) {
+    openIds.or(claimed.receivedIds());
+  }
+
+  /// Whether a QoS 2 message with this packet ID was accepted and not released yet.
+  boolean isOpen(int packetId) {
+    return openIds.get(packetId);
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  /// Whether the client must wait for acknowledgements before it may publish more.
+  boolean isAtReceiveMaximum() {
+    return unacknowledged >= receiveMaximum;
+  }
+
+  /// A QoS 2 message was accepted.
+  void begin(int packetId) {
+    openIds.set(packetId);
+    unacknowledged++;
+  }
+
+  // ---- acknowledgements that do not wait for the store
+
+  /// Acknowledges a message that was accepted.
+  void acknowledge(
+      int qos,
+      int packetId,
+      ReasonCode reason,
+      @Nullable AckLevel asked,
+      @Nullable MessageTrace trace) {
+    if (trace != null) {
+      trace.acknowledged(reason);
+    }
+    if (waiting.isEmpty() && asked == null) {
+      out.writeAck(
+          qos == 1 ? PacketType.PUBACK : PacketType.PUBREC, packetId, reason.code(), version);
+      return;
+    }
+    send(ack(qos, packetId, reason, asked == null ? Properties.NONE : AckLevel.RECEIVED.answer()));
+  }
+
+  /// Answers a QoS 2 message that was sent again. [MQTT-4.3.3-10]
+  void repeat(int packetId, @Nullable AckLevel asked) {
+    Properties least = asked == null ? Properties.NONE : AckLevel.RECEIVED.answer();
+    send(new Packet.Pubrec(packetId, ReasonCode.SUCCESS, least));
+  }
+
+  /// Refuses a message. MQTT 5.0 tells the client why. 3.x cannot, so it gets a normal
+  /// acknowledgement. [v3:MQTT-3.3.5-2]
+  void refuse(int qos, int packetId, ReasonCode reason, String why) {
+    if (qos == 0) {
+      return;
+    }
+    if (qos == 2 && !v5) {
+      openIds.set(packetId); // the exchange goes on as if it had been taken
+    }
+    Properties properties =
+        v5 ? Properties.builder().add(Property.REASON_STRING, why).build() : Properties.NONE;
+    send(ack(qos, packetId, reason, properties)); // [MQTT-4.3.3-9]
+  }
+
+  private static Packet ack(int qos, int packetId, ReasonCode reason, Properties properties) {
+    return qos == 1
+        ? new Packet.Puback(packetId, reason, properties)
+        : new Packet.Pubrec(packetId, reason, properties);
+  }
+
+  private void send(Packet ack) {
+    waiting.complete(reserve(ack instanceof Packet.Puback), ack);
+    sendAcks();
+  }
+
+  // ---- acknowledgements that may wait for the store
+
+  /// @param required the acknowledgement must not be sent before this level is reached
+  Owed owe(
+      int qos,
+      int packetId,
+      AckLevel required,
+      @Nullable AckLevel asked,
+      boolean survives,
+      @Nullable MessageTrace trace) {
+    boolean waits = qos > 0 && required != AckLevel.RECEIVED;
+    long ticket = waits ? reserve(qos == 1) : Owed.NO_TICKET;
+    long sinceNanos = waits ? loop.ackSinceNanos() : 0;
+    return new Owed(qos, packetId, ticket, asked, survives, sinceNanos, trace);
+  }
+
+  /// Acknowledges before the store has answered.
+  void acknowledgeAhead(Owed owed, ReasonCode reason) {
+    ahead++;
+    if (ahead >= receiveMaximum) {
+      connection.pause(PauseReason.ACKS);
+    }
+    acknowledge(owed.qos(), owed.packetId(), reason, owed.asked(), owed.trace());
+  }
+
+  /// The store has answered for a message that was already acknowledged.
+  void onCaughtUp() {
+    ahead--;
+    if (session.isOpen()) {
+      readOn();
+    }
+  }
+
+  /// Sends the acknowledgement as soon as the earlier ones have been sent.
+  void complete(Owed owed, ReasonCode reason, Properties properties) {
+    loop.onAck(owed.sinceNanos());
+    if (owed.trace() != null) {
+      owed.trace().acknowledged(reason);
+    }
+    if (owed.qos() == 2 && reason.isError()) {
+      closeId(owed.packetId());
+    }
+    waiting.complete(owed.ticket(), ack(owed.qos(), owed.packetId(), reason, properties));
+    sendAcks();
+  }
+
+  /// Reserves a place in the order. A QoS 1 message counts as unacknowledged until PUBACK is sent.
+  private long reserve(boolean puback) {
+    if (puback) {
+      unacknowledged++;
+    }
+    if (!v5 && waiting.size() >= receiveMaximum) {
+      connection.pause(PauseReason.ACKS);
+    }
+    return waiting.reserve();
+  }
+
+  private void sendAcks() {
+    for (Packet ack; (ack = waiting.poll()) != null; ) {
+      if (ack instanceof Packet.Puback) {
+        unacknowledged--;
+      }
+      connection.send(ack);
+    }
+    readOn();
+    connection.endIfHandled();
+  }
+
+  private void readOn() {
+    int few = receiveMaximum / 2 + 1;
+    if (waiting.size() < few && ahead < few) {
+      connection.resume(PauseReason.ACKS);
+    }
+  }
+
+  // ---- the second half of QoS 2
+
+  void onPubrel(int packetId) {
+    if (session.isPersistent()) {
+      long ticket = waiting.reserve();
+      loop.lane()
+          .submit(
+              new Command.PubrelReceived(session.clientId(), session.epoch(), packetId),
+              outcome -> {
+                if (session.isOpen() && outcome instanceof Outcome.Found found) {
+                  // If the store refused the message after PUBREC, only this session knows the
+                  // packet ID.
+                  boolean known = found.found() || openIds.get(packetId);
+                  closeId(packetId);
+                  waiting.complete(ticket, pubcomp(packetId, known));
+                  sendAcks();
+                }
+              });
+      return;
+    }
+    boolean known = openIds.get(packetId);
+    closeId(packetId);
+    if (waiting.isEmpty()) {
+      int code = v5 && !known ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND.code() : 0;
+      out.writeAck(PacketType.PUBCOMP, packetId, code, version);
+    } else {
+      send(pubcomp(packetId, known));
+    }
+  }
+
+  private Packet pubcomp(int packetId, boolean known) {
+    return new Packet.Pubcomp(
+        packetId,
+        known || !v5 ? ReasonCode.SUCCESS : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND,
+        Properties.NONE);
+  }
+
+  /// Releases a packet ID whose PUBREL will never come.
+  void forget(int packetId) {
+    loop.lane()
+        .submit(new Command.PubrelReceived(session.clientId(), session.epoch(), packetId), _ -> {});
+    closeId(packetId);
+  }
+
+  private void closeId(int packetId) {
+    if (openIds.get(packetId)) {
+      openIds.clear(packetId);
+      unacknowledged = Math.max(0, unacknowledged - 1);
+    }
+  }
+}

@@ -1,0 +1,279 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Rule;
+import io.relais.broker.access.Rules;
+import io.relais.broker.trace.MessageTrace;
+import io.relais.broker.trace.MessageTraces;
+import io.relais.broker.trace.TracedPublish;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.DropReason;
+import io.relais.storage.Outcome;
+import io.relais.storage.StoredSubscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Describes in words what happens to a message, for operators. Only a few messages are traced. The
+/// others cost nothing here.
+///
+/// Owner: the loop.
+final class PublishTracing {
+  static final String OTHER_POLICY = "a policy beside the rules decides";
+
+  private final Loop loop;
+  private final MessageTraces traces;
+  private final Predicate<String> isConnected;
+
+  /// @param isConnected whether the client with an ID is connected to any node
+  PublishTracing(Loop loop, MessageTraces traces, Predicate<String> isConnected) {
+    this.loop = loop;
+    this.traces = traces;
+    this.isConnected = isConnected;
+  }
+
+  /// Starts a trace for a message that the client may publish.
+  ///
+  /// @return null if this message is not traced
+  @Nullable MessageTrace begin(SessionStatus session, Delivery message, Route route, int packetId) {
+    if (!traces.wants(route.watches())) {
+      return null;
+    }
+    MessageTrace trace = begin(message, route, packetId);
+    trace.by(session.client());
+    trace.add("authorization", "allowed", why(session, message));
+    if (route.refusal() != null) {
+      trace.refused("topic", MessageTrace.Ending.DENIED, route.refusal().why());
+    } else if (route.delayed() != null) {
+      String topic = route.delayed().topic();
+      trace.queued();
+      trace.add("delay", "kept", "published to '" + topic + "' when the delay is over");
+    } else {
+      if (route.isEmpty()) {
+        trace.add("match", "no-subscriber", "no subscription matches '" + route.topic() + "'");
+      }
+      otherNodes(trace, route);
+      if (message.retain()) {
+        trace.add("retain", "kept", "stored as the retained message of '" + route.topic() + "'");
+      }
+    }
+    return trace;
+  }
+
+  /// Starts a trace for a message of the broker. `$SYS` values and events are traced only if
+  /// somebody watches their topics.
+  ///
+  /// @param stored whether it is already in queues
+  /// @return null if this message is not traced
+  @Nullable MessageTrace beginOwn(Delivery message, Route route, boolean stored) {
+    boolean isNews = route.refusal() == null || route.watches().length > 0;
+    if (!isNews || !traces.wants(route.watches())) {
+      return null;
+    }
+    MessageTrace trace = begin(message, route, 0);
+    otherNodes(trace, route);
+    if (stored && route.hasPersistents()) {
+      trace.queued();
+    }
+    return trace;
+  }
+
+  /// Continues the trace of a message of another node.
+  ///
+  /// @return null if nobody watches its topic
+  @Nullable MessageTrace resume(Delivery message, Route route) {
+    return route.watches().length == 0 ? null : traces.resume(publish(message, 0), route.watches());
+  }
+
+  private static void otherNodes(MessageTrace trace, Route route) {
+    if (route.hasOtherNodes()) {
+      trace.delivered();
+      trace.add(
+          "deliver",
+          "sent",
+          "offered to the subscribers on " + String.join(", ", route.otherNodes()));
+    }
+  }
+
+  private MessageTrace begin(Delivery message, Route route, int packetId) {
+    return traces.begin(
+        publish(message, packetId),
+        route.watches(),
+        message.payloadArray(),
+        message.payloadStart());
+  }
+
+  private static TracedPublish publish(Delivery message, int packetId) {
+    return new TracedPublish(
+        message.publisher(),
+        message.topic(),
+        message.qos(),
+        message.retain(),
+        packetId,
+        message.payloadBytes());
+  }
+
+  /// Records a message that the client may not publish.
+  void denied(SessionStatus session, Delivery message, Route route, int packetId) {
+
+    if (traces.wantsRefused(route.watches())) {
+      MessageTrace trace = traces.refused(publish(message, packetId), route.watches());
+      trace.by(session.client());
+      trace.refused("authorization", MessageTrace.Ending.DENIED, why(session, message));
+    }
+  }
+
+  /// The reason for the decision.
+  static String why(SessionStatus session, Delivery message) {
+    Client client = session.client();
+    Rules rules = session.rules();
+    if (rules == null) {
+      return session.policy().isOpen()
+          ? "there are no rules, so everybody may publish"
+          : OTHER_POLICY;
+    }
+    Rules.Decision decision =
+        rules.onPublish(client, message.topic(), message.qos(), message.retain());
+    return decision.allowed() && session.hasOtherPolicies()
+        ? OTHER_POLICY
+        : decided(rules, decision, client);
+  }
+
+  /// Names the rule that decided.
+  static String decided(Rules rules, Rules.Decision decision, Client client) {
+    List<Rule> all = rules.rules();
+    if (decision.index() < 0) {
+      return decision.allowed()
+          ? "there are no rules%s, so everybody may publish"
+              .formatted(all.isEmpty() ? "" : " about that")
+          : "no rule matches, so this is denied";
+    }
+    Rule rule = all.get(decision.index());
+    return "rule %d of %d decides%s: %s %s%s"
+        .formatted(
+            decision.index() + 1,
+            all.size(),
+            client.grant().rules() == null ? "" : " (from the login of the client)",
+            rule.effect().name().toLowerCase(Locale.ROOT),
+            rule.action().name().toLowerCase(Locale.ROOT),
+            rule.action() == Rule.Action.CONNECT ? "" : " '" + rule.filter() + "'");
+  }
+
+  /// Records that a shared group has no member for the message.
+  static void noMember(@Nullable MessageTrace trace, SubscriptionFilter group) {
+    if (trace != null) {
+      trace.add("shared-group", "dropped", "no member of '" + group.text() + "'");
+    }
+  }
+
+  /// Records the outcome for a subscriber.
+  ///
+  /// @param filters its matching subscriptions; null: it is only counted
+  /// @param why the reason if the message was dropped
+  static void delivered(
+      MessageTrace trace,
+      String clientId,
+      @Nullable String filters,
+      int qos,
+      DeliveryOutcome outcome,
+      @Nullable DropReason why) {
+    String detail =
+        switch (outcome) {
+          case SENT -> {
+            trace.delivered();
+            yield "sent to '%s', subscription %s, with QoS %d";
+          }
+          case QUEUED -> {
+            trace.queued();
+            yield "held for '%s', subscription %s, with QoS %d: the client is busy with earlier"
+                + " messages";
+          }
+          case DROPPED -> {
+            trace.dropped();
+            yield "not sent to '%s', subscription %s: " + (why == null ? "?" : why.label());
+          }
+        };
+    if (filters != null) {
+      String word = outcome.name().toLowerCase(Locale.ROOT);
+      trace.add("deliver", word, detail.formatted(clientId, filters, qos));
+    }
+  }
+
+  /// Records which queues the message goes to. The store has just received it, so this looks at the
+  /// current queues.
+  void queues(Route route, @Nullable MessageTrace trace) {
+    if (trace != null && route.durableQosMax() >= 0) {
+      loop.lane()
+          .look(
+              state -> state.matching(trace.topic()).sessions(),
+              sessions -> queues(sessions, trace));
+    }
+  }
+
+  private void queues(Map<String, List<StoredSubscription>> sessions, MessageTrace trace) {
+    int told = 0;
+    for (Map.Entry<String, List<StoredSubscription>> one : sessions.entrySet()) {
+      boolean isPublisher = one.getKey().equals(trace.clientId());
+      List<StoredSubscription> subscriptions = new ArrayList<>(one.getValue());
+      if (isPublisher && subscriptions.removeIf(StoredSubscription::noLocal)) {
+        trace.add(
+            "deliver",
+            "skipped",
+            "the publisher does not want its own messages (No Local)"); // [MQTT-3.8.3-3]
+      }
+      if (subscriptions.isEmpty()) {
+        continue;
+      }
+      boolean connected = isConnected.test(one.getKey());
+      int most = subscriptions.stream().mapToInt(StoredSubscription::qos).max().orElse(0);
+      int qos = Math.min(most, trace.qos());
+      if (qos == 0 && connected) {
+        trace.queued(); // the store hands it over behind what it queued
+      }
+      if (qos == 0 || ++told > MessageTrace.TOLD_MAX) {
+        continue;
+      }
+      List<String> filters =
+          subscriptions.stream().map(s -> "'" + s.filter().text() + "'").toList();
+      trace.add(
+          "queue",
+          "queued",
+          "queued for '%s', subscription %s, with QoS %d: the client is %s"
+              .formatted(
+                  one.getKey(),
+                  String.join(", ", filters),
+                  qos,
+                  connected ? "connected, and receives its queue" : "offline"));
+    }
+    if (told > MessageTrace.TOLD_MAX) {
+      trace.add("queue", "more", (told - MessageTrace.TOLD_MAX) + " more sessions");
+    }
+  }
+
+  /// Records the answer of the store.
+  static void stored(@Nullable MessageTrace trace, Outcome outcome) {
+    if (trace == null) {
+      return;
+    }
+    if (outcome instanceof Outcome.Appended appended) {
+      if (appended.matched() > 0) {
+        trace.queued();
+      }
+      if (appended.duplicate()) {
+        trace.add("store", "repeated", "the store already has this packet ID");
+      }
+      appended
+          .groups()
+          .forEach(
+              group ->
+                  trace.add(
+                      "shared-group", "queued", "added to the queue of '" + group.text() + "'"));
+    } else if (outcome instanceof Outcome.Refused refused) {
+      trace.refused(
+          "store", MessageTrace.Ending.DROPPED, refused.cause().label() + ": " + refused.why());
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package io.relais.broker;
+
+import io.relais.broker.access.ByteBudget;
+import io.relais.broker.rewrite.LiveRewrites;
+import io.relais.broker.rewrite.Rewriter;
+import io.relais.broker.rewrite.Rewrites;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.PublishView;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.Topics;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the route for each message of a client. It resolves topic aliases and applies rewrite
+/// rules.
+///
+/// Owner: the session's loop. Limits: [BrokerSettings.Limits#topicAlias] aliases. Long topics of
+/// aliases count against the loop's [LongNames], up to [#LONG_ALIASES_BYTES_MAX] for each client.
+final class PublishedTopics {
+  private static final long LONG_ALIASES_BYTES_MAX = 64 * 1024;
+
+  private final SessionStatus session;
+  private final BrokerSettings settings;
+  private final LiveRewrites rewrites;
+  private final RouteCache routes;
+  private final LongNames longAliases;
+  private byte @Nullable [] @Nullable [] aliases;
+  private @Nullable Route last;
+  private @Nullable Rewriter rewriter; // null: no topic is rewritten
+  private boolean rewritten;
+  private @Nullable String refusal;
+
+  PublishedTopics(
+      SessionStatus session,
+      BrokerSettings settings,
+      LiveRewrites rewrites,
+      RouteCache routes,
+      ByteBudget longNames) {
+    this.session = session;
+    this.settings = settings;
+    this.rewrites = rewrites;
+    this.routes = routes;
+    this.longAliases = new LongNames(longNames, LONG_ALIASES_BYTES_MAX);
+    onRewrites();
+  }
+
+  /// The connection has ended.
+  void end() {
+    aliases = null;
+    longAliases.giveBackAll();
+  }
+
+  /// The rewrite rules or the client's name have changed.
+  void onRewrites() {
+    Rewrites rules = rewrites.now();
+    rewriter = rules.isEmpty() ? null : new Rewriter(rules, session.client());
+    rewritten = false;
+    refusal = null;
+  }
+
+  /// Whether the last topic was rewritten.
+  boolean isRewritten() {
+    return rewritten;
+  }
+
+  /// Why the last topic could not be rewritten; null if there was no problem.
+  @Nullable String refusal() {
+    return refusal;
+  }
+
+  Route route(PublishView view) throws MalformedPacket {
+    int alias = view.topicAlias();
+    byte[] array = view.array();
+    int start = view.topicStart();
+    int end = view.topicEnd();
+    if (alias != 0) {
+      byte[] known = alias(alias, array, start, end, view);
+      if (known != null) {
+        array = known;
+        start = 0;
+        end = known.length;
+      }
+    }
+    if (rewriter != null) {
+      byte[] other = rewrite(rewriter, view, array, start, end);
+      if (other != null) {
+        array = other;
+        start = 0;
+        end = other.length;
+      }
+    }
+    Route before = last;
+    if (before != null && before.hasTopic(array, start, end) && routes.isValid(before)) {
+      return before;
+    }
+    Route route = routes.find(array, start, end);
+    if (route == null) {
+      if (array == view.array()) {
+        view.checkTopic();
+      }
+      byte[] bytes = Arrays.copyOfRange(array, start, end);
+      String topic = new String(bytes, StandardCharsets.UTF_8);
+      checkLevels(topic);
+      route = routes.of(topic, bytes);
+    }
+    last = route;
+    return route;
+  }
+
+  /// @return the new topic, or null if it does not change
+  private byte @Nullable [] rewrite(Rewriter by, PublishView view, byte[] array, int start, int end)
+      throws MalformedPacket {
+    Rewriter.Known known = by.find(array, start, end);
+    if (known == null) {
+      if (array == view.array()) {
+        view.checkTopic();
+      }
+      known = by.of(array, start, end);
+    }
+    rewritten = known.to() != null;
+    refusal = known.refused();
+    return known.to();
+  }
+
+  /// @return the topic of the alias, or null if the PUBLISH contains the topic
+  private byte @Nullable [] alias(int alias, byte[] array, int start, int end, PublishView view)
+      throws MalformedPacket {
+    int most = settings.limits().topicAlias();
+    if (alias > most) { // [MQTT-3.2.2-17]
+      throw new MalformedPacket(
+          ReasonCode.TOPIC_ALIAS_INVALID,
+          "Topic alias " + alias + " is above the maximum of " + most);
+    }
+    byte @Nullable [] @Nullable [] table = aliases;
+    if (table == null) {
+      table = new byte[most + 1][];
+      aliases = table;
+    }
+    if (end > start) {
+      view.checkTopic();
+      byte[] before = table[alias];
+      longAliases.giveBack(before == null ? 0 : LongNames.bytesOf(before.length));
+      table[alias] = null;
+      if (!longAliases.take(LongNames.bytesOf(end - start))) {
+        throw new MalformedPacket(
+            ReasonCode.QUOTA_EXCEEDED,
+            "There is no memory for more aliases of long topics; use shorter topics, or no alias");
+      }
+      table[alias] = Arrays.copyOfRange(array, start, end);
+      return null;
+    }
+    byte[] known = table[alias];
+    if (known == null) {
+      throw new MalformedPacket(
+          ReasonCode.PROTOCOL_ERROR, "Topic alias " + alias + " was never set on this connection");
+    }
+    return known;
+  }
+
+  private void checkLevels(String topic) throws MalformedPacket {
+    int most = settings.limits().topicLevels();
+    int levels = Topics.levels(topic);
+    if (levels > most) {
+      throw new MalformedPacket(
+          ReasonCode.TOPIC_NAME_INVALID,
+          "The topic has %d levels, the limit is %d (limits.topic-levels)".formatted(levels, most));
+    }
+  }
+}

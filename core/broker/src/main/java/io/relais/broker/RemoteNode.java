@@ -1,0 +1,96 @@
+package io.relais.broker;
+
+import io.relais.broker.count.Counter;
+import io.relais.cluster.peer.Bus;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.DropReason;
+import io.relais.storage.table.ByteWriter;
+import org.jspecify.annotations.Nullable;
+
+/// Another node of the cluster, as a receiver of messages that the log does not carry. Each loop
+/// collects the messages of its turn and sends them as one frame.
+///
+/// Owner: each loop has its own batch. Limits: if the node does not keep up, messages for it are
+/// dropped.
+final class RemoteNode {
+  private static final int BATCH_BYTES = 256 * 1024;
+  private static final int KEPT_BYTES = 1 << 20;
+
+  /// The messages of one loop.
+  private static final class Batch {
+    ByteWriter messages = new ByteWriter(4 * 1024);
+    int count;
+    long behind; // the last position that was sent in a Frame.AFTER
+    // Of the first message, as a sample if the batch is dropped:
+    String topic = "";
+    @Nullable String publisher;
+    int qos;
+    int payloadBytes;
+  }
+
+  final String name;
+  final Entrusted entrusted = new Entrusted();
+  long awaited; // the last position of a Frame.AFTER; only the link uses it
+
+  private final Bus bus;
+  private final Batch[] batches;
+
+  RemoteNode(String name, Bus bus, int loops) {
+    this.name = name;
+    this.bus = bus;
+    this.batches = new Batch[loops];
+    for (int i = 0; i < loops; i++) {
+      batches[i] = new Batch();
+    }
+  }
+
+  /// Called on the loop, with its current message.
+  ///
+  /// @param group only a member of it gets the message; null: all subscribers
+  /// @return whether it is the first of a batch, which must be flushed at the end of the turn
+  boolean add(Loop loop, long behind, Delivery message, @Nullable SubscriptionFilter group) {
+    Batch batch = batches[loop.index()];
+    boolean isFirst = batch.count == 0;
+    if (isFirst) {
+      Frame.MESSAGES.begin(batch.messages).u1(loop.index());
+      batch.topic = message.topic();
+      batch.publisher = message.publisher();
+      batch.qos = message.qos();
+      batch.payloadBytes = message.payloadBytes();
+    }
+    batch.count++;
+    batch.messages.sized(group == null ? "" : group.text());
+    message.writeForNode(batch.messages);
+    if (batch.messages.length() >= BATCH_BYTES) {
+      flush(loop, behind);
+    }
+    return isFirst;
+  }
+
+  /// @param behind see [Distributor#sendBehind]
+  void flush(Loop loop, long behind) {
+    Batch batch = batches[loop.index()];
+    int count = batch.count;
+    if (count == 0) {
+      return;
+    }
+    batch.count = 0; // before sending, so that the next message begins a batch even if this fails
+    if (batch.behind < behind) {
+      batch.behind = behind;
+      bus.send(name, Frame.AFTER.begin().u8(batch.behind).copy(), false);
+    }
+    if (!bus.send(name, batch.messages.copy(), true)) {
+      loop.dropped(
+          DropReason.NODE_BEHIND,
+          null,
+          batch.topic,
+          batch.publisher,
+          batch.qos,
+          batch.payloadBytes);
+      loop.counters().add(Counter.DROPPED_NODE_BEHIND, count - 1L);
+    }
+    if (batch.messages.array().length > KEPT_BYTES) {
+      batch.messages = new ByteWriter(4 * 1024);
+    }
+  }
+}

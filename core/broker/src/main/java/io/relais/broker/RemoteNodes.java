@@ -1,0 +1,410 @@
+package io.relais.broker;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.broker.rate.Rates;
+import io.relais.cluster.Store;
+import io.relais.cluster.peer.Bus;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.PublishView;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.DropReason;
+import io.relais.storage.Message;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The other nodes of a cluster, as the broker sees them. Each node tells the others which filters
+/// its clients subscribe to, and gets only the QoS 0 messages that match. Messages of QoS 1 and 2
+/// reach other nodes through the log. If a node was chosen for a member of a shared group, and dies
+/// before it has the message, another one is chosen.
+///
+/// Owner: the links of the [Bus], each for its own node. Other threads may call the methods under
+/// *any thread*. Limits: while the [Inflow] is full, the links are not read.
+final class RemoteNodes implements Bus.Receiver {
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteNodes.class);
+
+  private static final int FILTERS_BYTES = 64 * 1024;
+
+  /// How long the filters of a node are kept after its link has broken. Its clients may still be
+  /// there, so the messages that they miss count as dropped.
+  private static final long FILTERS_KEPT_SECONDS = 10;
+
+  private final Store store;
+  private final boolean shared;
+  private final Barrier barrier;
+  private final Rates rates;
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("relais-nodes").factory());
+  private final Bus bus;
+  private final SubscriptionTree tree;
+  private final Dispatchers dispatchers;
+  private final List<Distributor> distributors;
+  private final Map<String, RemoteNode> nodes =
+      new ConcurrentHashMap<>(); // of the last link to each
+  private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
+  private final Inflow inflow = new Inflow();
+
+  /// The nodes whose subscriptions this one knows.
+  private final Set<String> known = ConcurrentHashMap.newKeySet();
+
+  RemoteNodes(
+      Store store,
+      SubscriptionTree tree,
+      Dispatchers dispatchers,
+      List<Distributor> distributors,
+      Barrier.Duties local,
+      Rates rates) {
+    this.store = store;
+    this.shared = store.isShared();
+    this.bus = store.bus();
+    this.tree = tree;
+    this.dispatchers = dispatchers;
+    this.distributors = distributors;
+    this.rates = rates;
+    this.barrier = new Barrier(bus, local, System::nanoTime);
+  }
+
+  void start() {
+    if (shared) {
+      var _ =
+          timer.scheduleWithFixedDelay(this::tick, 0, Barrier.TICK_MILLIS, TimeUnit.MILLISECONDS);
+      bus.start(this);
+    }
+  }
+
+  void close() {
+    timer.shutdownNow();
+  }
+
+  private void tick() {
+    try {
+      barrier.tick();
+      tellRates();
+    } catch (RuntimeException e) { // must not end the ticks
+      LOG.error("The other nodes were not checked because of an internal error", e);
+    }
+  }
+
+  private void tellRates() {
+    ByteWriter frame = Frame.RATES.begin();
+    if (rates.writeUse(frame)) {
+      byte[] bytes = frame.copy();
+      bus.nodes().forEach(node -> bus.send(node, bytes, true));
+    }
+  }
+
+  // ---- filters
+
+  /// Tells one node which filters have subscribers here. Called with the lock of the tree, so the
+  /// changes are sent in order.
+  private final class Subscribed implements SubscriptionTree.Follower {
+    private final String node;
+    private final ByteWriter filters = new ByteWriter(256);
+
+    Subscribed(String node) {
+      this.node = node;
+    }
+
+    @Override
+    public void onAll(List<String> all, List<SharedGroup> groups) {
+      begin(Frame.SUBSCRIBED);
+      for (String filter : all) {
+        if (isForOthers(filter)) {
+          filters.sized(filter);
+          if (filters.length() >= FILTERS_BYTES) {
+            send();
+            begin(Frame.SUBSCRIBED);
+          }
+        }
+      }
+      send();
+      groups.forEach(this::onMembers);
+      begin(Frame.TOLD_ALL);
+      send();
+    }
+
+    @Override
+    public void onMembers(SharedGroup group) {
+      begin(Frame.MEMBERS);
+      filters.sized(group.filter.text()).variable(group.size());
+      send();
+    }
+
+    @Override
+    public void onChange(String filter, boolean hasSubscribers) {
+      if (isForOthers(filter)) {
+        begin(hasSubscribers ? Frame.SUBSCRIBED : Frame.UNSUBSCRIBED);
+        filters.sized(filter);
+        send();
+      }
+    }
+
+    private void begin(Frame kind) {
+      kind.begin(filters);
+    }
+
+    private void send() {
+      bus.send(node, filters.copy(), false);
+    }
+  }
+
+  /// Each node publishes its own values there.
+  private static boolean isForOthers(String filter) {
+    return !filter.equals("$SYS") && !filter.startsWith("$SYS/");
+  }
+
+  // ---- the links
+
+  @Override
+  public void opened(String name) {
+    RemoteNode before = nodes.put(name, new RemoteNode(name, bus, distributors.size()));
+    if (before != null) {
+      tree.removeFilters(before);
+    }
+    var follower = new Subscribed(name);
+    subscribed.put(name, follower);
+    tree.follow(follower);
+    barrier.opened(name);
+  }
+
+  @Override
+  public void closed(String name) {
+    RemoteNode node = node(name);
+    barrier.closed(name);
+    known.remove(name);
+    tree.unfollow(requireNonNull(subscribed.remove(name)));
+    tree.removeMembers(node);
+    node.entrusted.close().forEach(this::chooseAgain);
+    try {
+      var _ = timer.schedule(() -> forget(node), FILTERS_KEPT_SECONDS, TimeUnit.SECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("The link to {} closed after this node had stopped", name);
+    }
+  }
+
+  private void forget(RemoteNode node) {
+    tree.removeFilters(node);
+    nodes.remove(node.name, node);
+  }
+
+  @Override
+  public void received(String node, byte[] frame) {
+    var reader = new ByteReader(frame);
+    Frame kind = Frame.read(reader);
+    switch (kind) {
+      case SUBSCRIBED -> {
+        while (!reader.isAtEnd()) {
+          tree.add(reader.string(), node(node));
+        }
+      }
+      case UNSUBSCRIBED -> {
+        while (!reader.isAtEnd()) {
+          tree.remove(reader.string(), node(node));
+        }
+      }
+      case MEMBERS -> {
+        SubscriptionFilter group = group(reader.string());
+        tree.set(new RemoteMembers(group, node(node), reader.variableInt()));
+        dispatchers.onMembers(group);
+      }
+      case TOLD_ALL -> {
+        known.add(node);
+        dispatchers.onNodeKnown();
+      }
+      case ANNOUNCE, CATCH_UP, TAKE_OVER, ANSWER -> barrier.received(node, kind, reader);
+      case RATES -> rates.readUse(reader, store.logTimeMillis());
+      case REACHED -> node(node).entrusted.onReached(reader.u8());
+      case AFTER -> awaitLog(node(node), reader.u8());
+      case MESSAGES -> deliver(frame);
+      case null -> {} // within a format, a later version adds only frames that are safe to ignore
+    }
+  }
+
+  private static SubscriptionFilter group(String text) {
+    try {
+      return SubscriptionFilter.parse(text);
+    } catch (MalformedPacket e) {
+      throw new IllegalArgumentException("Another node sent the filter '" + text + "'", e);
+    }
+  }
+
+  private RemoteNode node(String name) {
+    RemoteNode node = nodes.get(name);
+    if (node == null) {
+      throw new IllegalArgumentException("No node of this cluster: " + name);
+    }
+    return node;
+  }
+
+  /// Whether this node and another one know the subscriptions of each other. Any thread.
+  boolean isLinked(String node) {
+    return known.contains(node);
+  }
+
+  /// Whether it is certain that no member of a shared group is connected to another node. Any
+  /// thread.
+  boolean isWithoutMembers(SubscriptionFilter group) {
+    return known.containsAll(bus.nodes()) && tree.elsewhere(group).isEmpty();
+  }
+
+  // ---- the barrier, any thread. A single node runs each task at once.
+
+  /// Whether a route contains every subscriber in the cluster.
+  boolean isComplete(Route route, Router router) {
+    // In this order: the route may be older than what the barrier has learned.
+    return barrier.knowsAllSubscribers() && router.isValid(route);
+  }
+
+  /// Whether another node may have acknowledged something that this one does not know, even
+  /// [#afterCatchingUp]. That gives up on nodes that do not answer.
+  boolean mayBeBehind() {
+    return shared && !barrier.knowsAllSubscribers();
+  }
+
+  /// Runs a task on the loop when messages from all nodes reach the subscribers of this one.
+  ///
+  /// @param durable whether a subscription has changed in the state
+  void afterAllKnow(boolean durable, Loop loop, Runnable then) {
+    if (shared) {
+      barrier.announce(durable, () -> loop.eventLoop().execute(then));
+    } else {
+      then.run();
+    }
+  }
+
+  /// Runs a task on the loop when what was published on other nodes has been stored and delivered
+  /// here.
+  void afterCatchingUp(Loop loop, Runnable then) {
+    if (shared) {
+      barrier.catchUp(() -> loop.afterAllTurns(then));
+    } else {
+      then.run();
+    }
+  }
+
+  /// Runs a task on the loop when the client has no session on another node any more.
+  void afterRelease(String clientId, Loop loop, Runnable then) {
+    if (shared) {
+      barrier.takeOver(clientId, () -> loop.eventLoop().execute(then));
+    } else {
+      then.run();
+    }
+  }
+
+  /// See [Barrier#applied].
+  long applied() {
+    return barrier.applied();
+  }
+
+  /// See [Barrier#onApplied].
+  void onApplied(long position) {
+    barrier.onApplied(position);
+  }
+
+  // ---- messages of QoS 1 and 2 for members of shared groups, any thread
+
+  /// A node was chosen for a message. Only another node can die without this one.
+  void entrust(String node, Entrusted.Entry one) {
+    if (node.equals(store.node()) || node.equals(Command.Served.BY_QUEUE)) {
+      return;
+    }
+    RemoteNode to = nodes.get(node);
+    if (to == null || !to.entrusted.add(one)) {
+      chooseAgain(one);
+    }
+  }
+
+  /// Tells the other nodes that this one has all messages for which they have chosen it, up to this
+  /// position.
+  void tellReached(long position) {
+    for (String node : nodes.keySet()) {
+      bus.send(node, Frame.REACHED.begin().u8(position).copy(), false);
+    }
+  }
+
+  /// The chosen node is gone. It may have passed on the message before, which must not happen twice
+  /// with QoS 2.
+  private void chooseAgain(Entrusted.Entry one) {
+    Message message = one.message();
+    Distributor to =
+        distributors.get(Math.floorMod(message.topic().hashCode(), distributors.size()));
+    Loop loop = to.loop();
+    loop.eventLoop()
+        .execute(
+            () -> {
+              if (message.qos() == 1) {
+                to.chooseAgain(message, one.group());
+              } else {
+                loop.dropped(DropReason.NO_MEMBER, null, message, message.qos());
+              }
+            });
+  }
+
+  // ---- messages of QoS 0
+
+  /// Holds up a link until the messages of the log up to a position are delivered, for a second at
+  /// most. A node that is further behind does not wait again until it has caught up.
+  private void awaitLog(RemoteNode from, long position) {
+    if (position > from.awaited && barrier.applied() >= from.awaited) {
+      from.awaited = position;
+      var delivered = new CompletableFuture<Boolean>();
+      barrier.afterApplying(
+          position, () -> distributors.getFirst().loop().afterTurn(() -> delivered.complete(true)));
+      delivered.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
+    }
+  }
+
+  /// Messages from one loop of another node go to one loop here, so they stay in order.
+  private void deliver(byte[] frame) {
+    Distributor to = distributors.get((frame[1] & 0xFF) % distributors.size());
+    inflow.execute(to.loop(), frame.length, () -> deliver(frame, to));
+  }
+
+  private static void deliver(byte[] frame, Distributor to) {
+    to.loop().updateTime();
+    var reader = new ByteReader(frame, 2);
+    while (!reader.isAtEnd()) {
+      String group = reader.string();
+      String publisher = reader.string();
+      int length = reader.variableInt();
+      int start = frame.length - reader.left();
+      reader.skip(length);
+      deliver(to, to.frame(frame, start, start + length, true), publisher, group);
+    }
+  }
+
+  private static void deliver(Distributor to, PublishView view, String publisher, String group) {
+    Loop loop = to.loop();
+    byte[] array = view.array();
+    Route route = to.routes().find(array, view.topicStart(), view.topicEnd());
+    if (route == null) {
+      byte[] topic = Arrays.copyOfRange(array, view.topicStart(), view.topicEnd());
+      route = to.routes().of(new String(topic, StandardCharsets.UTF_8), topic);
+    }
+    long seconds = view.messageExpirySeconds();
+    long expiresAt = seconds < 0 ? 0 : loop.nowMillis() + seconds * 1000;
+    @Nullable String from = publisher.isEmpty() ? null : publisher;
+    to.delivery().begin(view, true, route, from, expiresAt, loop.nowMillis());
+    if (group.isEmpty()) {
+      to.distributeFromNode(route);
+    } else {
+      to.distributeToMember(group(group), route);
+    }
+    to.delivery().end();
+  }
+}

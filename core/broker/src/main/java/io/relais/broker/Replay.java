@@ -1,0 +1,265 @@
+package io.relais.broker;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.relais.broker.count.Counter;
+import io.relais.protocol.Property;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.protocol.Topics;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.ReplayPosition;
+import io.relais.storage.StreamBlock;
+import io.relais.storage.StreamState;
+import io.relais.storage.Streams;
+import io.relais.storage.table.ByteWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A `$replay` subscription of a connected client. It follows a stream as fast as the client reads.
+/// New messages come through the stream too, so there is no gap between old and new ones.
+///
+/// A persistent session gets QoS 1 and 2 through its queue. One command adds the messages there and
+/// stores the position.
+///
+/// Owner: the session's loop. Limits: a step looks at [#STEP_ENTRIES] messages and takes about one
+/// page. It keeps no messages between steps.
+final class Replay {
+  private static final int STEP_ENTRIES = 256;
+
+  /// A position is stored at least this often, even if no message matches.
+  private static final int UNSTORED_MAX = 10_000;
+
+  /// Arrival times come from several loops and nodes, so they are only roughly in order.
+  private static final long DISORDER_MILLIS = 1_000;
+
+  private static final ReplayPosition NOWHERE = new ReplayPosition(0, 0, 0);
+
+  private final Streams streams;
+  private final SessionStatus session;
+  private final Outbound outbound;
+  private final Replays replays;
+  private final Loop loop;
+  private final SubscriptionFilter filter;
+  private Subscription subscriber;
+  private ReplayPosition position = NOWHERE;
+  private String covering = ""; // a filter of a stream that has all topics of the replay
+  private long storedOffset;
+  private boolean storing;
+  private boolean waitsForRoom; // in the store
+
+  // The search for a time has narrowed it down to these offsets.
+  private long low;
+  private long high = Long.MAX_VALUE;
+
+  Replay(Replays replays, Streams streams, Subscription subscriber) {
+    this.streams = streams;
+    this.subscriber = subscriber;
+    this.replays = replays;
+    this.outbound = subscriber.outbound;
+    this.session = subscriber.session();
+    this.loop = session.loop();
+    this.filter = subscriber.subscription.filter();
+  }
+
+  /// If a client subscribes again, only the options change.
+  void renew(Subscription again) {
+    subscriber = again;
+  }
+
+  void continueAt(ReplayPosition stored) {
+    position = stored;
+    storedOffset = stored.offset();
+  }
+
+  long stream() {
+    return position.stream();
+  }
+
+  /// Fixes where a new replay begins.
+  ///
+  /// @param placed runs when the position is safe
+  /// @return false if there is nothing to do. Then `placed` does not run
+  boolean place(Runnable placed) {
+    StreamState stream = position.equals(NOWHERE) ? ReplayStart.stream(streams, filter) : null;
+    ReplayPosition start =
+        stream == null ? null : ReplayStart.position(stream, filter, System.currentTimeMillis());
+    if (start == null) {
+      return false;
+    }
+    position = start;
+    if (session.isPersistent()) {
+      store(List.of(), start, placed);
+    } else {
+      placed.run();
+    }
+    return true;
+  }
+
+  /// Tries again if the store had no room.
+  void onTick() {
+    waitsForRoom = false;
+    replays.wake(this);
+  }
+
+  boolean canStep() {
+    if (storing || waitsForRoom || !subscriber.isAnswered || !session.isOpen()) {
+      return false;
+    }
+    StreamState stream = streams.withId(position.stream());
+    return (stream == null || hasMore(stream) || !hasTopics(stream))
+        && outbound.isReadyForReplay(subscriber.qos);
+  }
+
+  private boolean hasMore(StreamState stream) {
+    return position.sinceMillis() != 0 || position.offset() < stream.next();
+  }
+
+  /// An operator can change the filter of a stream.
+  private boolean hasTopics(StreamState stream) {
+    if (!stream.filter().equals(covering) && Topics.covers(stream.filter(), filter.filter())) {
+      covering = stream.filter();
+    }
+    return stream.filter().equals(covering);
+  }
+
+  void step() {
+    if (!canStep() || place(() -> {})) {
+      return;
+    }
+    StreamState stream = streams.withId(position.stream());
+    if (stream == null || !hasMore(stream)) {
+      changeStream();
+    } else if (position.sinceMillis() != 0) {
+      search(stream);
+    } else if (position.offset() < stream.first()) {
+      loop.counters().add(Counter.DROPPED_REPLAY_BEHIND, stream.first() - position.offset());
+      advance(List.of(), stream.first(), true);
+    } else {
+      send(replays.entries(this, position.offset(), Replays.PAGE_BYTES));
+    }
+  }
+
+  /// The stream was deleted, or no longer records all topics. If another one has them, the replay
+  /// continues at its beginning.
+  private void changeStream() {
+    StreamState other = ReplayStart.stream(streams, filter);
+    if (other != null && other.id() != position.stream()) {
+      position = new ReplayPosition(other.id(), other.first(), 0);
+      advance(List.of(), other.first(), true);
+    }
+  }
+
+  /// One step of the search for a time: first by halving, then message by message.
+  private void search(StreamState stream) {
+    low = Math.max(low, stream.first());
+    high = Math.min(high, position.offset());
+    if (low >= position.offset()) {
+      advance(List.of(), position.offset(), true);
+      return;
+    }
+    boolean halves = high - low > STEP_ENTRIES;
+    long at = halves ? low + (high - low) / 2 : low;
+    List<StreamBlock.Entry> entries = replays.entries(this, at, halves ? 1 : Replays.PAGE_BYTES);
+    if (entries.isEmpty()) {
+      return;
+    }
+    if (!halves) {
+      for (StreamBlock.Entry entry : entries) {
+        if (entry.arrivalMillis() >= position.sinceMillis()) {
+          advance(List.of(), Math.min(entry.offset(), position.offset()), true);
+          return;
+        }
+      }
+      low += entries.size();
+    } else if (entries.getFirst().arrivalMillis() < position.sinceMillis() - DISORDER_MILLIS) {
+      low = at;
+    } else {
+      high = at;
+    }
+    replays.wake(this);
+  }
+
+  private void send(List<StreamBlock.Entry> entries) {
+    List<Command.Replayed> forQueue = new ArrayList<>();
+    long bytes = 0;
+    int seen = 0;
+    while (seen < Math.min(entries.size(), STEP_ENTRIES)
+        && bytes < Replays.PAGE_BYTES
+        && outbound.isReadyForReplay(subscriber.qos)) {
+      StreamBlock.Entry entry = entries.get(seen++);
+      if (isWanted(entry.message())) {
+        Message message = labelled(entry);
+        bytes += message.bytes();
+        if (session.isPersistent() && subscriber.qos > 0) {
+          forQueue.add(new Command.Replayed(entry.offset(), message));
+        } else {
+          outbound.sendReplayed(message, subscriber.ids);
+        }
+      }
+    }
+    if (seen > 0) {
+      advance(forQueue, position.offset() + seen, bytes > 0);
+    }
+  }
+
+  private boolean isWanted(Message message) {
+    return Topics.matches(filter.filter(), message.topic())
+        && !(subscriber.noLocal && session.clientId().equals(message.publisher()))
+        && !outbound.dropIfExpired(message)
+        && !outbound.dropIfHeldBack(message, subscriber.qos);
+  }
+
+  /// Adds the offset and the time. All messages get the QoS of the subscription, because MQTT keeps
+  /// the order only within one QoS.
+  private Message labelled(StreamBlock.Entry entry) {
+    Message message = entry.message();
+    var properties = new ByteWriter(message.properties().length + 80).bytes(message.properties());
+    addUserProperty(properties, "relais-offset", Long.toString(entry.offset()));
+    addUserProperty(
+        properties, "relais-time", Instant.ofEpochMilli(entry.arrivalMillis()).toString());
+    return new Message(
+        message.topic(),
+        message.topicBytes(),
+        message.payload(),
+        properties.copy(),
+        subscriber.qos,
+        false,
+        message.expiresAtMillis(),
+        message.publisher());
+  }
+
+  private static void addUserProperty(ByteWriter to, String name, String value) {
+    to.u1(Property.USER_PROPERTY.id());
+    to.u2(name.length()).bytes(name.getBytes(US_ASCII));
+    to.u2(value.length()).bytes(value.getBytes(US_ASCII));
+  }
+
+  /// @param matters whether the next connection must not repeat this step
+  private void advance(List<Command.Replayed> forQueue, long offset, boolean matters) {
+    if (session.isPersistent() && (matters || offset - storedOffset >= UNSTORED_MAX)) {
+      store(forQueue, position.at(offset), () -> {});
+    } else {
+      position = position.at(offset);
+      replays.wake(this);
+    }
+  }
+
+  private void store(List<Command.Replayed> forQueue, ReplayPosition next, Runnable then) {
+    storing = true;
+    replays.submit(
+        new Command.AdvanceReplay(session.clientId(), session.epoch(), filter, forQueue, next),
+        outcome -> {
+          storing = false;
+          long before = position.offset();
+          if (outcome instanceof Outcome.ReplayAdvanced(ReplayPosition reached)) {
+            continueAt(reached);
+          }
+          waitsForRoom = !position.equals(next) && position.offset() == before;
+          replays.wake(this);
+          then.run();
+        });
+  }
+}

@@ -1,0 +1,166 @@
+package io.relais.broker;
+
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.QueueEntry;
+import io.relais.storage.State.RetainedPage;
+import io.relais.storage.StoredSubscription;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Sends a client the retained messages for its new subscriptions. It handles one subscription
+/// after the other, and reads the messages in pages.
+///
+/// Owner: the session's loop. Limits: one page of [Command#RETAINED_PAGE] messages, and one entry
+/// for each waiting subscription.
+final class RetainedSender {
+  /// A subscription whose retained messages have not all been sent.
+  ///
+  /// @param after the topic of the last message; null: none was sent
+  private record Scan(
+      StoredSubscription subscription,
+      @Nullable String after,
+      Predicate<SubscriptionFilter> isSubscribed) {}
+
+  private final SessionStatus session;
+  private final Loop loop;
+  private final Outbound outbound;
+  private final RemoteNodes remote;
+  private final ArrayDeque<Scan> scans = new ArrayDeque<>(0);
+  private boolean reading;
+
+  // Topics with a newer retained message that arrived while a page was being read. There are few of
+  // them, because publishers have to wait if the store is slow.
+  private Set<String> overtaken = Set.of();
+
+  RetainedSender(SessionStatus session, Outbound outbound, RemoteNodes remote) {
+    this.session = session;
+    this.loop = session.loop();
+    this.outbound = outbound;
+    this.remote = remote;
+  }
+
+  void end() {
+    scans.clear();
+  }
+
+  boolean isDone() {
+    return scans.isEmpty();
+  }
+
+  /// The client gets a new retained message, so an older one in the current page is out of date.
+  void onNewer(String topic) {
+    if (reading) {
+      if (overtaken.isEmpty()) {
+        overtaken = new HashSet<>();
+      }
+      overtaken.add(topic);
+    }
+  }
+
+  /// Sends the retained messages for new subscriptions.
+  ///
+  /// @param answer sends the SUBACK. It runs after the first page is read and before it is sent. So
+  ///   a message that is published after the SUBACK does not also arrive as a retained message
+  void begin(
+      List<StoredSubscription> subscriptions,
+      Predicate<SubscriptionFilter> isSubscribed,
+      Runnable answer) {
+    boolean busy = reading || !scans.isEmpty();
+    subscriptions.forEach(subscription -> scans.add(new Scan(subscription, null, isSubscribed)));
+    if (busy) {
+      answer.run();
+    } else {
+      readPage(answer);
+    }
+  }
+
+  /// Continues with subscriptions that an earlier connection did not finish.
+  void goOn(Outcome.Claimed claimed, Predicate<SubscriptionFilter> isSubscribed) {
+    for (StoredSubscription subscription : claimed.subscriptions()) {
+      String after = claimed.owed().get(subscription.filter());
+      if (after != null && subscription.filter().getsRetained()) {
+        scans.add(new Scan(subscription, after.isEmpty() ? null : after, isSubscribed));
+      }
+    }
+    goOn();
+  }
+
+  /// Continues after the client has read its messages.
+  void goOn() {
+    if (!reading && !scans.isEmpty()) {
+      readPage(() -> {});
+    }
+  }
+
+  void stop(SubscriptionFilter filter) {
+    scans.removeIf(scan -> scan.subscription.filter().equals(filter));
+  }
+
+  private void readPage(Runnable read) {
+    reading = true;
+    overtaken = Set.of(); // the store has those already
+    Scan scan = scans.remove();
+    StoredSubscription subscription = scan.subscription;
+    if (session.isPersistent() && subscription.qos() > 0) {
+      loop.lane()
+          .submit(
+              new Command.QueueRetained(
+                  session.clientId(), session.epoch(), subscription, scan.after),
+              outcome -> {
+                read.run();
+                if (outcome instanceof Outcome.RetainedQueued queued) {
+                  onPage(scan, queued.direct(), queued.next());
+                }
+              });
+    } else {
+      if (scan.after == null && remote.mayBeBehind()) {
+        loop.lane().catchUp();
+      }
+      loop.lane()
+          .readRetained(
+              subscription.filter().filter(),
+              scan.after,
+              Command.RETAINED_PAGE,
+              (RetainedPage page) -> {
+                read.run();
+                onPage(scan, page.messages(), page.next());
+              });
+    }
+  }
+
+  private void onPage(Scan scan, List<Message> messages, @Nullable String next) {
+    StoredSubscription subscription = scan.subscription;
+    reading = false;
+    if (!session.isOpen()) {
+      return;
+    }
+    if (scan.isSubscribed.test(subscription.filter())) {
+      for (Message message : messages) {
+        if (!overtaken.contains(message.topic())) {
+          send(message, subscription);
+        }
+      }
+      if (next != null) {
+        scans.addFirst(new Scan(subscription, next, scan.isSubscribed));
+      }
+    }
+    outbound.drain(); // other subscriptions may wait for their retained messages
+  }
+
+  /// Sends one retained message or `$SYS` value.
+  void send(Message message, StoredSubscription subscription) {
+    if (subscription.noLocal() && session.clientId().equals(message.publisher())) {
+      return;
+    }
+    int qos = Math.min(message.qos(), subscription.qos());
+    int[] ids = subscription.id() == 0 ? QueueEntry.NO_IDS : new int[] {subscription.id()};
+    outbound.sendRetained(message, qos, ids);
+  }
+}

@@ -1,0 +1,119 @@
+package io.relais.broker;
+
+import io.relais.broker.count.TopicMeter;
+import io.relais.broker.trace.Watch;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The subscribers of a topic. It is valid until one of the two subscription trees changes.
+/// Immutable.
+///
+/// @param topicBytes the topic in UTF-8, to compare it with the next PUBLISH
+/// @param byLoop for each loop the matching subscriptions, or null
+/// @param transientByLoop the same without persistent sessions
+/// @param groups matching shared groups with connected members
+/// @param queued the groups with members here or on other nodes that have a queue for QoS 1 and 2
+/// @param taps parts of the broker that listen to this topic
+/// @param meters counters for this topic; null: none
+/// @param watches traces of messages on this topic
+/// @param nodes other nodes of the cluster with subscribers
+/// @param remoteGroups matching shared groups with members on other nodes
+/// @param durableQosMax the highest QoS of the matching durable subscriptions; -1: none
+/// @param recorded whether a stream of the store matches
+/// @param delayed the parsed topic if it starts with `$delayed/`; otherwise null
+/// @param refusal why clients may not publish to this topic; null: they may
+/// @param ackLevel the level of the rule for this topic; null: that of the listener
+/// @param isPortable whether the topic has no control characters
+record Route(
+    String topic,
+    byte[] topicBytes,
+    long version,
+    long durableVersion,
+    SubscriptionList[] @Nullable [] byLoop,
+    SubscriptionList[] @Nullable [] transientByLoop,
+    SharedGroup[] groups,
+    List<SubscriptionFilter> queued,
+    Tap[] taps,
+    TopicMeter @Nullable [] meters,
+    Watch[] watches,
+    RemoteNode[] nodes,
+    RemoteGroup[] remoteGroups,
+    int durableQosMax,
+    boolean recorded,
+    @Nullable DelayedTopic delayed,
+    @Nullable Refusal refusal,
+    @Nullable AckLevel ackLevel,
+    boolean isPortable) {
+
+  /// The answer to a client that publishes to such a topic.
+  record Refusal(ReasonCode reason, String why) {}
+
+  boolean hasTopic(byte[] array, int start, int end) {
+    return Arrays.equals(topicBytes, 0, topicBytes.length, array, start, end);
+  }
+
+  /// For each loop the subscriptions that must get the message there, or null.
+  ///
+  /// @param stored persistent sessions get the message from their queues, so they are left out
+  SubscriptionList[] @Nullable [] receivers(boolean stored) {
+    return stored ? transientByLoop : byLoop;
+  }
+
+  /// Whether it includes connected persistent sessions, apart from shared groups.
+  boolean hasPersistents() {
+    return byLoop != transientByLoop;
+  }
+
+  /// Whether the store keeps a message of this QoS, even if it is not retained, before it is
+  /// acknowledged.
+  boolean isDurable(int qos) {
+    return qos > 0 && (durableQosMax > 0 || recorded);
+  }
+
+  /// The time of a message in streams; 0: there are none. Only messages for a stream need the
+  /// clock.
+  long arrivalMillis() {
+    return recorded ? System.currentTimeMillis() : 0;
+  }
+
+  /// Whether clients of other nodes subscribe to the topic.
+  boolean hasOtherNodes() {
+    return nodes.length > 0 || remoteGroups.length > 0;
+  }
+
+  /// The names of these nodes.
+  Set<String> otherNodes() {
+    Set<String> names = new TreeSet<>();
+    for (RemoteNode node : nodes) {
+      names.add(node.name);
+    }
+    for (RemoteGroup group : remoteGroups) {
+      group.elsewhere().forEach(members -> names.add(members.node().name));
+    }
+    return names;
+  }
+
+  boolean isEmpty() {
+    return groups.length == 0 && !hasOtherNodes() && durableQosMax < 0 && !recorded && !hasLists();
+  }
+
+  /// Whether anybody would get a QoS 0 message.
+  boolean hasListeners() {
+    return groups.length > 0 || taps.length > 0 || hasOtherNodes() || hasLists();
+  }
+
+  private boolean hasLists() {
+    for (SubscriptionList[] lists : byLoop) {
+      if (lists != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,74 @@
+package io.relais.broker;
+
+import org.jspecify.annotations.Nullable;
+
+/// The routes of recent topics. For a known topic, the broker need not check its UTF-8, create a
+/// string or search the trees.
+///
+/// The cache stores a topic only when it is used a second time, and no other topic has used its
+/// slot in between. With 100,000 random topics, almost none is stored, so the heap does not fill
+/// with routes that nobody needs again.
+///
+/// Owner: the loop. Limits: [#SLOTS] topics of up to [#TOPIC_BYTES_MAX] bytes. A new one replaces
+/// another in the same slot.
+final class RouteCache {
+  private static final int SLOTS = 1 << 13;
+  private static final int TOPIC_BYTES_MAX = 1024; // longer ones are not remembered
+
+  private final Router router;
+  private final @Nullable Route[] slots = new Route[SLOTS];
+  private final int[] seen = new int[SLOTS]; // hash of the topic that last asked for a slot
+
+  RouteCache(Router router) {
+    this.router = router;
+  }
+
+  /// @return a valid route, or null if the topic is not in the cache
+  @Nullable Route find(byte[] array, int start, int end) {
+    int slot = slot(hash(array, start, end));
+    Route route = slots[slot];
+    if (route == null || !route.hasTopic(array, start, end)) {
+      return null;
+    }
+    if (!router.isValid(route)) {
+      route = router.renewed(route);
+      slots[slot] = route;
+    }
+    return route;
+  }
+
+  /// @param bytes the topic in UTF-8. The cache keeps the array
+  Route of(String topic, byte[] bytes) {
+    Route known = find(bytes, 0, bytes.length);
+    if (known != null) {
+      return known;
+    }
+    Route route = router.route(topic, bytes);
+    if (bytes.length <= TOPIC_BYTES_MAX) {
+      int hash = hash(bytes, 0, bytes.length);
+      int slot = slot(hash);
+      if (seen[slot] == hash) {
+        slots[slot] = route;
+      }
+      seen[slot] = hash;
+    }
+    return route;
+  }
+
+  /// Whether a route is still up to date.
+  boolean isValid(Route route) {
+    return router.isValid(route);
+  }
+
+  private static int hash(byte[] array, int start, int end) {
+    int hash = end - start;
+    for (int i = start; i < end; i++) {
+      hash = 31 * hash + array[i];
+    }
+    return hash * 0x9E3779B9;
+  }
+
+  private static int slot(int hash) {
+    return hash >>> 19;
+  }
+}

@@ -1,0 +1,253 @@
+package io.relais.broker;
+
+import io.relais.broker.Route.Refusal;
+import io.relais.broker.count.TopicMeter;
+import io.relais.broker.trace.Watch;
+import io.relais.broker.trace.Watches;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.protocol.Topics;
+import io.relais.storage.DurableSubscriptions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the subscribers of a topic. It reads both subscription trees without a lock.
+///
+/// Owner: none, immutable. Any loop.
+final class Router {
+  private static final SharedGroup[] NO_GROUPS = {};
+  private static final RemoteGroup[] NO_REMOTE_GROUPS = {};
+  private static final Refusal RESERVED =
+      new Refusal(ReasonCode.NOT_AUTHORIZED, "only the broker publishes there");
+  private static final Refusal NO_DELAY =
+      new Refusal(ReasonCode.TOPIC_NAME_INVALID, "expected " + DelayedTopic.SHAPE);
+
+  private final SubscriptionTree connected;
+  private final DurableSubscriptions durable;
+  private final int loops;
+  private final List<AckRule> ackRules;
+
+  Router(
+      SubscriptionTree connected, DurableSubscriptions durable, int loops, List<AckRule> ackRules) {
+    this.connected = connected;
+    this.durable = durable;
+    this.loops = loops;
+    this.ackRules = ackRules;
+  }
+
+  boolean isValid(Route route) {
+    return route.version() == connected.version() && route.durableVersion() == durable.version();
+  }
+
+  /// The connected members of a shared group; null if there are none.
+  @Nullable SharedGroup group(SubscriptionFilter shared) {
+    return connected.group(shared);
+  }
+
+  /// Whether a shared group has a queue for QoS 1 and 2.
+  boolean hasQueue(SubscriptionFilter shared) {
+    return durable.hasQueue(shared);
+  }
+
+  Route route(String topic, byte[] topicBytes) {
+    return route(topic, topicBytes, ackLevel(topic), Topics.isPortable(topic));
+  }
+
+  /// Creates a new route for the same topic.
+  Route renewed(Route stale) {
+    return route(stale.topic(), stale.topicBytes(), stale.ackLevel(), stale.isPortable());
+  }
+
+  private Route route(
+      String topic, byte[] topicBytes, @Nullable AckLevel ackLevel, boolean isPortable) {
+    // Read the versions first. If a tree changes after that, the next message sees that the route
+    // is out of date.
+    long version = connected.version();
+    long durableVersion = durable.version();
+    List<SubscriptionTree.Leaf> leaves = new ArrayList<>(4);
+    connected.match(topic, leaves::add);
+    SubscriptionList[] @Nullable [] transientByLoop = new SubscriptionList[loops][];
+    for (int i = 0; i < loops; i++) {
+      transientByLoop[i] = lists(leaves, i, false);
+    }
+    SubscriptionList[] @Nullable [] byLoop = transientByLoop;
+    if (hasPersistents(leaves)) {
+      byLoop = new SubscriptionList[loops][];
+      for (int i = 0; i < loops; i++) {
+        byLoop[i] = lists(leaves, i, true);
+      }
+    }
+    List<SharedGroup> groups = groups(leaves);
+    RemoteGroup[] remoteGroups = remoteGroups(leaves);
+    List<SubscriptionFilter> queued = queued(groups, remoteGroups);
+    // A message for a queue goes to the store even if the queue has just ended. The store says so,
+    // and a member gets the message directly.
+    int durableQosMax = queued.isEmpty() ? durable.qosMax(topic) : 2;
+    return new Route(
+        topic,
+        topicBytes,
+        version,
+        durableVersion,
+        byLoop,
+        transientByLoop,
+        groups.isEmpty() ? NO_GROUPS : groups.toArray(NO_GROUPS),
+        queued,
+        taps(leaves),
+        meters(leaves),
+        watches(leaves),
+        nodes(leaves),
+        remoteGroups,
+        durableQosMax,
+        durable.hasStream(topic),
+        DelayedTopic.parse(topic),
+        refusal(topic),
+        ackLevel,
+        isPortable);
+  }
+
+  private static boolean hasPersistents(List<SubscriptionTree.Leaf> leaves) {
+    for (SubscriptionTree.Leaf leaf : leaves) {
+      for (SubscriptionList list : leaf.persistents()) {
+        if (list != null) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static SubscriptionList @Nullable [] lists(
+      List<SubscriptionTree.Leaf> leaves, int loop, boolean withPersistents) {
+    SubscriptionList @Nullable [] lists = null;
+    int count = 0;
+    for (int i = 0; i < leaves.size(); i++) {
+      SubscriptionTree.Leaf leaf = leaves.get(i);
+      SubscriptionList transients = leaf.transients()[loop];
+      SubscriptionList persistents = withPersistents ? leaf.persistents()[loop] : null;
+      if (transients != null || persistents != null) {
+        lists =
+            lists == null
+                ? new SubscriptionList[(withPersistents ? 2 : 1) * (leaves.size() - i)]
+                : lists;
+        if (transients != null) {
+          lists[count++] = transients;
+        }
+        if (persistents != null) {
+          lists[count++] = persistents;
+        }
+      }
+    }
+    return lists == null || count == lists.length ? lists : Arrays.copyOf(lists, count);
+  }
+
+  private static List<SharedGroup> groups(List<SubscriptionTree.Leaf> leaves) {
+    List<SharedGroup> groups = List.of();
+    for (SubscriptionTree.Leaf leaf : leaves) {
+      if (leaf.groups().length > 0) {
+        groups = groups.isEmpty() ? new ArrayList<>() : groups;
+        groups.addAll(Arrays.asList(leaf.groups()));
+      }
+    }
+    return groups;
+  }
+
+  private List<SubscriptionFilter> queued(List<SharedGroup> here, RemoteGroup[] elsewhere) {
+    if (here.isEmpty() && elsewhere.length == 0) {
+      return List.of();
+    }
+    return Stream.concat(
+            here.stream().map(group -> group.filter),
+            Arrays.stream(elsewhere).map(RemoteGroup::filter))
+        .distinct()
+        .filter(this::hasQueue)
+        .toList();
+  }
+
+  private static Tap[] taps(List<SubscriptionTree.Leaf> leaves) {
+    List<Tap> taps = List.of();
+    for (SubscriptionTree.Leaf leaf : leaves) {
+      for (Tap tap : leaf.taps()) {
+        if (!(tap instanceof WatchedTopics)) {
+          taps = taps.isEmpty() ? new ArrayList<>() : taps;
+          taps.add(tap);
+        }
+      }
+    }
+    return taps.isEmpty() ? SubscriptionTree.NO_TAPS : taps.toArray(SubscriptionTree.NO_TAPS);
+  }
+
+  private static TopicMeter @Nullable [] meters(List<SubscriptionTree.Leaf> leaves) {
+    List<TopicMeter> meters = List.of();
+    for (SubscriptionTree.Leaf leaf : leaves) {
+      if (leaf.meters().length > 0) {
+        meters = meters.isEmpty() ? new ArrayList<>() : meters;
+        meters.addAll(Arrays.asList(leaf.meters()));
+      }
+    }
+    return meters.isEmpty() ? null : meters.toArray(TopicMeter[]::new);
+  }
+
+  private static Watch[] watches(List<SubscriptionTree.Leaf> leaves) {
+    List<Watch> watches = List.of();
+    for (SubscriptionTree.Leaf leaf : leaves) {
+      for (Tap tap : leaf.taps()) {
+        if (tap instanceof WatchedTopics(Watch watch)) {
+          watches = watches.isEmpty() ? new ArrayList<>() : watches;
+          watches.add(watch);
+        }
+      }
+    }
+    return watches.isEmpty() ? Watches.NONE : watches.toArray(Watches.NONE);
+  }
+
+  private static RemoteNode[] nodes(List<SubscriptionTree.Leaf> leaves) {
+    Set<RemoteNode> nodes = Set.of();
+    for (SubscriptionTree.Leaf leaf : leaves) {
+      if (leaf.nodes().length > 0) {
+        nodes = nodes.isEmpty() ? new LinkedHashSet<>() : nodes;
+        nodes.addAll(Arrays.asList(leaf.nodes()));
+      }
+    }
+    return nodes.isEmpty() ? SubscriptionTree.NO_NODES : nodes.toArray(RemoteNode[]::new);
+  }
+
+  private RemoteGroup[] remoteGroups(List<SubscriptionTree.Leaf> leaves) {
+    Map<SubscriptionFilter, List<RemoteMembers>> groups = Map.of();
+    for (SubscriptionTree.Leaf leaf : leaves) {
+      for (RemoteMembers members : leaf.remoteMembers()) {
+        groups = groups.isEmpty() ? new LinkedHashMap<>() : groups;
+        groups.computeIfAbsent(members.group(), absent -> new ArrayList<>(2)).add(members);
+      }
+    }
+    return groups.isEmpty()
+        ? NO_REMOTE_GROUPS
+        : groups.entrySet().stream()
+            .map(one -> new RemoteGroup(one.getKey(), one.getValue(), connected))
+            .toArray(RemoteGroup[]::new);
+  }
+
+  private @Nullable AckLevel ackLevel(String topic) {
+    String named = DelayedTopic.inner(topic); // a delayed message counts as what it will be
+    for (AckRule rule : ackRules) {
+      if (Topics.matches(rule.filter(), named)) {
+        return rule.level();
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Refusal refusal(String topic) {
+    if (topic.startsWith(DelayedTopic.PREFIX)) {
+      return DelayedTopic.parse(topic) == null ? NO_DELAY : null;
+    }
+    return Topics.isReserved(topic) ? RESERVED : null;
+  }
+}

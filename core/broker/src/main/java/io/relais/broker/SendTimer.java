@@ -1,0 +1,87 @@
+package io.relais.broker;
+
+/// Measures how long a client takes to acknowledge messages, and reports it to [SlowSubscribers].
+/// It measures one QoS 1 or 2 message at a time, until that one or a later one is acknowledged.
+///
+/// Owner: the session's loop.
+final class SendTimer {
+  private static final long NONE = -1;
+
+  private final Outbound outbound;
+  private final Loop loop;
+  private final SlowSubscribers slow;
+  private long sequence = NONE;
+  private long sinceMillis;
+  private long tellMillis; // when it has taken this long, we report it
+  private String topic = "";
+  private boolean lags; // something waits, and `slow` knows
+
+  SendTimer(Loop loop, Outbound outbound, SlowSubscribers slow) {
+    this.outbound = outbound;
+    this.loop = loop;
+    this.slow = slow;
+  }
+
+  /// A message was sent. If another one is being measured, this costs only one comparison.
+  void onSent(long sentSequence, long sentSinceMillis, String sentTopic) {
+    if (!slow.isOn()) {
+      return;
+    }
+    if (sequence == NONE) {
+      sequence = sentSequence;
+      sinceMillis = sentSinceMillis;
+      tellMillis = slow.thresholdMillis();
+      topic = sentTopic;
+      return;
+    }
+    long took = loop.nowMillis() - sinceMillis;
+    if (took >= tellMillis) { // it may take much longer, so do not wait for the end
+      tellMillis = 2 * took;
+      slow.onLatency(outbound, took, topic, loop.nowMillis());
+    }
+  }
+
+  void onAcknowledged(long acknowledged) {
+    if (sequence != NONE && acknowledged >= sequence) {
+      sequence = NONE;
+      tellIfSlow(sinceMillis, topic);
+    }
+  }
+
+  /// The message was dropped and not sent.
+  void onDropped(long dropped) {
+    if (dropped == sequence) {
+      sequence = NONE;
+    }
+  }
+
+  void onAllDropped() {
+    sequence = NONE;
+  }
+
+  void tellIfSlow(long waitsSinceMillis, String ofTopic) {
+    long took = loop.nowMillis() - waitsSinceMillis;
+    if (took >= slow.thresholdMillis()) {
+      slow.onLatency(outbound, took, ofTopic, loop.nowMillis());
+    }
+  }
+
+  /// Reports the current measurement, even if it is not finished.
+  void tellIfSlow() {
+    if (sequence != NONE) {
+      tellIfSlow(sinceMillis, topic);
+    }
+  }
+
+  /// Messages are waiting for the client.
+  void onLag() {
+    if (!lags && slow.isOn()) {
+      lags = true;
+      slow.onLag(outbound, loop.nowMillis());
+    }
+  }
+
+  void onLagForgotten() {
+    lags = false;
+  }
+}

@@ -1,0 +1,62 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Authentication;
+import io.relais.broker.access.Policy;
+import io.relais.broker.rate.Rates;
+import io.relais.broker.trace.Watches;
+import io.relais.cluster.Store;
+
+/// Everything that the connections of a broker share. Only the classes that build others know it:
+/// [Connection], [Session] and [Administration]. They give each part what it uses.
+///
+/// Owner: none, immutable.
+record Services(
+    BrokerSettings settings,
+    LiveRules rules,
+    Store store,
+    SubscriptionTree tree,
+    RemoteNodes remote,
+    AppliedMessages applied,
+    Dispatchers dispatchers,
+    Directory directory,
+    Authentication authentication,
+    Rates rates,
+    ClientEvents events,
+    ConnectionReports reports,
+    ConfiguredQueues configuredQueues,
+    SystemTopics system,
+    Watches watches) {
+
+  /// A copy with other settings, for new connections.
+  Services with(BrokerSettings other) {
+    return with(other, rules);
+  }
+
+  /// For the bridges of this node.
+  Services withoutRules() {
+    return with(settings, new LiveRules(Policy.OPEN));
+  }
+
+  private Services with(BrokerSettings otherSettings, LiveRules otherRules) {
+    return new Services(
+        otherSettings,
+        otherRules,
+        store,
+        tree,
+        remote,
+        applied,
+        dispatchers,
+        directory,
+        authentication,
+        rates,
+        events,
+        reports,
+        configuredQueues,
+        system,
+        watches);
+  }
+
+  FilterCheck newFilterCheck() {
+    return new FilterCheck(settings, rules.rewrites(), store, configuredQueues);
+  }
+}

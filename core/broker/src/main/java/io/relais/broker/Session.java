@@ -1,0 +1,314 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Policy;
+import io.relais.broker.count.Counter;
+import io.relais.broker.device.DeviceFacts;
+import io.relais.broker.device.DeviceMemory;
+import io.relais.broker.device.Traffic;
+import io.relais.broker.trace.Timeline;
+import io.relais.broker.view.ClientState;
+import io.relais.cluster.Store;
+import io.relais.protocol.Packet;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The session of a connected client. [Inbound] handles what the client publishes, [Outbound] sends
+/// messages to it, and [SessionSubscriptions] holds its subscriptions.
+///
+/// A *persistent* session has a queue in the store, and QoS 1 and 2 messages reach the client
+/// through this queue. The store also holds its subscriptions and the packet IDs of received QoS 2
+/// messages, and only commands change them. A session is persistent if clean start is 0 or the
+/// expiry is above 0. So it usually continues after the connection, but ends with it if the expiry
+/// is 0.
+///
+/// A *transient* session ends with its connection, and its subscriptions exist only here. In a
+/// cluster, or if the client has a will, the store still has a record of it. Through this record, a
+/// transient member of a shared group can get entries of the group's queue.
+///
+/// If a client is not connected, it has no such object. Its session is only in the store.
+///
+/// Owner: the loop of its connection. Any thread may read the final fields and the user name.
+final class Session {
+  private final SessionStatus status;
+  private final Distributor distributor;
+  private final Connection connection;
+  private final boolean bridge;
+  private final boolean unnamed; // the broker chose the client ID
+  private final long expirySeconds;
+  private final Inbound inbound;
+  private final Outbound outbound;
+  private final SessionSubscriptions subscriptions;
+  private final SocketAddress address;
+  private final @Nullable WillTopic will;
+
+  /// The topic and options of the will, to check the access rules again.
+  private record WillTopic(String topic, int qos, boolean retain) {}
+
+  Session(
+      Services services,
+      LoopParts parts,
+      Connection connection,
+      Packet.Connect connect,
+      Client client,
+      boolean persistent,
+      long expirySeconds) {
+    this.status = new SessionStatus(parts.loop(), client, persistent, services.rules().policy());
+    this.distributor = parts.distributor();
+    this.connection = connection;
+    this.address = client.address();
+    Packet.Will said = connect.will();
+    this.will = said == null ? null : new WillTopic(said.topic(), said.qos(), said.retain());
+    this.bridge = connect.bridge();
+    this.unnamed = connect.clientId().isEmpty();
+    this.expirySeconds = expirySeconds;
+
+    BrokerSettings settings = services.settings();
+    Store store = services.store();
+    RemoteNodes remote = services.remote();
+    LoopBudgets budgets = parts.budgets();
+    var topics =
+        new PublishedTopics(
+            status,
+            settings,
+            services.rules().rewrites(),
+            distributor.routes(),
+            budgets.longNames());
+    PublishPaths paths =
+        store.isShared()
+            ? new ClusterPaths(connection, distributor, store, remote, services.applied())
+            : new SingleNodePaths(distributor, AckLevel.of(store));
+    this.inbound =
+        new Inbound(
+            status,
+            connection,
+            settings,
+            topics,
+            paths,
+            distributor,
+            parts.tracing(),
+            parts.devices(),
+            services.rules().interception().get());
+    this.outbound =
+        new Outbound(
+            status,
+            connection,
+            connect.properties(),
+            settings,
+            distributor,
+            services.dispatchers(),
+            remote,
+            budgets,
+            parts.slow());
+    this.subscriptions =
+        new SessionSubscriptions(
+            outbound,
+            settings,
+            store,
+            services.tree(),
+            remote,
+            services.dispatchers(),
+            parts.replays(),
+            services.events(),
+            services.system(),
+            budgets.longNames());
+  }
+
+  SessionStatus status() {
+    return status;
+  }
+
+  String clientId() {
+    return status.clientId();
+  }
+
+  Loop loop() {
+    return status.loop();
+  }
+
+  Connection connection() {
+    return connection;
+  }
+
+  Inbound inbound() {
+    return inbound;
+  }
+
+  Outbound outbound() {
+    return outbound;
+  }
+
+  SessionSubscriptions subscriptions() {
+    return subscriptions;
+  }
+
+  Client client() {
+    return status.client();
+  }
+
+  /// The user name after the login. Any thread.
+  @Nullable String username() {
+    return status.username();
+  }
+
+  /// The address of the client. Any thread.
+  SocketAddress address() {
+    return address;
+  }
+
+  boolean isPersistent() {
+    return status.isPersistent();
+  }
+
+  /// Whether the client is a 3.x bridge. It does not get its own messages back, and receives the
+  /// RETAIN flag as it was published.
+  boolean isBridge() {
+    return bridge;
+  }
+
+  long expirySeconds() {
+    return expirySeconds;
+  }
+
+  /// Identifies the claim in the store; 0: the store has nothing of this session.
+  long epoch() {
+    return status.epoch();
+  }
+
+  boolean isOpen() {
+    return status.isOpen();
+  }
+
+  void onReauthenticated(Client as) {
+    status.onReauthenticated(as);
+    onPolicy();
+  }
+
+  /// The access rules may have changed.
+  void onPolicy() {
+    assert loop().inEventLoop();
+    status.onPolicy();
+    inbound.onPolicy();
+    inbound.onRewrites(); // which may depend on the client's name
+
+    subscriptions.onPolicy();
+  }
+
+  /// The details that operators can see.
+  ClientState state() {
+    assert loop().inEventLoop();
+    Traffic traffic = inbound.traffic();
+    return new ClientState(
+        status.clientId(),
+        status.client().username(),
+        status.client().address(),
+        status.client().version(),
+        status.loop().node(),
+        status.client().listener(),
+        connection.deadlines().openedMillis(),
+        connection.deadlines().keepAliveSeconds(),
+        status.isPersistent(),
+        expirySeconds,
+        subscriptions.count(),
+        outbound.waitingMessages(),
+        outbound.inFlightMessages(),
+        traffic == null ? 0 : traffic.messagesPerSecond(status.loop().nowMillis()),
+        traffic == null ? 0 : traffic.bytesPerSecond(status.loop().nowMillis()));
+  }
+
+  /// Its connection, for the list of devices.
+  DeviceFacts.Visit visit(long endMillis, @Nullable String reason) {
+    assert loop().inEventLoop();
+    String name = status.client().username();
+    Traffic traffic = inbound.traffic();
+    return new DeviceFacts.Visit(
+        status.loop().node(),
+        Client.written(address),
+        name == null ? null : Timeline.shortened(name),
+        connection.deadlines().openedMillis(),
+        connection.deadlines().seenMillis(),
+        traffic == null ? 0 : traffic.skippedMillis(),
+        endMillis,
+        reason);
+  }
+
+  /// Remembers why the client left, unless its ID will never be used again.
+  void onLeft(DeviceMemory devices, long nowMillis, String reason) {
+    if (unnamed && !status.isPersistent()) {
+      devices.forget(status.clientId());
+    } else {
+      devices.onLeft(status.client(), visit(nowMillis, reason));
+    }
+  }
+
+  // ---- start and end
+
+  /// Continues a session that the store has.
+  void open(Outcome.Claimed claimed) {
+    assert loop().inEventLoop();
+    status.onClaimed(claimed.epoch());
+    inbound.open(claimed);
+    outbound.open(claimed);
+    subscriptions.open(claimed);
+    status.open();
+    outbound.retained().goOn(claimed, subscriptions::has);
+  }
+
+  /// Starts a session that the store does not need to know.
+  void open() {
+    assert loop().inEventLoop();
+    status.open();
+  }
+
+  /// Ends the session, because the connection has ended.
+  ///
+  /// @param newExpirySeconds the new expiry; -1: unchanged
+  /// @param ended runs after the store has released the session too
+  void end(Command.Parting parting, long newExpirySeconds, Runnable ended) {
+    assert loop().inEventLoop();
+    boolean claimed = status.isOpen() && status.epoch() != 0;
+    boolean withoutWill = parting != Command.Parting.GOODBYE && !mayPublishWill();
+    if (withoutWill) {
+      status.loop().counters().increment(Counter.PUBLISH_REFUSED);
+    }
+    status.end();
+    Map<SubscriptionFilter, List<Message>> unsent = outbound.end();
+    subscriptions.end();
+    inbound.end();
+    // Only now, so that the group cannot choose this session again.
+    unsent.forEach((filter, messages) -> distributor.passOn(messages, filter));
+    // The store applies these commands after everything else that the session submitted.
+    boolean holdsExclusives = subscriptions.dropExclusives(claimed ? () -> {} : ended);
+    if (claimed) {
+      status
+          .loop()
+          .lane()
+          .submit(
+              new Command.LeaveSession(
+                  status.clientId(),
+                  status.epoch(),
+                  withoutWill ? Command.Parting.GOODBYE : parting,
+                  newExpirySeconds,
+                  outbound.sentBelow()),
+              outcome -> ended.run());
+    } else if (!holdsExclusives) {
+      ended.run();
+    }
+  }
+
+  /// Checks the will again, because the rules may have changed since the client connected. If the
+  /// policy cannot answer at once, its first answer counts.
+  private boolean mayPublishWill() {
+    return will == null
+        || status
+                .policy()
+                .mayPublish(status.client(), will.topic(), will.qos(), will.retain(), later -> {})
+            != Policy.Verdict.DENY;
+  }
+}

@@ -1,0 +1,208 @@
+package io.relais.broker;
+
+import io.relais.broker.count.Counter;
+import io.relais.cluster.Store;
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Claims the session of a client for its connection, and releases it at the end. If an older
+/// connection has the session, that one must release it first, on this node or on another.
+///
+/// Owner: the connection's loop.
+final class SessionClaim {
+  private enum Stage {
+    /// The connection has not asked for a session yet.
+    NEW,
+    /// Waiting for the older connection to end, or for the store.
+    TAKING,
+    /// The connection has the session.
+    HELD,
+    /// The connection has ended while it was waiting. It releases the session as soon as it has it.
+    GIVEN_UP,
+    ENDED
+  }
+
+  private final Directory directory;
+  private final Store store;
+  private final RemoteNodes remote;
+  private final Loop loop;
+  private @Nullable Session session;
+  private Stage stage = Stage.NEW;
+  private Command.Parting parting = Command.Parting.LOST;
+  private List<Runnable> waiting = List.of(); // for the end of the session
+
+  SessionClaim(Loop loop, Directory directory, Store store, RemoteNodes remote) {
+    this.directory = directory;
+    this.store = store;
+    this.remote = remote;
+    this.loop = loop;
+  }
+
+  /// Null until the connection asks for a session. While it [#isTaking], the session is not open.
+  @Nullable Session session() {
+    return session;
+  }
+
+  /// Whether the connection is waiting for its session.
+  boolean isTaking() {
+    return stage == Stage.TAKING;
+  }
+
+  // ---- claiming
+
+  /// Claims a session. Then calls [Opening#onSession] or [Opening#onSessionRefused], unless the
+  /// connection ends first.
+  void take(Session wanted, Packet.Connect said, Opening opening) {
+    session = wanted;
+    stage = Stage.TAKING;
+    Session there = directory.put(wanted);
+    Runnable next =
+        () -> remote.afterRelease(wanted.clientId(), loop, () -> claim(wanted, said, opening));
+    if (there == null) {
+      next.run();
+      return;
+    }
+    Runnable then = () -> loop.eventLoop().execute(next);
+    there
+        .loop()
+        .eventLoop()
+        .execute(() -> there.connection().life().yieldSession(then)); // [MQTT-3.1.4-3]
+  }
+
+  private void claim(Session wanted, Packet.Connect said, Opening opening) {
+    if (stage == Stage.GIVEN_UP) {
+      letGo(-1);
+      return;
+    }
+    Packet.Will will = said.will();
+    boolean isStored =
+        wanted.isPersistent()
+            || will != null
+            || store.isShared() // the client may be connected to another node
+            || store.hasSession(wanted.clientId());
+    if (!isStored) {
+      stage = Stage.HELD;
+      wanted.open();
+      opening.onSession(wanted, false);
+      return;
+    }
+    loop.lane()
+        .submit(
+            new Command.Claim(
+                wanted.clientId(),
+                store.node(),
+                store.incarnation(),
+                said.cleanStart(),
+                wanted.isPersistent(),
+                wanted.expirySeconds(),
+                wanted.outbound().windowMax(),
+                will == null ? null : stored(will, wanted.clientId())),
+            outcome -> onClaimed(outcome, wanted, opening));
+  }
+
+  static Command.StoredWill stored(Packet.Will will, String clientId) {
+    Properties properties = will.properties();
+    List<Properties.Entry> forwarded =
+        properties.entries().stream().filter(entry -> !isAboutTime(entry)).toList();
+    String topic = will.topic();
+    var message =
+        new Message(
+            topic,
+            topic.getBytes(StandardCharsets.UTF_8),
+            will.payload(),
+            PacketEncoder.properties(Properties.of(forwarded)), // [MQTT-3.1.3-10]
+            will.qos(),
+            will.retain(),
+            0,
+            clientId);
+    return new Command.StoredWill(
+        message,
+        properties.longValue(Property.WILL_DELAY_INTERVAL, 0),
+        properties.longValue(Property.MESSAGE_EXPIRY_INTERVAL, -1));
+  }
+
+  /// Whether a property of a will is not forwarded as it is.
+  static boolean isAboutTime(Properties.Entry entry) {
+    return entry.property() == Property.WILL_DELAY_INTERVAL
+        || entry.property() == Property.MESSAGE_EXPIRY_INTERVAL;
+  }
+
+  private void onClaimed(Outcome outcome, Session wanted, Opening opening) {
+    if (outcome instanceof Outcome.Claimed claimed) {
+      wanted.open(claimed);
+    }
+    if (stage == Stage.GIVEN_UP) {
+      // The client was never accepted, so its will does not count. But if the claim has dropped an
+      // earlier will, this one must tell that the client is gone.
+      if (!(outcome instanceof Outcome.Claimed claimed && claimed.droppedWill())) {
+        parting = Command.Parting.GOODBYE;
+      }
+      letGo(-1);
+      return;
+    }
+    stage = Stage.HELD;
+    switch (outcome) {
+      case Outcome.Claimed claimed -> opening.onSession(wanted, claimed.sessionPresent());
+      case Outcome.Refused refused -> opening.onSessionRefused(refused);
+      default -> throw new IllegalStateException("Claim came to " + outcome);
+    }
+  }
+
+  // ---- releasing
+
+  /// Whether another connection is waiting for the session.
+  boolean isAwaited() {
+    return !waiting.isEmpty();
+  }
+
+  /// @param then runs on this loop after the session has ended
+  void whenEnded(Runnable then) {
+    if (stage == Stage.ENDED) {
+      then.run();
+      return;
+    }
+    if (waiting.isEmpty()) {
+      waiting = new ArrayList<>(1);
+    }
+    waiting.add(then);
+  }
+
+  /// Releases the session, because the connection has ended.
+  ///
+  /// @param newExpirySeconds the new expiry of the session; -1: unchanged
+  void end(Command.Parting how, long newExpirySeconds) {
+    parting = how;
+    if (stage == Stage.TAKING) {
+      stage = Stage.GIVEN_UP;
+    } else {
+      letGo(newExpirySeconds);
+    }
+  }
+
+  private void letGo(long newExpirySeconds) {
+    if (session == null) {
+      onEnded();
+      return;
+    }
+    loop.counters().increment(Counter.SESSIONS_CLOSED);
+    session.end(parting, newExpirySeconds, this::onEnded);
+  }
+
+  private void onEnded() {
+    stage = Stage.ENDED;
+    if (session != null) {
+      directory.remove(session);
+    }
+    waiting.forEach(Runnable::run);
+    waiting = List.of();
+  }
+}

@@ -1,0 +1,108 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.access.LivePolicy;
+import io.relais.broker.access.Policy;
+import io.relais.broker.access.Rules;
+import org.jspecify.annotations.Nullable;
+
+/// What all parts of a [Session] must know about it: whose it is, what the client may do, and
+/// whether it is open. Only the session changes it.
+///
+/// Owner: the session's loop. Any thread may read the final fields and the user name.
+final class SessionStatus {
+  private final Loop loop;
+  private final String clientId;
+  private final boolean persistent;
+  private final LivePolicy livePolicy;
+  private Client client;
+  private volatile @Nullable String username;
+  private Policy policy;
+  private int policyVersion;
+  private long epoch;
+  private boolean open;
+
+  SessionStatus(Loop loop, Client client, boolean persistent, LivePolicy livePolicy) {
+    this.loop = loop;
+    this.clientId = client.clientId();
+    this.persistent = persistent;
+    this.livePolicy = livePolicy;
+    this.client = client;
+    this.username = client.username();
+    this.policy = livePolicy.forClient(client);
+  }
+
+  Loop loop() {
+    return loop;
+  }
+
+  String clientId() {
+    return clientId;
+  }
+
+  boolean isPersistent() {
+    return persistent;
+  }
+
+  Client client() {
+    return client;
+  }
+
+  /// The user name after the login. Any thread.
+  @Nullable String username() {
+    return username;
+  }
+
+  /// The access rules for this client.
+  Policy policy() {
+    return policy;
+  }
+
+  /// Increases when the access rules or the client's name change. Earlier answers of the policy are
+  /// then out of date.
+  int policyVersion() {
+    return policyVersion;
+  }
+
+  /// The rules for this client; null if the decisions do not come from rules.
+  @Nullable Rules rules() {
+    return livePolicy.rules(client);
+  }
+
+  /// Whether a policy besides the rules can refuse something.
+  boolean hasOtherPolicies() {
+    return !livePolicy.others().isEmpty();
+  }
+
+  /// Identifies the claim in the store; 0: the store has nothing of this session.
+  long epoch() {
+    return epoch;
+  }
+
+  boolean isOpen() {
+    return open;
+  }
+
+  void onClaimed(long claimedEpoch) {
+    epoch = claimedEpoch;
+  }
+
+  void open() {
+    open = true;
+  }
+
+  void end() {
+    open = false;
+  }
+
+  void onReauthenticated(Client as) {
+    client = as;
+    username = as.username();
+  }
+
+  /// The access rules may have changed.
+  void onPolicy() {
+    policy = livePolicy.forClient(client);
+    policyVersion++;
+  }
+}

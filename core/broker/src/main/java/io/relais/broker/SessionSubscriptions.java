@@ -1,0 +1,524 @@
+package io.relais.broker;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.broker.access.ByteBudget;
+import io.relais.broker.access.Policy;
+import io.relais.broker.count.Counter;
+import io.relais.cluster.Store;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.ReplayPosition;
+import io.relais.storage.StoredSubscription;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The subscriptions of a connected client. Those of a persistent session are also in the store,
+/// and change there first.
+///
+/// Owner: the session's loop. Limits: the number in [BrokerSettings]. Long filters of a transient
+/// session can have [#LONG_FILTERS_BYTES_MAX] in total.
+final class SessionSubscriptions {
+  private static final long LONG_FILTERS_BYTES_MAX = 4 << 20;
+
+  private final Outbound outbound;
+  private final BrokerSettings settings;
+  private final Store store;
+  private final SubscriptionTree tree;
+  private final RemoteNodes remote;
+  private final Dispatchers dispatchers;
+  private final Replays replaysOfLoop;
+  private final ClientEvents events;
+  private final SystemTopics system;
+  private final SessionStatus session;
+  private final Loop loop;
+  private final Map<SubscriptionFilter, Subscription> byFilter = new LinkedHashMap<>();
+  private Map<SubscriptionFilter, Replay> replays = Map.of();
+  private final LongNames longFilters; // of a transient session
+  private Set<String> exclusives = Set.of(); // that a transient session holds or has asked for
+
+  SessionSubscriptions(
+      Outbound outbound,
+      BrokerSettings settings,
+      Store store,
+      SubscriptionTree tree,
+      RemoteNodes remote,
+      Dispatchers dispatchers,
+      Replays replaysOfLoop,
+      ClientEvents events,
+      SystemTopics system,
+      ByteBudget longNames) {
+    this.outbound = outbound;
+    this.settings = settings;
+    this.store = store;
+    this.tree = tree;
+    this.remote = remote;
+    this.dispatchers = dispatchers;
+    this.replaysOfLoop = replaysOfLoop;
+    this.events = events;
+    this.system = system;
+    this.session = outbound.session();
+    this.loop = session.loop();
+    this.longFilters = new LongNames(longNames, LONG_FILTERS_BYTES_MAX);
+  }
+
+  int count() {
+    return byFilter.size();
+  }
+
+  boolean has(SubscriptionFilter filter) {
+    return byFilter.containsKey(filter);
+  }
+
+  /// In the order in which they were made.
+  List<StoredSubscription> all() {
+    assert loop.inEventLoop();
+    return byFilter.values().stream().map(one -> one.subscription).toList();
+  }
+
+  int replayCount() {
+    return replays.size();
+  }
+
+  /// The client may have room for more messages.
+  private void wakeReplays() {
+    if (!replays.isEmpty()) {
+      replays.values().forEach(replaysOfLoop::wake);
+    }
+  }
+
+  // ---- start and end
+
+  void open(Outcome.Claimed claimed) {
+    for (StoredSubscription subscription : claimed.subscriptions()) {
+      SubscriptionFilter filter = subscription.filter();
+      attach(subscription);
+      checkStanding(filter);
+      Replay replay = replays.get(filter);
+      String position = claimed.owed().get(filter);
+      if (replay != null && position != null) {
+        replay.continueAt(ReplayPosition.parse(position));
+      }
+      begin(subscription);
+    }
+  }
+
+  /// The access rules may have changed.
+  void onPolicy() {
+    outbound.checkDelivery(byFilter.keySet().stream().anyMatch(this::needsChecks));
+    byFilter.keySet().stream().filter(SubscriptionFilter::isShared).forEach(dispatchers::onMembers);
+  }
+
+  /// Checks an existing subscription against the current access rules. If the client may no longer
+  /// have it, it stays, but its messages are held back.
+  private void checkStanding(SubscriptionFilter filter) {
+    if (needsChecks(filter)) {
+      outbound.checkDelivery(true);
+    }
+  }
+
+  private boolean needsChecks(SubscriptionFilter filter) {
+    Policy policy = session.policy();
+    if (policy.isOpen()) {
+      return false;
+    }
+    Policy.Verdict verdict = policy.maySubscribe(session.client(), filter.filter(), 0, later -> {});
+    return verdict != Policy.Verdict.ALLOW
+        || policy.checksDelivery(session.client(), filter.filter());
+  }
+
+  void end() {
+    byFilter.values().forEach(this::detach);
+    byFilter.clear();
+    longFilters.giveBackAll();
+  }
+
+  /// Releases the exclusive subscriptions of a transient session.
+  ///
+  /// @param dropped runs when other clients can have them
+  /// @return false if there are none. Then `dropped` does not run
+  boolean dropExclusives(Runnable dropped) {
+    if (exclusives.isEmpty()) {
+      return false;
+    }
+    dropExclusives(List.copyOf(exclusives), dropped);
+    return true;
+  }
+
+  private void dropExclusives(List<String> filters, Runnable dropped) {
+    loop.lane()
+        .submit(
+            new Command.DropExclusive(session.clientId(), store.node(), filters),
+            outcome -> dropped.run());
+  }
+
+  // ---- SUBSCRIBE and UNSUBSCRIBE
+
+  /// Adds subscriptions that the access rules allow.
+  ///
+  /// @param allowedBy the version of the rules that were asked
+  /// @param done gets a reason code for each, in order, on this loop
+  void add(List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
+    assert loop.inEventLoop();
+    // What was published on other nodes before must arrive as a retained message, or not at all.
+    remote.afterCatchingUp(
+        loop,
+        () -> {
+          if (!session.isOpen()) {
+            return;
+          }
+          if (session.isPersistent()) {
+            addToPersistent(wanted, allowedBy, done);
+          } else {
+            addToTransient(wanted, allowedBy, done);
+          }
+        });
+  }
+
+  private void addToPersistent(
+      List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
+    for (StoredSubscription subscription : wanted) {
+      if (subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE) {
+        openQueue(subscription.filter(), _ -> {}); // without a queue, the next command refuses it
+      }
+    }
+    loop.lane()
+        .submit(
+            new Command.Subscribe(session.clientId(), session.epoch(), wanted),
+            outcome -> {
+              if (session.isOpen() && outcome instanceof Outcome.Subscribed made) {
+                finishAdding(wanted, allowedBy, made.reasons(), made.existed(), done);
+              }
+            });
+  }
+
+  private void openQueue(SubscriptionFilter filter, Consumer<Outcome> done) {
+    loop.lane().submit(new Command.OpenQueue(filter, settings.limits().queues()), done);
+  }
+
+  /// Only the store knows whether an exclusive filter is free, and whether there is room for a
+  /// queue. This asks about all of them at once, and finishes after the last answer.
+  private void addToTransient(
+      List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
+    List<ReasonCode> reasons = new ArrayList<>(wanted.size());
+    List<Boolean> existed = new ArrayList<>(wanted.size());
+    int[] pending = {1};
+    Runnable one =
+        () -> {
+          if (--pending[0] == 0 && session.isOpen()) {
+            finishAdding(wanted, allowedBy, reasons, existed, done);
+          }
+        };
+    for (StoredSubscription subscription : wanted) {
+      int index = reasons.size();
+      reasons.add(ReasonCode.granted(subscription.qos()));
+      existed.add(has(subscription.filter()));
+      if (subscription.filter().kind() == SubscriptionFilter.Kind.EXCLUSIVE) {
+        pending[0]++;
+        takeExclusive(
+            subscription.filter().filter(),
+            refused -> {
+              if (refused != null) {
+                reasons.set(index, refused.reason());
+              }
+              one.run();
+            });
+      } else if (subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE) {
+        pending[0]++;
+        openQueue(
+            subscription.filter(),
+            outcome -> {
+              if (outcome instanceof Outcome.Refused refused) {
+                reasons.set(index, refused.reason());
+              }
+              one.run();
+            });
+      }
+    }
+    one.run();
+  }
+
+  /// @param done gets null if the session has the subscription now
+  private void takeExclusive(String filter, Consumer<Outcome.@Nullable Refused> done) {
+    if (exclusives.isEmpty()) {
+      exclusives = new HashSet<>();
+    }
+    exclusives.add(filter);
+    loop.lane()
+        .submit(
+            new Command.TakeExclusive(
+                session.clientId(), store.node(), store.incarnation(), filter),
+            outcome -> {
+              if (outcome instanceof Outcome.Refused refused) {
+                exclusives.remove(filter);
+                done.accept(refused);
+              } else {
+                done.accept(null);
+              }
+            });
+  }
+
+  private void finishAdding(
+      List<StoredSubscription> wanted,
+      int allowedBy,
+      List<ReasonCode> reasons,
+      List<Boolean> existed,
+      Consumer<List<ReasonCode>> done) {
+    Policy policy = session.policy();
+    List<StoredSubscription> withRetained = new ArrayList<>();
+    for (int i = 0; i < wanted.size(); i++) {
+      StoredSubscription subscription = wanted.get(i);
+      if (reasons.get(i).isError()) {
+        continue;
+      }
+      if (!session.isPersistent() && !hasRoom(subscription.filter())) {
+        reasons.set(i, ReasonCode.QUOTA_EXCEEDED);
+        continue;
+      }
+      attach(subscription);
+      events.subscribed(loop, session.client(), subscription);
+      if (allowedBy != session.policyVersion() || settings.narrowsFilters()) {
+        checkStanding(subscription.filter());
+      } else if (policy.checksDelivery(session.client(), subscription.filter().filter())) {
+        outbound.checkDelivery(true);
+      }
+      boolean sends =
+          subscription.filter().getsRetained()
+              && (subscription.retainHandling() == 0 // [MQTT-3.3.1-9]
+                  || subscription.retainHandling() == 1 && !existed.get(i)); // [MQTT-3.3.1-10]
+      if (sends) {
+        withRetained.add(subscription);
+      }
+    }
+    Runnable answer =
+        () -> {
+          if (session.isOpen()) {
+            answer(reasons, withRetained, done.andThen(_ -> wanted.forEach(this::begin)));
+          }
+        };
+    // A message that is published on another node after the SUBACK must reach this client.
+    boolean durable =
+        session.isPersistent()
+            || wanted.stream()
+                .anyMatch(one -> one.filter().kind() == SubscriptionFilter.Kind.QUEUE);
+    placeReplays(() -> remote.afterAllKnow(durable, loop, answer));
+  }
+
+  /// Fixes where new replays begin, one after the other.
+  private void placeReplays(Runnable then) {
+    for (Replay replay : replays.values()) {
+      if (replay.place(() -> placeReplays(then))) {
+        return;
+      }
+    }
+    then.run();
+  }
+
+  /// Lets a queue or a stream send its messages, now that the client has its answer.
+  private void begin(StoredSubscription subscription) {
+    SubscriptionFilter filter = subscription.filter();
+    Subscription subscriber = byFilter.get(filter);
+    if (subscriber == null) {
+      return;
+    }
+    subscriber.isAnswered = true;
+    if (filter.kind() == SubscriptionFilter.Kind.REPLAY) {
+      wakeReplays();
+    } else if (filter.kind() == SubscriptionFilter.Kind.QUEUE) {
+      dispatchers.onMembers(filter);
+      if (!store.durable().hasQueue(filter)) {
+        outbound.onQueueDeleted();
+      }
+    }
+  }
+
+  private void answer(
+      List<ReasonCode> reasons,
+      List<StoredSubscription> withRetained,
+      Consumer<List<ReasonCode>> done) {
+    if (withRetained.isEmpty()) {
+      done.accept(reasons);
+      return;
+    }
+    Runnable answer =
+        () -> {
+          done.accept(reasons);
+          withRetained.forEach(this::sendSystemValues);
+        };
+    if (session.isPersistent()) {
+      answer.run(); // retained messages reach it through its queue, at worst twice
+    }
+    loop.afterAllSubmitted(
+        () -> {
+          if (session.isOpen()) {
+            outbound
+                .retained()
+                .begin(withRetained, this::has, session.isPersistent() ? () -> {} : answer);
+          }
+        });
+  }
+
+  private void sendSystemValues(StoredSubscription subscription) {
+    if (subscription.filter().filter().startsWith("$SYS")) {
+      for (Message value : system.matching(subscription.filter().filter())) {
+        outbound.retained().send(value, subscription);
+      }
+    }
+  }
+
+  /// @param done gets for each subscription whether it existed, in order, on this loop
+  void remove(List<SubscriptionFilter> filters, Consumer<List<Boolean>> done) {
+    assert loop.inEventLoop();
+    if (session.isPersistent()) {
+      loop.lane()
+          .submit(
+              new Command.Unsubscribe(session.clientId(), session.epoch(), filters),
+              outcome -> {
+                if (session.isOpen() && outcome instanceof Outcome.Unsubscribed ended) {
+                  filters.forEach(this::forget);
+                  done.accept(ended.existed());
+                }
+              });
+      return;
+    }
+    List<Boolean> existed = new ArrayList<>(filters.size());
+    List<String> dropped = new ArrayList<>();
+    for (SubscriptionFilter filter : filters) {
+      boolean had = forget(filter);
+      existed.add(had);
+      if (had && filter.kind() == SubscriptionFilter.Kind.EXCLUSIVE) {
+        exclusives.remove(filter.filter());
+        dropped.add(filter.filter());
+      }
+    }
+    if (!dropped.isEmpty()) {
+      dropExclusives(dropped, () -> {});
+    }
+    done.accept(existed);
+  }
+
+  /// Ends a subscription for an operator. The client does not learn about it, because MQTT has no
+  /// packet for that.
+  ///
+  /// @param done gets whether it existed, or null if the session has ended, on this loop
+  void withdraw(SubscriptionFilter filter, Consumer<@Nullable Boolean> done) {
+    assert loop.inEventLoop();
+    if (!session.isPersistent()) {
+      remove(List.of(filter), existed -> done.accept(existed.getFirst()));
+      return;
+    }
+    loop.lane()
+        .submit(
+            new Command.Unsubscribe(session.clientId(), session.epoch(), List.of(filter)),
+            outcome -> {
+              if (outcome instanceof Outcome.Unsubscribed ended) {
+                if (session.isOpen()) {
+                  forget(filter);
+                }
+                done.accept(ended.existed().getFirst());
+              } else {
+                done.accept(null);
+              }
+            });
+  }
+
+  private boolean forget(SubscriptionFilter filter) {
+    Subscription subscriber = byFilter.remove(filter);
+    if (subscriber == null) {
+      return false;
+    }
+    detach(subscriber);
+    if (isCounted(filter)) {
+      longFilters.giveBack(LongNames.bytesOf(filter));
+    }
+    events.unsubscribed(loop, session.client(), subscriber.subscription);
+    outbound.retained().stop(filter);
+    return true;
+  }
+
+  // ---- memory for filters
+
+  /// Counts the memory for a filter of a transient session. For persistent sessions, the store does
+  /// this.
+  private boolean hasRoom(SubscriptionFilter filter) {
+    return !isCounted(filter) || has(filter) || longFilters.take(LongNames.bytesOf(filter));
+  }
+
+  private boolean isCounted(SubscriptionFilter filter) {
+    return !session.isPersistent() && filter.kind() != SubscriptionFilter.Kind.EXCLUSIVE;
+  }
+
+  // ---- the tree
+
+  private void attach(StoredSubscription subscription) {
+    var subscriber = new Subscription(outbound, subscription);
+    SubscriptionFilter filter = subscription.filter();
+    Subscription before = byFilter.put(filter, subscriber);
+    boolean shared = filter.isShared();
+    if (before == null) {
+      loop.counters().increment(Counter.SUBSCRIPTIONS_MADE);
+      if (shared) {
+        loop.counters().increment(Counter.SHARED_SUBSCRIPTIONS_MADE);
+      }
+    }
+    if (filter.kind() == SubscriptionFilter.Kind.REPLAY) {
+      if (replays.isEmpty()) {
+        replays = new HashMap<>();
+        outbound.onReplays(this::wakeReplays);
+      }
+      Replay replay =
+          replays.computeIfAbsent(
+              filter, _ -> new Replay(replaysOfLoop, store.replayStreams(), subscriber));
+      replay.renew(subscriber);
+      replaysOfLoop.add(replay);
+      return;
+    }
+    if (shared) {
+      outbound.tellLoad(filter);
+      tree.join(subscriber);
+      if (before != null) {
+        tree.leave(before);
+      }
+      dispatchers.onMembers(filter);
+      return;
+    }
+    SubscriptionList list = tree.attach(filter.filter(), loop.index(), session.isPersistent());
+    list.add(subscriber);
+    if (before != null) {
+      list.remove(before);
+    }
+  }
+
+  private void detach(Subscription subscriber) {
+    SubscriptionFilter filter = subscriber.subscription.filter();
+    loop.counters().increment(Counter.SUBSCRIPTIONS_ENDED);
+    if (filter.kind() == SubscriptionFilter.Kind.REPLAY) {
+      replaysOfLoop.remove(requireNonNull(replays.remove(filter)));
+      if (replays.isEmpty()) {
+        outbound.onReplays(null);
+      }
+      return;
+    }
+    if (filter.isShared()) {
+      loop.counters().increment(Counter.SHARED_SUBSCRIPTIONS_ENDED);
+      tree.leave(subscriber);
+      dispatchers.onMembers(filter);
+      return;
+    }
+    SubscriptionList list = tree.attach(filter.filter(), loop.index(), session.isPersistent());
+    list.remove(subscriber);
+    if (list.size() == 0) {
+      tree.detach(filter.filter(), loop.index(), session.isPersistent());
+    }
+  }
+}

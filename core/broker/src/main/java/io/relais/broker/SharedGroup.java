@@ -1,0 +1,178 @@
+package io.relais.broker;
+
+import io.relais.protocol.SubscriptionFilter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The connected members of a shared subscription. Each message goes to one of them. The loop of
+/// the publisher chooses it, or the [Dispatcher] if the group has a queue.
+///
+/// Owner: the lock of [SubscriptionTree], for changes. Any loop may choose a member. The first one
+/// to do so after a change copies the members.
+final class SharedGroup {
+  private static final Subscription[] NONE = {};
+
+  final SubscriptionFilter filter;
+  private final SharedPolicy policy;
+  private final AtomicInteger turn = new AtomicInteger();
+  private final List<Subscription> joined = new ArrayList<>(); // guarded by this
+  private volatile Subscription @Nullable [] members = NONE; // null: `joined` has changed
+  private volatile int size;
+  private volatile @Nullable Subscription favourite;
+
+  SharedGroup(SubscriptionFilter filter, SharedPolicy policy) {
+    this.filter = filter;
+    this.policy = policy;
+  }
+
+  /// The number of members with transient sessions.
+  int transientMembers() {
+    int count = 0;
+    for (Subscription member : members()) {
+      count += member.session().isPersistent() ? 0 : 1;
+    }
+    return count;
+  }
+
+  /// Do not change the array.
+  Subscription[] members() {
+    Subscription[] now = members;
+    return now == null ? copyMembers() : now;
+  }
+
+  private synchronized Subscription[] copyMembers() {
+    Subscription[] now = joined.toArray(NONE);
+    members = now;
+    return now;
+  }
+
+  int size() {
+    return size;
+  }
+
+  boolean isEmpty() {
+    return size == 0;
+  }
+
+  synchronized void join(Subscription member) {
+    member.index = joined.size();
+    joined.add(member);
+    members = null;
+    size = joined.size();
+  }
+
+  /// The last member takes its place.
+  synchronized void leave(Subscription member) {
+    if (member.index >= joined.size() || joined.get(member.index) != member) {
+      return;
+    }
+    Subscription last = joined.removeLast();
+    if (last != member) {
+      last.index = member.index;
+      joined.set(last.index, last);
+    }
+    members = null;
+    size = joined.size();
+    if (favourite == member) {
+      favourite = null;
+    }
+  }
+
+  /// Whether the message determines the member, so that related messages stay in order.
+  boolean choosesByMessage() {
+    return policy == SharedPolicy.HASH_CLIENT || policy == SharedPolicy.HASH_TOPIC;
+  }
+
+  /// @return null if there are no members
+  @Nullable Subscription choose(@Nullable String publisher, String topic) {
+    Subscription[] now = members();
+    return now.length == 0 ? null : choose(now, publisher, topic);
+  }
+
+  /// Chooses a member that has room for a message. If the message determines the member, only that
+  /// one is considered.
+  ///
+  /// @param now some or all of the members
+  /// @return null if there is none
+  @Nullable Subscription choose(
+      Subscription[] now,
+      @Nullable String publisher,
+      String topic,
+      Predicate<Subscription> canTake) {
+    if (now.length == 0) {
+      return null;
+    }
+    Subscription first = choose(now, publisher, topic);
+    if (canTake.test(first)) {
+      return first;
+    }
+    if (choosesByMessage()) {
+      return null;
+    }
+    int from = Arrays.asList(now).indexOf(first);
+    for (int i = 1; i < now.length; i++) {
+      Subscription other = now[(from + i) % now.length];
+      if (canTake.test(other)) {
+        return other;
+      }
+    }
+    return null;
+  }
+
+  private Subscription choose(Subscription[] now, @Nullable String publisher, String topic) {
+    return switch (policy) {
+      case ROUND_ROBIN -> now[Math.floorMod(turn.getAndIncrement(), now.length)];
+      case RANDOM -> now[ThreadLocalRandom.current().nextInt(now.length)];
+      case STICKY -> {
+        Subscription chosen = favourite;
+        if (chosen == null || !Arrays.asList(now).contains(chosen)) {
+          chosen = now[ThreadLocalRandom.current().nextInt(now.length)];
+          favourite = chosen;
+        }
+        yield chosen;
+      }
+      case HASH_CLIENT -> now[spread(publisher == null ? 0 : publisher.hashCode(), now.length)];
+      case HASH_TOPIC -> now[spread(topic.hashCode(), now.length)];
+      case LEAST_IN_FLIGHT -> {
+        int first = Math.floorMod(turn.getAndIncrement(), now.length); // ties go round
+        Subscription least = now[first];
+        for (int i = 1; i < now.length; i++) {
+          Subscription other = now[(first + i) % now.length];
+          if (load(other) < load(least)) {
+            least = other;
+          }
+        }
+        yield least;
+      }
+    };
+  }
+
+  /// The work of a member, including entries that a dispatcher has just sent.
+  private static int load(Subscription member) {
+    return member.outbound.load() + member.onTheWay;
+  }
+
+  /// Chooses one of all members in a cluster.
+  ///
+  /// @param turn decides, unless messages that belong together go to the same member
+  /// @param count the number of members
+  static int choose(
+      SharedPolicy policy, @Nullable String publisher, String topic, long turn, int count) {
+    return switch (policy) {
+      case HASH_CLIENT -> spread(publisher == null ? 0 : publisher.hashCode(), count);
+      case HASH_TOPIC -> spread(topic.hashCode(), count);
+      case STICKY -> 0;
+      case ROUND_ROBIN, RANDOM, LEAST_IN_FLIGHT -> Math.floorMod(turn, count);
+    };
+  }
+
+  private static int spread(int hash, int length) {
+    int mixed = hash * 0x9E3779B9;
+    return Math.floorMod(mixed ^ mixed >>> 16, length);
+  }
+}

@@ -1,0 +1,39 @@
+package io.relais.broker;
+
+import io.relais.storage.QueueEntry;
+import io.relais.storage.StoredSubscription;
+
+/// A subscription of a connected session.
+///
+/// Owner: the session's loop. Any thread may read the final fields.
+final class Subscription {
+  final Outbound outbound;
+  final StoredSubscription subscription;
+  final int qos;
+  final boolean noLocal;
+  final boolean retainAsPublished;
+  final int[] ids;
+
+  /// Whether the SUBACK was sent. A named queue sends nothing before that.
+  volatile boolean isAnswered;
+
+  /// Its position in its [SubscriptionList] or [SharedGroup], whose owner sets it.
+  int index;
+
+  /// The number of entries from a [Dispatcher] that are not in the load of the session yet. Only
+  /// the dispatcher's loop changes it. For others it is an estimate.
+  int onTheWay;
+
+  Subscription(Outbound outbound, StoredSubscription subscription) {
+    this.outbound = outbound;
+    this.subscription = subscription;
+    this.qos = subscription.qos();
+    this.noLocal = subscription.noLocal();
+    this.retainAsPublished = subscription.retainAsPublished();
+    this.ids = subscription.id() == 0 ? QueueEntry.NO_IDS : new int[] {subscription.id()};
+  }
+
+  SessionStatus session() {
+    return outbound.session();
+  }
+}

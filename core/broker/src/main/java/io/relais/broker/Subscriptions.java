@@ -1,0 +1,384 @@
+package io.relais.broker;
+
+import io.relais.broker.view.ClientSubscriptions;
+import io.relais.broker.view.FilterState;
+import io.relais.broker.view.Page;
+import io.relais.broker.view.Recipients;
+import io.relais.broker.view.SubscriptionState;
+import io.relais.cluster.Store;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.protocol.Topics;
+import io.relais.storage.Command;
+import io.relais.storage.KeptSession;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.StoredSubscription;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// All subscriptions, for operators: by client, by filter, or by the topic of a message. Includes
+/// those of disconnected clients.
+///
+/// Owner: any thread. Limits: the caller chooses the size of pages.
+public final class Subscriptions {
+  private static final int CLIENTS_AT_ONCE = 5_000;
+  private static final long SETTLES_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final Executor A_MOMENT_LATER =
+      CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+
+  private final Store store;
+  private final Directory directory;
+  private final SubscriptionTree tree;
+  private final List<Distributor> distributors;
+  private final Desk desk;
+  private final Clients clients;
+
+  Subscriptions(
+      Store store,
+      Directory directory,
+      SubscriptionTree tree,
+      List<Distributor> distributors,
+      Desk desk,
+      Clients clients) {
+    this.store = store;
+    this.directory = directory;
+    this.tree = tree;
+    this.distributors = distributors;
+    this.desk = desk;
+    this.clients = clients;
+  }
+
+  // ---- by client
+
+  /// Subscriptions, sorted by client id and then by filter.
+  ///
+  /// @param wanted selects client ids
+  /// @param afterClient the client of the last subscription of the previous page; null: from the
+  ///   first
+  /// @param afterFilter its filter, as the client wrote it; null: the previous page had all of that
+  ///   client's subscriptions
+  public CompletableFuture<List<SubscriptionState>> list(
+      Predicate<String> wanted,
+      @Nullable String afterClient,
+      @Nullable String afterFilter,
+      int limit) {
+    return list(wanted, afterClient, afterFilter, limit, limit);
+  }
+
+  /// Some clients have no subscriptions, so this goes on until the page is full.
+  private CompletableFuture<List<SubscriptionState>> list(
+      Predicate<String> wanted,
+      @Nullable String afterClient,
+      @Nullable String afterFilter,
+      int limit,
+      int clientsAtOnce) {
+    List<String> ids = clients.ids(wanted, afterClient, clientsAtOnce);
+    boolean areAll = ids.size() < clientsAtOnce;
+    if (afterClient != null && afterFilter != null && wanted.test(afterClient)) {
+      ids.addFirst(afterClient); // the last client of the previous page may have more
+    }
+    return listOf(ids, afterClient, afterFilter, limit)
+        .thenComposeAsync(
+            found ->
+                areAll || found.size() == limit
+                    ? CompletableFuture.completedFuture(found)
+                    : list(wanted, ids.getLast(), null, limit - found.size(), CLIENTS_AT_ONCE)
+                        .thenApply(more -> Stream.concat(found.stream(), more.stream()).toList()),
+            Thread::startVirtualThread); // not on a loop, because it reads all client IDs
+  }
+
+  private CompletableFuture<List<SubscriptionState>> listOf(
+      List<String> ids, @Nullable String afterClient, @Nullable String afterFilter, int limit) {
+    CompletableFuture<Map<String, List<StoredSubscription>>> connected =
+        desk.askSessions(ids, session -> session.subscriptions().all());
+    return connected.thenCombine(
+        desk.keptSessions(ids),
+        (online, stored) -> {
+          List<SubscriptionState> found = new ArrayList<>();
+          for (String id : ids) {
+            List<StoredSubscription> of = online.get(id);
+            if (of == null) {
+              KeptSession session = stored.get(id);
+              of = session == null ? List.of() : session.subscriptions();
+            }
+            of.stream()
+                .filter(
+                    one ->
+                        !id.equals(afterClient)
+                            || afterFilter == null
+                            || one.filter().text().compareTo(afterFilter) > 0)
+                .sorted(Comparator.comparing((StoredSubscription one) -> one.filter().text()))
+                .limit(limit - found.size())
+                .forEach(one -> found.add(new SubscriptionState(id, one)));
+            if (found.size() >= limit) {
+              break;
+            }
+          }
+          return found;
+        });
+  }
+
+  /// The subscriptions of these clients, in the order of the ids. Clients that are gone are left
+  /// out.
+  public CompletableFuture<List<ClientSubscriptions>> of(List<String> clientIds) {
+    return desk.askSessions(
+            clientIds,
+            session ->
+                new ClientSubscriptions(
+                    session.clientId(), session.client(), session.subscriptions().all()))
+        .thenCompose(connected -> withThoseAway(clientIds, connected));
+  }
+
+  private CompletableFuture<List<ClientSubscriptions>> withThoseAway(
+      List<String> clientIds, Map<String, ClientSubscriptions> connected) {
+    List<String> others = clientIds.stream().filter(id -> !connected.containsKey(id)).toList();
+    return desk.keptSessions(others)
+        .thenApply(
+            stored -> {
+              List<ClientSubscriptions> all = new ArrayList<>(clientIds.size());
+              for (String id : clientIds) {
+                ClientSubscriptions live = connected.get(id);
+                KeptSession session = stored.get(id);
+                if (live != null) {
+                  all.add(live);
+                } else if (session != null) {
+                  all.add(new ClientSubscriptions(id, null, session.subscriptions()));
+                }
+              }
+              return all;
+            });
+  }
+
+  /// Ends one subscription of a client, connected or away.
+  ///
+  /// @param filter as [#list] gives it, after the rules that rewrite topics
+  /// @return whether it existed; ends with [Administration.Refused] if the client keeps connecting
+  ///   or disconnecting for two seconds
+  public CompletableFuture<Boolean> end(String clientId, SubscriptionFilter filter) {
+    return end(clientId, filter, System.nanoTime() + SETTLES_NANOS);
+  }
+
+  private CompletableFuture<Boolean> end(
+      String clientId, SubscriptionFilter filter, long untilNanos) {
+    return tryToEnd(clientId, filter)
+        .thenCompose(
+            existed -> {
+              if (existed.isPresent()) {
+                return CompletableFuture.completedFuture(existed.get());
+              }
+              if (System.nanoTime() - untilNanos > 0) {
+                throw new Administration.Refused(
+                    ReasonCode.SESSION_TAKEN_OVER,
+                    "The client '" + clientId + "' comes or goes right now; try again");
+              }
+              return CompletableFuture.runAsync(() -> {}, A_MOMENT_LATER)
+                  .thenCompose(_ -> end(clientId, filter, untilNanos));
+            });
+  }
+
+  /// @return empty while the session changes hands
+  private CompletableFuture<Optional<Boolean>> tryToEnd(
+      String clientId, SubscriptionFilter filter) {
+    Session session = directory.get(clientId);
+    if (session == null) {
+      return desk.submit(new Command.Withdraw(clientId, List.of(filter)))
+          .thenApply(
+              outcome ->
+                  outcome instanceof Outcome.Unsubscribed ended
+                      ? Optional.of(ended.existed().getFirst())
+                      : Optional.empty());
+    }
+    var answer = new CompletableFuture<Optional<Boolean>>();
+    session
+        .loop()
+        .eventLoop()
+        .execute(
+            () -> {
+              if (session.isOpen()) {
+                session
+                    .subscriptions()
+                    .withdraw(filter, existed -> answer.complete(Optional.ofNullable(existed)));
+              } else {
+                answer.complete(Optional.empty());
+              }
+            });
+    return answer;
+  }
+
+  // ---- by filter
+
+  /// A page of the filters that somebody subscribed to, sorted.
+  ///
+  /// @param wanted selects filters, written like those of [FilterState]
+  /// @param after the last filter of the previous page; null: from the first
+  public CompletableFuture<Page<FilterState>> filters(
+      Predicate<String> wanted, @Nullable String after, int limit) {
+    List<String> filters = firstFilters(wanted, after, limit + 1);
+    List<String> some = filters.subList(0, Math.min(limit, filters.size()));
+    String next = filters.size() > limit ? some.getLast() : null;
+    var counts = new AtomicIntegerArray(some.size());
+    return desk.askLoops(
+            loop -> {
+              countTransient(loop.loop(), some, counts);
+              return List.<FilterState>of();
+            })
+        .thenApply(
+            counted -> {
+              List<FilterState> states = new ArrayList<>(some.size());
+              for (int i = 0; i < some.size(); i++) {
+                SubscriptionFilter filter = parse(some.get(i));
+                int kept = store.durable().count(filter);
+                int others = counts.get(i);
+                SharedGroup group = filter.group() == null ? null : tree.group(filter);
+                if (group != null) {
+                  others = group.transientMembers();
+                }
+                states.add(new FilterState(some.get(i), kept + others, kept));
+              }
+              return new Page<>(states, next);
+            });
+  }
+
+  private static SubscriptionFilter parse(String text) {
+    boolean isQueue = text.startsWith("$queue/");
+    int name = text.indexOf('/') + 1;
+    int share = isQueue || text.startsWith("$share/") ? text.indexOf('/', name) : -1;
+    return share < 0
+        ? new SubscriptionFilter(SubscriptionFilter.Kind.PLAIN, null, text)
+        : new SubscriptionFilter(
+            isQueue ? SubscriptionFilter.Kind.QUEUE : SubscriptionFilter.Kind.SHARED,
+            text.substring(name, share),
+            text.substring(share + 1));
+  }
+
+  private void countTransient(Loop loop, List<String> filters, AtomicIntegerArray counts) {
+    for (int i = 0; i < filters.size(); i++) {
+      SubscriptionTree.Leaf leaf = tree.leaf(filters.get(i));
+      SubscriptionList list = leaf == null ? null : leaf.transients()[loop.index()];
+      if (list != null) {
+        counts.addAndGet(i, list.size());
+      }
+    }
+  }
+
+  private List<String> firstFilters(Predicate<String> wanted, @Nullable String after, int most) {
+    var first = new TreeSet<String>();
+    tree.forEach(
+        (filter, leaf) -> {
+          for (SharedGroup group : leaf.groups()) {
+            offer(first, group.filter.text(), wanted, after, most);
+          }
+          if (leaf.isSubscribed()) {
+            offer(first, filter, wanted, after, most);
+          }
+        });
+    store.durable().forEachFilter((filter, count) -> offer(first, filter, wanted, after, most));
+    return List.copyOf(first);
+  }
+
+  private static void offer(
+      NavigableSet<String> first,
+      String filter,
+      Predicate<String> wanted,
+      @Nullable String after,
+      int most) {
+    String last = first.size() < most ? null : first.last();
+    if ((after == null || filter.compareTo(after) > 0)
+        && (last == null || filter.compareTo(last) < 0)
+        && wanted.test(filter)
+        && first.add(filter)
+        && first.size() > most) {
+      var _ = first.pollLast();
+    }
+  }
+
+  /// Whether a filter, written like those of [FilterState], matches a topic.
+  public static boolean matches(String filter, String topic) {
+    return Topics.matches(parse(filter).filter(), topic);
+  }
+
+  // ---- by topic
+
+  /// The other nodes that have subscribers for a topic.
+  public Set<String> otherNodes(String topic) {
+    return distributors.getFirst().router().route(topic, Message.topicBytes(topic)).otherNodes();
+  }
+
+  /// Who would get a message on this topic.
+  ///
+  /// @param withStored selects, by client ID, the stored sessions to add to the clients of this
+  ///   node
+  public CompletableFuture<Recipients> recipients(String topic, Predicate<String> withStored) {
+    Route route = distributors.getFirst().router().route(topic, Message.topicBytes(topic));
+    Map<String, List<StoredSubscription>> found = new LinkedHashMap<>();
+    CompletableFuture<Map<String, List<StoredSubscription>>> all =
+        CompletableFuture.completedFuture(found);
+    for (Distributor one : distributors) {
+      CompletableFuture<Map<String, List<StoredSubscription>>> ofLoop =
+          CompletableFuture.supplyAsync(() -> one.matching(route), one.loop().eventLoop());
+      all =
+          all.thenCombine(
+              ofLoop,
+              (sum, more) -> {
+                sum.putAll(more);
+                return sum;
+              });
+    }
+    return all.thenCombine(
+        desk.askState(state -> state.matching(topic)),
+        (connected, stored) -> {
+          Map<String, List<StoredSubscription>> sessions = new LinkedHashMap<>(connected);
+          stored
+              .sessions()
+              .forEach(
+                  (id, matching) -> {
+                    if (withStored.test(id)) {
+                      sessions.putIfAbsent(id, matching);
+                    }
+                  });
+          Set<SubscriptionFilter> groups = new HashSet<>(stored.groups());
+          for (SharedGroup group : route.groups()) {
+            groups.add(group.filter);
+          }
+          List<Recipients.Recipient> first =
+              sessions.entrySet().stream()
+                  .limit(Recipients.SESSIONS_MAX)
+                  .map(
+                      one ->
+                          new Recipients.Recipient(
+                              one.getKey(), one.getValue(), connected.containsKey(one.getKey())))
+                  .toList();
+          return new Recipients(
+              first,
+              sessions.size(),
+              groups.stream().sorted(Comparator.comparing(SubscriptionFilter::text)).toList());
+        });
+  }
+
+  /// Which of these clients have a subscription that matches the topic, but may not read it.
+  /// Clients that are not connected are left out.
+  public CompletableFuture<Set<String>> withoutPermission(List<String> clientIds, String topic) {
+    return desk.askSessions(clientIds, session -> session.outbound().holdsBack(topic))
+        .thenApply(
+            answers -> {
+              answers.values().removeIf(holds -> !holds);
+              return answers.keySet();
+            });
+  }
+}

@@ -1,0 +1,191 @@
+package io.relais.broker;
+
+import io.netty.buffer.ByteBuf;
+import io.relais.broker.access.HeldMemory;
+
+/// Bytes from a client that cannot be handled yet: the beginning of a packet, or everything that
+/// arrives while reading is paused. The array grows with the received bytes. So a client cannot use
+/// memory just by announcing a large packet.
+///
+/// Owner: the connection's loop. Limits: [HeldMemory] limits all connections of a loop together.
+/// The first [#FREE_BYTES] of each connection do not count.
+final class UnfinishedInput implements HeldMemory.Holder {
+  private static final byte[] NONE = {};
+  private static final int SPARE_BYTES = 256;
+  private static final int BEHIND_BYTES = 64 * 1024; // one read may bring this much of what follows
+  static final int FREE_BYTES = 1024;
+
+  private final BufferPool buffers;
+  private final LoopBudgets budgets;
+  private final Connection connection;
+  private HeldMemory memory;
+  private byte[] array = NONE; // borrowed from the loop
+  private int length;
+  private int needs; // the size of the first packet; 0: unknown, or the packet is complete
+  private int besides; // bytes that the connection holds elsewhere
+  private boolean holds;
+
+  UnfinishedInput(BufferPool buffers, LoopBudgets budgets, Connection connection) {
+    this.buffers = buffers;
+    this.budgets = budgets;
+    this.connection = connection;
+    this.memory = budgets.strangers();
+  }
+
+  byte[] array() {
+    return array;
+  }
+
+  int length() {
+    return length;
+  }
+
+  /// @param bytes the size of the first packet; 0: unknown
+  void needs(int bytes) {
+    needs = bytes;
+  }
+
+  /// Whether this many bytes can contain a complete packet.
+  boolean isEnough(int bytes) {
+    return bytes >= needs;
+  }
+
+  /// Adds received bytes. It reserves room for the whole packet when a quarter of it has arrived.
+  ///
+  /// @return false if there is not enough memory. Then the connection ends
+  boolean append(ByteBuf in, int n) {
+    int all = length + n;
+    if (all > array.length) {
+      boolean jumps = all < needs && needs / 4 <= all;
+      int wanted = jumps ? needs + BEHIND_BYTES : Math.min(2 * length, 1 << 28);
+      int size = Math.max(all, wanted);
+      byte[] larger = jumps ? buffers.borrowClosely(size) : buffers.borrow(size);
+      System.arraycopy(array, 0, larger, 0, length);
+      if (!replace(larger)) {
+        return false;
+      }
+    }
+    in.readBytes(array, length, n);
+    length = all;
+    return true;
+  }
+
+  /// Keeps the rest of the input. It may already be in [#array()].
+  ///
+  /// @return false if there is not enough memory. Then the connection ends
+  boolean keep(byte[] from, int start, int end) {
+    int rest = end - start;
+    if (rest == 0) {
+      drop();
+      return true;
+    }
+    if (from == array) {
+      // A large packet that is still arriving stays where it is; a small rest moves to a small
+      // array.
+      if (start > 0) {
+        byte[] moved = buffers.borrow(rest);
+        System.arraycopy(from, start, moved, 0, rest);
+        if (!replace(moved)) {
+          return false;
+        }
+      }
+    } else {
+      if ((rest > array.length || array.length > 4 * Math.max(rest, SPARE_BYTES))
+          && !replace(buffers.borrow(rest))) {
+        return false;
+      }
+      System.arraycopy(from, start, array, 0, rest);
+    }
+    if (holds && start > 0) {
+      memory.beginAnew(this);
+    }
+    length = rest;
+    return true;
+  }
+
+  private boolean replace(byte[] by) {
+    if (!hold(by.length)) {
+      buffers.giveBack(by);
+      return false;
+    }
+    if (array.length > 0) {
+      buffers.giveBack(array);
+    }
+    array = by;
+    return true;
+  }
+
+  private boolean hold(int ofArray) {
+    long bytes = (long) ofArray + besides;
+    if (bytes <= FREE_BYTES) {
+      release();
+      return true;
+    }
+    holds = memory.hold(this, bytes);
+    return holds;
+  }
+
+  private void release() {
+    if (holds) {
+      holds = false;
+      memory.release(this);
+    }
+  }
+
+  /// Counts other memory that the connection uses while its client is not logged in.
+  ///
+  /// @return false if there is not enough memory. Then the connection ends
+  boolean holdBesides(int bytes) {
+    besides = bytes;
+    return hold(array.length);
+  }
+
+  /// The client is connected. From now on, its input counts as that of a connected client, and
+  /// other memory no longer counts.
+  ///
+  /// @return false if there is not enough memory. Then the connection ends
+  boolean onOpen() {
+    release();
+    memory = budgets.unfinished();
+    besides = 0;
+    return hold(array.length);
+  }
+
+  @Override
+  public long received() {
+    return length;
+  }
+
+  @Override
+  public void onCrowdedOut() {
+    connection.onCrowdedOut();
+  }
+
+  private void drop() {
+    if (array.length > 0) {
+      buffers.giveBack(array);
+    }
+    forget();
+    hold(0);
+  }
+
+  private void forget() {
+    array = NONE;
+    length = 0;
+    needs = 0;
+  }
+
+  /// Releases everything.
+  ///
+  /// @param isRead whether a caller is still reading the array, so that nobody else may borrow it
+  void end(boolean isRead) {
+    besides = 0;
+    if (isRead) {
+      buffers.forget(array);
+      forget();
+      release();
+    } else {
+      drop();
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.relais.broker;
+
+import io.relais.broker.rewrite.Rewrites;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Handles an UNSUBSCRIBE. It rewrites filters in the same way as SUBSCRIBE, so that clients can
+/// end their subscriptions.
+///
+/// Owner: the session's loop.
+final class UnsubscribeRequest {
+  private final Session session;
+  private final RemoteNodes remote;
+  private final int packetId;
+  private final List<SubscriptionFilter> filters = new ArrayList<>();
+  private final List<ReasonCode> reasons = new ArrayList<>(); // errors have no filter
+
+  /// @throws MalformedPacket if the standard requires closing the connection
+  UnsubscribeRequest(
+      Session session, Packet.Unsubscribe unsubscribe, RemoteNodes remote, Rewrites rewrites)
+      throws MalformedPacket {
+    this.session = session;
+    this.remote = remote;
+    this.packetId = unsubscribe.packetId();
+    for (String text : unsubscribe.filters()) {
+      SubscriptionFilter filter = SubscribeRequest.parse(text);
+      switch (rewrites.ofFilter(filter, session.client())) {
+        case Rewrites.Outcome.Same() -> add(filter);
+        case Rewrites.Outcome.Other(String other, int _) -> add(Rewrites.with(filter, other));
+        case Rewrites.Outcome.Refused _ -> reasons.add(ReasonCode.TOPIC_FILTER_INVALID);
+      }
+    }
+  }
+
+  private void add(SubscriptionFilter filter) {
+    filters.add(filter);
+    reasons.add(ReasonCode.SUCCESS);
+  }
+
+  /// @param done gets the UNSUBACK, on the loop
+  void run(Consumer<Packet> done) {
+    // As on one node, the client still gets what was published before.
+    remote.afterCatchingUp(
+        session.loop(),
+        () -> {
+          if (session.isOpen()) {
+            session.subscriptions().remove(filters, existed -> answer(existed, done));
+          }
+        });
+  }
+
+  /// After the UNSUBACK, no other node chooses this one for a member that has left.
+  private void answer(List<Boolean> existed, Consumer<Packet> done) {
+    remote.afterAllKnow(
+        session.isPersistent(),
+        session.loop(),
+        () -> {
+          if (session.isOpen()) {
+            done.accept(unsuback(existed));
+          }
+        });
+  }
+
+  /// The client gets an answer even if the subscriptions did not exist. [MQTT-3.10.4-4]
+  /// [MQTT-3.10.4-5]
+  private Packet unsuback(List<Boolean> existed) {
+    int next = 0;
+    for (int i = 0; i < reasons.size(); i++) {
+      if (!reasons.get(i).isError() && !existed.get(next++)) {
+        reasons.set(i, ReasonCode.NO_SUBSCRIPTION_EXISTED);
+      }
+    }
+    return new Packet.Unsuback(packetId, Properties.NONE, reasons);
+  }
+}

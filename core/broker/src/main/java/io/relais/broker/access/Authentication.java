@@ -1,0 +1,252 @@
+package io.relais.broker.access;
+
+import io.relais.protocol.ReasonCode;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Asks the sources of authentication, one after the other. The first one that knows the client
+/// decides. If there are sources and none of them knows the credentials, the client is refused,
+/// even if anonymous clients are allowed.
+///
+/// Owner: any thread. Answers can come from any thread. Limits: the credentials of all waiting
+/// clients may use [#WAITING_BYTES_MAX], which is divided fairly between addresses. Further clients
+/// are refused.
+public final class Authentication {
+  public static final long WAITING_BYTES_MAX = 16 << 20;
+
+  /// The memory for each login in addition to its credentials, because the connection stays open.
+  private static final int BYTES_OF_ONE = 4_096;
+
+  /// Credentials are in memory several times: as bytes, as text, and in the objects of a source.
+  private static final int COPIES = 4;
+
+  private static final Answer.Refuse BUSY =
+      new Answer.Refuse(ReasonCode.SERVER_BUSY, "too many logins are waiting");
+
+  private static final Answer.Refuse NO_USERS =
+      new Answer.Refuse(
+          ReasonCode.NOT_AUTHORIZED,
+          "there are no users yet for this listener, and anonymous clients are not allowed (allow-anonymous: false)");
+
+  /// A source with its counters.
+  private record Link(AuthenticationSource source, LongAdder accepted, LongAdder refused) {
+    Link(AuthenticationSource source) {
+      this(source, new LongAdder(), new LongAdder());
+    }
+
+    void count(Answer said) {
+      switch (said) {
+        case Answer.Accept _ -> accepted.increment();
+        case Answer.Refuse refuse when refuse == Answer.LEFT -> {}
+        case Answer.Refuse _ -> refused.increment();
+        case Answer.Abstain _ -> {}
+      }
+    }
+  }
+
+  /// The number of logins that a source has decided since it was configured.
+  ///
+  /// @param configured whether the source knows any users
+  /// @param accepted logins with a password or a token
+  /// @param problem see [AuthenticationSource#problem]
+  public record SourceCounts(
+      String name, boolean configured, long accepted, long refused, @Nullable String problem) {}
+
+  /// @param byListener empty: every listener asks all
+  private record Sources(List<Link> all, Map<String, List<Link>> byListener) {
+    /// @return null if the listener is newer than the sources
+    @Nullable List<Link> of(String listener) {
+      return byListener.isEmpty() ? all : byListener.get(listener);
+    }
+  }
+
+  private volatile Sources sources = new Sources(List.of(), Map.of());
+  private final FairBudget waiting = new FairBudget(WAITING_BYTES_MAX);
+
+  /// Every listener asks all of these sources.
+  public Authentication(List<AuthenticationSource> sources) {
+    change(sources, Map.of());
+  }
+
+  /// Replaces the sources. Running logins continue with the old ones.
+  ///
+  /// @param byListener those of `all` that each listener asks, by its name
+  public void change(
+      List<AuthenticationSource> all, Map<String, List<AuthenticationSource>> byListener) {
+    var links = new IdentityHashMap<AuthenticationSource, Link>();
+    sources.all.forEach(kept -> links.put(kept.source, kept));
+    Function<List<AuthenticationSource>, List<Link>> linked =
+        some -> some.stream().map(one -> links.computeIfAbsent(one, Link::new)).toList();
+    Map<String, List<Link>> ofListeners = new HashMap<>();
+    byListener.forEach((listener, some) -> ofListeners.put(listener, linked.apply(some)));
+    sources = new Sources(linked.apply(all), ofListeners);
+  }
+
+  /// The sources that a listener asks, in their order.
+  public List<AuthenticationSource> sourcesOf(String listener) {
+    return links(listener).stream().map(Link::source).toList();
+  }
+
+  private List<Link> links(String listener) {
+    return Objects.requireNonNullElse(sources.of(listener), List.of());
+  }
+
+  /// In the order in which they are asked.
+  public List<SourceCounts> counts() {
+    return sources.all.stream()
+        .map(
+            one ->
+                new SourceCounts(
+                    one.source.name(),
+                    one.source.isConfigured(),
+                    one.accepted.sum(),
+                    one.refused.sum(),
+                    one.source.problem()))
+        .toList();
+  }
+
+  /// Checks a client. `reply` gets the result from any thread. It is never [Answer.Abstain].
+  public void authenticate(
+      Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
+    List<Link> asked = sources.of(client.listener());
+    if (asked == null) {
+      reply.accept(new Answer.Refuse(ReasonCode.SERVER_BUSY, "the listener is just opening"));
+      return;
+    }
+    if (asked.stream().noneMatch(one -> one.source.isConfigured())) {
+      // Without any source, credentials are ignored, and all clients are anonymous.
+      Answer refusal = username == null ? anonymousRefused() : NO_USERS;
+      reply.accept(client.anonymousAllowed() ? new Answer.Accept(null) : refusal);
+      return;
+    }
+    String address = client.network();
+    int given = client.clientId().length() + (username == null ? 0 : username.length());
+    long bytes = bytes(given + length(password));
+    if (!waiting.take(address, bytes)) {
+      reply.accept(BUSY);
+      return;
+    }
+    ask(
+        asked,
+        0,
+        client,
+        username,
+        password,
+        reply.with(
+            answer -> {
+              waiting.giveBack(address, bytes);
+              reply.accept(answer);
+            }));
+  }
+
+  private static int length(byte @Nullable [] data) {
+    return data == null ? 0 : data.length;
+  }
+
+  private static long bytes(int given) {
+    return BYTES_OF_ONE + (long) COPIES * given;
+  }
+
+  private static void ask(
+      List<Link> sources,
+      int index,
+      Client client,
+      @Nullable String username,
+      byte @Nullable [] password,
+      Reply reply) {
+    if (index == sources.size()) {
+      reply.accept(undecided(client, username, password));
+      return;
+    }
+    Link link = sources.get(index);
+    Reply ofOthers =
+        reply.with(
+            last -> {
+              if (last instanceof Answer.Refuse refuse
+                  && refuse.reason() == ReasonCode.BAD_USER_NAME_OR_PASSWORD) {
+                link.source().onRefusedByOthers(client, username, password, last, reply);
+              } else {
+                reply.accept(last);
+              }
+            });
+    link.source()
+        .authenticate(
+            client,
+            username,
+            password,
+            reply.with(
+                said -> {
+                  link.count(said);
+                  if (said instanceof Answer.Abstain) {
+                    ask(sources, index + 1, client, username, password, ofOthers);
+                  } else {
+                    reply.accept(said);
+                  }
+                }));
+  }
+
+  private static Answer undecided(
+      Client client, @Nullable String username, byte @Nullable [] password) {
+    if (username != null || password != null) {
+      return new Answer.Refuse(
+          ReasonCode.BAD_USER_NAME_OR_PASSWORD, "no authentication source knows this user");
+    }
+    return client.anonymousAllowed() ? new Answer.Accept(null) : anonymousRefused();
+  }
+
+  private static Answer anonymousRefused() {
+    return new Answer.Refuse(
+        ReasonCode.NOT_AUTHORIZED,
+        "anonymous clients are not allowed on this listener (allow-anonymous: false)");
+  }
+
+  /// Whether the source that accepted this client no longer knows its user. Any thread.
+  public boolean hasRemoved(Client client) {
+    return links(client.listener()).stream().anyMatch(one -> one.source.hasRemoved(client));
+  }
+
+  /// Starts an exchange of AUTH packets for a new connection. Its data counts like that of other
+  /// logins.
+  ///
+  /// @return null if no source knows the method [MQTT-4.12.0-1]
+  public AuthenticationSource.@Nullable Exchange begin(String method, Client client) {
+    AuthenticationSource.Exchange exchange = beginAgain(method, client);
+    if (exchange == null) {
+      return null;
+    }
+    String address = client.network();
+    return (data, next) -> {
+      long bytes = bytes(client.clientId().length() + length(data));
+      if (!waiting.take(address, bytes)) {
+        next.accept(new AuthenticationSource.Step.Refuse(BUSY.reason(), BUSY.why()));
+        return;
+      }
+      exchange.step(
+          data,
+          step -> {
+            waiting.giveBack(address, bytes);
+            next.accept(step);
+          });
+    };
+  }
+
+  /// Starts an exchange for a connected client. The limit for logins does not apply, so others
+  /// cannot block it.
+  ///
+  /// @return null if no source knows the method
+  public AuthenticationSource.@Nullable Exchange beginAgain(String method, Client client) {
+    for (Link link : links(client.listener())) {
+      AuthenticationSource.Exchange exchange = link.source().begin(method, client);
+      if (exchange != null) {
+        return exchange;
+      }
+    }
+    return null;
+  }
+}

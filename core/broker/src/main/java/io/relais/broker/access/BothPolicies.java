@@ -1,0 +1,63 @@
+package io.relais.broker.access;
+
+import java.util.function.Consumer;
+
+/// Allows what two policies allow. The second one is asked only if the first one has agreed.
+record BothPolicies(Policy first, Policy second) implements Policy {
+  private interface Question {
+    Verdict to(Policy policy, Consumer<Verdict> later);
+  }
+
+  static Policy of(Policy first, Policy second) {
+    return second == OPEN ? first : first == OPEN ? second : new BothPolicies(first, second);
+  }
+
+  private Verdict ask(Question question, Consumer<Verdict> later) {
+    Verdict verdict =
+        question.to(
+            first,
+            late -> {
+              Verdict both = late == Verdict.ALLOW ? question.to(second, later) : late;
+              if (both != Verdict.LATER) {
+                later.accept(both);
+              }
+            });
+    return verdict == Verdict.ALLOW ? question.to(second, later) : verdict;
+  }
+
+  @Override
+  public Verdict mayConnect(Client client, Consumer<Verdict> later) {
+    return ask((policy, then) -> policy.mayConnect(client, then), later);
+  }
+
+  @Override
+  public Verdict mayPublish(
+      Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
+    return ask((policy, then) -> policy.mayPublish(client, topic, qos, retain, then), later);
+  }
+
+  @Override
+  public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
+    return ask((policy, then) -> policy.maySubscribe(client, filter, qos, then), later);
+  }
+
+  @Override
+  public Policy forClient(Client client) {
+    return new BothPolicies(first.forClient(client), second.forClient(client));
+  }
+
+  @Override
+  public boolean isStable() {
+    return (first.isOpen() || first.isStable()) && (second.isOpen() || second.isStable());
+  }
+
+  @Override
+  public boolean checksDelivery(Client client, String filter) {
+    return first.checksDelivery(client, filter) || second.checksDelivery(client, filter);
+  }
+
+  @Override
+  public boolean mayReceive(Client client, String topic) {
+    return first.mayReceive(client, topic) && second.mayReceive(client, topic);
+  }
+}

@@ -1,0 +1,316 @@
+package io.relais.broker.access;
+
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.Users;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Users with passwords, from the store and from a password file. If both have a user, the file
+/// decides. Users whose hash is a SCRAM verifier can also log in with a [ScramExchange].
+///
+/// Owner: any thread. Limits: those of [Passwords] and [Guesses], and names of [#NAME_LENGTH_MAX].
+public final class BuiltInUsers implements AuthenticationSource {
+  /// In characters. No password is hashed for longer names.
+  private static final int NAME_LENGTH_MAX = 1_024;
+
+  private volatile @Nullable PasswordFile file;
+  private final @Nullable Users stored;
+  private final String name;
+  private final Passwords passwords;
+  private final Guesses guesses = new Guesses();
+  private volatile Predicate<String> followed; // by other sources, on a listener
+  private volatile int wrongPasswordsMax; // 0: any number
+  private volatile @Nullable Renewal renewal;
+  private volatile @Nullable MadeUpSalts salts;
+
+  /// @param file null: none is configured
+  /// @param stored the users in the store
+  public BuiltInUsers(@Nullable PasswordFile file, Users stored, Passwords passwords) {
+    this(file, stored, passwords, false);
+  }
+
+  /// @param followed whether there are sources after this one. They are asked at once about unknown
+  ///   users, without the delay of a wrong password
+  public BuiltInUsers(
+      @Nullable PasswordFile file, Users stored, Passwords passwords, boolean followed) {
+    this("users", file, stored, passwords, followed);
+  }
+
+  private BuiltInUsers(
+      String name,
+      @Nullable PasswordFile file,
+      @Nullable Users stored,
+      Passwords passwords,
+      boolean followed) {
+    this.name = name;
+    this.followed = _ -> followed;
+    this.file = file;
+    this.stored = stored;
+    this.passwords = passwords;
+  }
+
+  /// The users of a listener that has a password file of its own. The store does not count there.
+  public static BuiltInUsers ofListener(
+      String listener, PasswordFile file, Passwords passwords, boolean followed) {
+    return new BuiltInUsers("users of " + listener, file, null, passwords, followed);
+  }
+
+  /// @param most how many different wrong passwords are checked for a user name from one address
+  ///   within ten minutes; 0: unlimited
+  public void limitWrongPasswords(int most) {
+    wrongPasswordsMax = most;
+  }
+
+  /// Whether it accepted this client and the user no longer exists. Any thread.
+  @Override
+  public boolean hasRemoved(Client client) {
+    String username = client.username();
+    PasswordFile now = file;
+    return username != null
+        && switch (client.grant().origin()) {
+          case STORED_USER -> storedHash(username) == null;
+          case FILE_USER -> now == null || now.passwordHash(username) == null;
+          case ELSEWHERE -> false;
+        };
+  }
+
+  /// Replaces the password file.
+  ///
+  /// @param nowFollowed whether a listener asks other sources after this one
+  public void change(@Nullable PasswordFile otherFile, Predicate<String> nowFollowed) {
+    file = otherFile;
+    followed = nowFollowed;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  /// True if there is a password file, even an empty one, or if the store has users.
+  @Override
+  public boolean isConfigured() {
+    return file != null || stored != null && !stored.isEmpty();
+  }
+
+  /// The password hashes in the password file, sorted by user name.
+  public Map<String, String> hashesInFile() {
+    PasswordFile now = file;
+    return now == null ? Map.of() : new TreeMap<>(now.hashes());
+  }
+
+  /// The user names in the password file, sorted.
+  public Set<String> namesInFile() {
+    PasswordFile now = file;
+    return now == null ? Set.of() : new TreeSet<>(now.names());
+  }
+
+  @Override
+  public void authenticate(
+      Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
+    if (username == null && password == null || !isConfigured()) {
+      reply.accept(Answer.ABSTAIN);
+      return;
+    }
+    Found user = username == null ? null : find(username);
+    if (user == null && followed.test(client.listener())) {
+      reply.accept(Answer.ABSTAIN);
+      return;
+    }
+    String hash = user == null ? null : user.hash;
+    Grant grant = user == null ? Grant.NONE : user.grant;
+    Reply told =
+        username == null || hash == null || !grant.ofStoredUser() || !Passwords.isForeign(hash)
+            ? reply
+            : reply.with(
+                answer -> {
+                  reply.accept(answer);
+                  if (answer instanceof Answer.Accept) {
+                    renew(username, text(password), hash);
+                  }
+                });
+    check(client, username, password, hash, new Answer.Accept(username, grant), told);
+  }
+
+  /// The password hash of a user, and where it is stored.
+  record Found(String hash, Grant grant) {
+    boolean hasVerifier() {
+      return Passwords.isScram(hash);
+    }
+
+    @Override
+    public String toString() {
+      return "Found"; // no hash in logs
+    }
+  }
+
+  /// @return null if the user does not exist
+  @Nullable Found find(String username) {
+    PasswordFile now = file;
+    String inFile = now == null ? null : now.passwordHash(username);
+    if (inFile != null) {
+      return new Found(inFile, Grant.FILE_USER);
+    }
+    String inStore = storedHash(username);
+    return inStore == null ? null : new Found(inStore, Grant.STORED_USER);
+  }
+
+  private @Nullable String storedHash(String username) {
+    return stored == null ? null : stored.passwordHash(username);
+  }
+
+  public boolean has(String username) {
+    return find(username) != null;
+  }
+
+  private static String text(byte @Nullable [] password) {
+    return password == null ? "" : new String(password, StandardCharsets.UTF_8);
+  }
+
+  /// Unknown users are passed on to other sources at once. If these refuse the client, this must
+  /// take as long as a wrong password. Otherwise, attackers could find out which users exist.
+  @Override
+  public void onRefusedByOthers(
+      Client client,
+      @Nullable String username,
+      byte @Nullable [] password,
+      Answer refusal,
+      Reply reply) {
+    if (username == null || !isConfigured()) {
+      reply.accept(refusal);
+      return;
+    }
+    check(
+        client,
+        username,
+        password,
+        null,
+        refusal,
+        reply.with(answer -> reply.accept(isWrong(answer) ? refusal : answer)));
+  }
+
+  private static boolean isWrong(Answer answer) {
+    return answer instanceof Answer.Refuse refuse
+        && refuse.reason() == ReasonCode.BAD_USER_NAME_OR_PASSWORD;
+  }
+
+  /// @param hash null: the user does not exist
+  /// @param ifRight the answer if the password is right
+  private void check(
+      Client client,
+      @Nullable String username,
+      byte @Nullable [] password,
+      @Nullable String hash,
+      Answer ifRight,
+      Reply reply) {
+    String name = String.valueOf(username);
+    String given = text(password);
+    if (given.length() > Passwords.LENGTH_MAX || hash == null && name.length() > NAME_LENGTH_MAX) {
+      reply.accept(wrong("the user name or password is too long"));
+      return;
+    }
+    Supplier<Answer> check =
+        () ->
+            passwords.matches(name, given, hash)
+                ? ifRight
+                : wrong(hash == null ? "unknown user" : "wrong password");
+    String address = client.network();
+    execute(
+        address,
+        () ->
+            reply.isWanted()
+                ? judge(address, name, guesses.digest(String.valueOf(hash), given), check)
+                : Answer.LEFT,
+        reply::accept);
+  }
+
+  private void execute(String address, Supplier<Answer> task, Consumer<Answer> told) {
+    if (!passwords.execute(address, () -> told.accept(task.get()))) {
+      told.accept(new Answer.Refuse(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping"));
+    }
+  }
+
+  /// Runs the check unless there were too many wrong guesses. Runs on a thread for passwords.
+  private Answer judge(String address, String name, long guess, Supplier<Answer> check) {
+    int most = wrongPasswordsMax;
+    long who = guesses.digest(name, address);
+    long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    switch (most == 0
+        ? Guesses.Verdict.CHECK
+        : guesses.begin(who, address, guess, most, nowMillis)) {
+      case WRONG -> {
+        return wrong("the same wrong password again");
+      }
+      case TOO_MANY -> {
+        return new Answer.Refuse(
+            ReasonCode.CONNECTION_RATE_EXCEEDED,
+            "more than %d wrong passwords for this user name from this address".formatted(most));
+      }
+      case CHECK -> {}
+    }
+    Answer answer = check.get();
+    guesses.checked(who, address, guess, answer instanceof Answer.Accept);
+    return answer;
+  }
+
+  static Answer wrong(String why) {
+    return new Answer.Refuse(ReasonCode.BAD_USER_NAME_OR_PASSWORD, why);
+  }
+
+  /// Accepts logins with SCRAM from now on.
+  public void acceptScram(MadeUpSalts forUnknownUsers) {
+    salts = forUnknownUsers;
+  }
+
+  /// Whether the user has a SCRAM verifier.
+  public boolean hasVerifier(String username) {
+    Found user = find(username);
+    return user != null && user.hasVerifier();
+  }
+
+  @Override
+  public @Nullable Exchange begin(String method, Client client) {
+    MadeUpSalts now = salts;
+    return now != null && method.equals(ScramExchange.METHOD) && isConfigured()
+        ? new ScramExchange(this, now, client)
+        : null;
+  }
+
+  /// Checks a SCRAM proof within the same limit as passwords. Two proofs do not show whether they
+  /// come from the same password, so each wrong one counts.
+  ///
+  /// @param nonce is different for each exchange
+  void checkProof(
+      Client client, String name, String nonce, Supplier<Answer> check, Consumer<Answer> told) {
+    String address = client.network();
+    execute(address, () -> judge(address, name, guesses.digest(nonce), check), told);
+  }
+
+  /// Sets who replaces the password hashes of other programs with ours.
+  ///
+  /// @param told gets the user name, the old hash and the new one, on a thread for passwords
+  public void renewHashesBy(Renewal told) {
+    renewal = told;
+  }
+
+  /// Replaces a hash that another program has created.
+  public interface Renewal {
+    void renew(String username, String ofHash, String passwordHash);
+  }
+
+  /// This is only possible now, while the password is known.
+  private void renew(String username, String given, String ofHash) {
+    Renewal by = renewal;
+    if (by != null) {
+      by.renew(username, ofHash, Passwords.hash(given));
+    }
+  }
+}

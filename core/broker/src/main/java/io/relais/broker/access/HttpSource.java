@@ -1,0 +1,230 @@
+package io.relais.broker.access;
+
+import io.netty.util.NetUtil;
+import io.relais.formats.Urls;
+import io.relais.protocol.ReasonCode;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Asks an HTTP service whether a client may connect. If there is no clear answer, the client is
+/// refused.
+///
+/// Owner: any thread. Limits: [#ASKED_MAX] requests at once, divided fairly between addresses, and
+/// answers of 64 KiB.
+public final class HttpSource implements AuthenticationSource, AutoCloseable {
+  public static final int ASKED_MAX = 1_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(HttpSource.class);
+  private static final int ANSWER_BYTES_MAX = 64 * 1024;
+  private static final int THREADS = 2;
+  private static final long WARN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final JsonMapper JSON =
+      JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+
+  private final URI url;
+  private final Duration timeout;
+  private final ExecutorService threads;
+  private final HttpClient http;
+  private final FairBudget questions = new FairBudget(ASKED_MAX);
+  private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_AGAIN_NANOS);
+
+  /// @param timeout the time for a whole answer
+  public HttpSource(URI url, Duration timeout) {
+    this.url = url;
+    this.timeout = timeout;
+    threads =
+        Executors.newFixedThreadPool(
+            THREADS, Thread.ofPlatform().daemon().name("relais-ask-", 0).factory());
+    http =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER) // a password goes where it was meant to
+            .connectTimeout(timeout)
+            .executor(threads)
+            .build();
+  }
+
+  @Override
+  public String name() {
+    return "http";
+  }
+
+  @Override
+  public void authenticate(
+      Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
+    if (username == null && password == null) {
+      reply.accept(Answer.ABSTAIN);
+      return;
+    }
+    byte[] question;
+    try {
+      question = question(client, username, password);
+    } catch (CharacterCodingException _) {
+      reply.accept(
+          new Answer.Refuse(
+              ReasonCode.BAD_USER_NAME_OR_PASSWORD, "the password is not UTF-8 text"));
+      return;
+    }
+    String address = client.network();
+    if (!questions.take(address, 1)) {
+      reply.accept(
+          new Answer.Refuse(ReasonCode.SERVER_BUSY, "too many logins are waiting for the service"));
+      return;
+    }
+    if (url.getHost() != null) {
+      ask(url, question, username, address, reply);
+      return;
+    }
+    // The name must be looked up first, and a loop must not wait for that.
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            ask(Urls.forHttpClient(url), question, username, address, reply);
+          } catch (UnknownHostException e) {
+            questions.giveBack(address, 1);
+            reply.accept(failed(e));
+          }
+        });
+  }
+
+  private void ask(
+      URI at, byte[] question, @Nullable String username, String address, Reply reply) {
+    HttpRequest request =
+        HttpRequest.newBuilder(at)
+            .timeout(timeout)
+            .header("Content-Type", "application/json")
+            .header("Accept", "application/json")
+            .POST(BodyPublishers.ofByteArray(question))
+            .build();
+    CompletableFuture<HttpResponse<byte[]>> exchange =
+        http.sendAsync(
+            request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
+    exchange
+        .copy()
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((said, failure) -> said == null ? failed(failure) : judge(username, said))
+        .whenComplete(
+            (judged, error) -> {
+              exchange.cancel(true); // where it is not over
+              questions.giveBack(address, 1);
+              reply.accept(error == null ? judged : failed(error));
+            });
+  }
+
+  private static byte[] question(Client client, @Nullable String username, byte @Nullable [] given)
+      throws CharacterCodingException {
+    Map<String, Object> question = new LinkedHashMap<>();
+    question.put("clientId", client.clientId());
+    if (username != null) {
+      question.put("username", username);
+    }
+    if (given != null) {
+      question.put(
+          "password",
+          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(given)).toString());
+    }
+    if (client.address() instanceof InetSocketAddress internet) {
+      question.put("address", NetUtil.toSocketAddressString(internet));
+    }
+    question.put("listener", client.listener());
+    return JSON.writeValueAsBytes(question);
+  }
+
+  private Answer judge(@Nullable String username, HttpResponse<byte[]> said) {
+    return switch (said.statusCode()) {
+      case 200 -> judge(username, said.body());
+      case 204 -> new Answer.Accept(username);
+      default -> unclear("it answered with status " + said.statusCode());
+    };
+  }
+
+  private Answer judge(@Nullable String username, byte[] body) {
+    Map<?, ?> said;
+    try {
+      said = JSON.readValue(body, Map.class);
+    } catch (JacksonException _) { // its message quotes the answer
+      said = null;
+    }
+    if (said == null) {
+      return unclear("its answer is not a JSON object");
+    }
+    return switch (said.get("result") instanceof String text ? text : null) {
+      case "allow" -> allowed(username, said);
+      case "deny" ->
+          new Answer.Refuse(
+              ReasonCode.BAD_USER_NAME_OR_PASSWORD, "the HTTP service refused this client");
+      case "ignore" -> Answer.ABSTAIN;
+      case null, default -> unclear("its answer needs a result: allow, deny or ignore");
+    };
+  }
+
+  private Answer allowed(@Nullable String username, Map<?, ?> said) {
+    Object name = said.get("username");
+    if (name != null && !(name instanceof String text && !text.isEmpty())) {
+      return unclear("the username in its answer is not a string");
+    }
+    Object acl = said.get("acl");
+    Grant grant;
+    try {
+      grant = acl == null ? Grant.NONE : new Grant(Long.MAX_VALUE, Grant.rules(acl));
+    } catch (IllegalArgumentException e) {
+      return unclear("its answer contains a wrong acl: " + e.getMessage());
+    }
+    try {
+      return new Answer.Accept(
+          name == null ? username : (String) name, grant.withGroups(said.get("groups")));
+    } catch (IllegalArgumentException e) {
+      return unclear("its answer contains wrong groups: " + e.getMessage());
+    }
+  }
+
+  private Answer failed(Throwable failure) {
+    return unclear(
+        failure instanceof TimeoutException
+            ? "it did not answer within " + timeout.toMillis() + " ms"
+            : WebService.problem(failure));
+  }
+
+  private Answer unclear(String why) {
+    long now = System.nanoTime();
+    long before = warnedNanos.get();
+    if (now - before >= WARN_AGAIN_NANOS && warnedNanos.compareAndSet(before, now)) {
+      LOG.warn(
+          "The HTTP service for logins at {} gives no clear answer, so Relais refuses clients: {}",
+          WebService.shown(url),
+          why);
+    }
+    return new Answer.Refuse(
+        ReasonCode.SERVER_UNAVAILABLE, "the HTTP service gave no clear answer: " + why);
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+    threads.shutdown();
+  }
+}

@@ -1,0 +1,144 @@
+package io.relais.broker.access;
+
+import io.relais.formats.SavedText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Users from a file with a line `user:$argon2id$...` for each, as `relais passwd` writes it. It
+/// also accepts lines of mosquitto_passwd, and like mosquitto it skips other lines with a warning.
+/// The file is checked for changes every second.
+///
+/// Owner: a virtual thread replaces `users`, any thread may read it.
+public final class PasswordFile implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PasswordFile.class);
+  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+
+  private final Path file;
+  private volatile Map<String, String> users;
+  private FileTime modified; // the watching thread's, like the next
+  private boolean failing;
+  private @Nullable Thread watcher;
+
+  /// @throws IOException with the file, and the line if none is `user:hash`
+  public PasswordFile(Path file) throws IOException {
+    this.file = file;
+    this.modified = Files.getLastModifiedTime(file);
+    this.users = read(file, LOG::warn);
+  }
+
+  /// Reads a file only to find its mistakes.
+  ///
+  /// @param warnings gets a sentence about the lines that a node would skip
+  public static void check(Path file, Consumer<String> warnings) throws IOException {
+    var _ = read(file, warnings);
+  }
+
+  private static Map<String, String> read(Path file, Consumer<String> warnings) throws IOException {
+    Map<String, String> users = new HashMap<>();
+    List<Integer> skipped = new ArrayList<>();
+    int number = 0;
+    for (String line : SavedText.lenient(Files.readAllBytes(file)).lines().toList()) {
+      number++;
+      if (line.isBlank() || line.stripLeading().startsWith("#")) {
+        continue;
+      }
+      int colon = line.indexOf(':');
+      String name = line.substring(0, Math.max(0, colon));
+      String hash = line.substring(colon + 1).strip();
+      if (name.isBlank() || name.indexOf('\uFFFD') >= 0 || !Passwords.looksLikeHash(hash)) {
+        skipped.add(number);
+        continue;
+      }
+      String problem = Passwords.isScram(hash) ? Passwords.problemWithHash(hash) : null;
+      if (problem != null) {
+        throw new IOException(file + " line " + number + ": the SCRAM verifier " + problem);
+      }
+      // mosquitto ignores blanks around a name.
+      users.put(Passwords.isForeign(hash) ? name.strip() : name, hash);
+    }
+    if (!skipped.isEmpty()) {
+      String mistake =
+          "%s line %d: expected `user:hash` in UTF-8, as `relais passwd` or `mosquitto_passwd` writes it"
+              .formatted(file, skipped.getFirst());
+      if (users.isEmpty()) {
+        throw new IOException(mistake);
+      }
+      warnings.accept("%s. Lines that are skipped: %d".formatted(mistake, skipped.size()));
+    }
+    return Map.copyOf(users);
+  }
+
+  /// @return null if the user does not exist
+  @Nullable String passwordHash(String username) {
+    return users.get(username);
+  }
+
+  Map<String, String> hashes() {
+    return users;
+  }
+
+  public Set<String> names() {
+    return users.keySet();
+  }
+
+  /// Starts to look for changes.
+  ///
+  /// @param removed gets the users that were deleted from the file, on a virtual thread
+  public void watch(Consumer<Set<String>> removed) {
+    watcher = Thread.ofVirtual().name("relais-password-file").start(() -> run(removed));
+  }
+
+  private void run(Consumer<Set<String>> removed) {
+    while (true) {
+      try {
+        Thread.sleep(BETWEEN_LOOKS);
+      } catch (InterruptedException _) { // closed
+        return;
+      }
+      readAgain(removed);
+    }
+  }
+
+  private void readAgain(Consumer<Set<String>> removed) {
+    try {
+      FileTime time = Files.getLastModifiedTime(file);
+      if (time.equals(modified) && !failing) {
+        return;
+      }
+      Set<String> gone = new HashSet<>(users.keySet());
+      users = read(file, LOG::warn);
+      modified = time;
+      failing = false;
+      LOG.info("{} changed: {} users", file, users.size());
+      gone.removeAll(users.keySet());
+      if (!gone.isEmpty()) {
+        removed.accept(gone);
+      }
+    } catch (IOException e) {
+      if (!failing) {
+        LOG.warn("Cannot read {} again, so the users stay as they were: {}", file, e.toString());
+      }
+      failing = true;
+    }
+  }
+
+  @Override
+  public void close() {
+    if (watcher != null) {
+      watcher.interrupt();
+    }
+  }
+}

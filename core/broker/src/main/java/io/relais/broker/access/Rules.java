@@ -1,0 +1,271 @@
+package io.relais.broker.access;
+
+import io.relais.broker.access.Rule.Effect;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.SubscriptionFilter;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A list of access rules. The first one that applies decides. If none applies, the request is
+/// denied, unless there are no rules at all. Rules about connecting and rules about topics are
+/// independent. Clients on the same machine may read `$SYS` and `$events`. Others need a rule for
+/// that.
+///
+/// A rule allows a subscription only if it covers its whole filter. If another rule denies a part
+/// of the filter, the subscription is allowed, but each message is checked when it is delivered.
+///
+/// Owner: immutable. Any thread.
+public final class Rules implements Policy {
+  /// A rule with its parsed filter, if that is the same for all clients.
+  private record Prepared(Rule rule, @Nullable Applied forAll) {
+    /// @return null if it does not apply to this client
+    @Nullable Applied to(Client client, @Nullable String commonName, Set<String> groups) {
+      if (!rule.isAbout(client, commonName, groups)) {
+        return null;
+      }
+      if (forAll != null) {
+        return forAll;
+      }
+      FilterPattern pattern = FilterPattern.of(rule.filter(), client);
+      return pattern == null ? null : new Applied(rule, pattern);
+    }
+  }
+
+  private final List<Prepared> rules;
+  private final boolean nameCertificates;
+  private final boolean nameGroups;
+  private final boolean closed;
+  private final boolean rulesConnecting; // some rule does
+  private final boolean rulesTopics;
+
+  public Rules(List<Rule> rules) {
+    this(rules, false);
+  }
+
+  private Rules(List<Rule> rules, boolean closed) {
+    this.closed = closed;
+    this.rules = rules.stream().map(Rules::prepared).toList();
+    this.nameCertificates = rules.stream().anyMatch(rule -> rule.certificateName() != null);
+    this.nameGroups = rules.stream().anyMatch(rule -> rule.group() != null);
+    this.rulesConnecting = rules.stream().anyMatch(Rule::isAboutConnecting);
+    this.rulesTopics = !rules.stream().allMatch(Rule::isAboutConnecting);
+  }
+
+  /// Rules that deny everything they do not allow, even if there are none, and also `$SYS` on the
+  /// same machine.
+  static Rules only(List<Rule> rules) {
+    return new Rules(rules, true);
+  }
+
+  private static Prepared prepared(Rule rule) {
+    return new Prepared(
+        rule,
+        FilterPattern.namesClients(rule.filter())
+            ? null
+            : new Applied(rule, FilterPattern.of(rule.filter())));
+  }
+
+  @Override
+  public Verdict mayConnect(Client client, Consumer<Verdict> later) {
+    return onConnect(client).allowed() ? Verdict.ALLOW : Verdict.DENY;
+  }
+
+  @Override
+  public Verdict mayPublish(
+      Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
+    return forClient(client).mayPublish(client, topic, qos, retain, later);
+  }
+
+  @Override
+  public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
+    return forClient(client).maySubscribe(client, filter, qos, later);
+  }
+
+  @Override
+  public Policy forClient(Client client) {
+    String commonName = nameCertificates ? client.commonName() : null;
+    Set<String> groups = nameGroups ? client.groups() : Set.of();
+    List<Applied> applied = new ArrayList<>();
+    for (Prepared prepared : rules) {
+      Applied one =
+          prepared.rule.isAboutConnecting() ? null : prepared.to(client, commonName, groups);
+      if (one != null) {
+        applied.add(one);
+      }
+    }
+    return new OfClient(
+        this, applied.toArray(Applied[]::new), !rulesTopics && !closed, isLocal(client) && !closed);
+  }
+
+  public List<Rule> rules() {
+    return rules.stream().map(Prepared::rule).toList();
+  }
+
+  /// Whether a filter is for `$SYS` or `$events`.
+  public static boolean isOfTheBroker(String filter) {
+    return filter.startsWith("$SYS/")
+        || filter.startsWith("$events/")
+        || filter.equals("$SYS")
+        || filter.equals("$events");
+  }
+
+  /// The decision and its reason.
+  ///
+  /// @param index the index of the rule that decided; -1: none
+  public record Decision(boolean allowed, int index) {}
+
+  /// Whether a client may connect with its client ID.
+  public Decision onConnect(Client client) {
+    if (!rulesConnecting) {
+      return new Decision(true, -1);
+    }
+    int index = first(client, one -> one.rule.isAboutConnecting());
+    return new Decision(index >= 0 && rules.get(index).rule.effect() == Effect.ALLOW, index);
+  }
+
+  /// Whether a client may publish.
+  public Decision onPublish(Client client, String topic, int qos, boolean retain) {
+    String meant = DelayedTopic.inner(topic);
+    int index = first(client, one -> one.decidesPublish(meant, qos, retain));
+    Verdict verdict = forClient(client).mayPublish(client, topic, qos, retain, later -> {});
+    return new Decision(verdict == Verdict.ALLOW, index);
+  }
+
+  /// Whether a client may subscribe.
+  public Decision onSubscribe(Client client, String filter, int qos) {
+    int index = first(client, one -> one.decidesSubscribe(filter, qos));
+    Verdict verdict = forClient(client).maySubscribe(client, filter, qos, later -> {});
+    return new Decision(verdict == Verdict.ALLOW, index);
+  }
+
+  /// Whether `authorization.wide-filters: narrow` grants a filter that the rules deny. It must be
+  /// denied for its topics, not for its QoS. It must also be plain: a member of a group would take
+  /// messages away from the others, and `$exclusive` would keep them out.
+  ///
+  /// @param policy the rules, perhaps [#forClient]
+  public static boolean narrows(Policy policy, Client client, SubscriptionFilter filter) {
+    return filter.kind() == SubscriptionFilter.Kind.PLAIN
+        && policy.maySubscribe(client, filter.filter(), 0, later -> {}) == Verdict.DENY;
+  }
+
+  /// Finds a rule that denies a part of an allowed subscription.
+  ///
+  /// @param whole the decision for the whole subscription
+  /// @return its index; -1: there is none
+  public int heldBackBy(Client client, String filter, Decision whole) {
+    int index = first(client, one -> one.deniesPartOf(filter));
+    // Rules after the one that allows everything are never asked.
+    return whole.index() >= 0 && index > whole.index() ? -1 : index;
+  }
+
+  private int first(Client client, Predicate<Applied> decides) {
+    String commonName = client.commonName();
+    Set<String> groups = client.groups();
+    for (int i = 0; i < rules.size(); i++) {
+      Applied one = rules.get(i).to(client, commonName, groups);
+      if (one != null && decides.test(one)) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /// Includes Unix sockets, which have no address.
+  private static boolean isLocal(Client client) {
+    return !(client.address() instanceof InetSocketAddress) || Loopback.isAddress(client.address());
+  }
+
+  /// A rule that applies to a client, with the client's names in its filter.
+  private record Applied(Rule rule, FilterPattern pattern) {
+    Verdict verdict() {
+      return rule.effect() == Effect.ALLOW ? Verdict.ALLOW : Verdict.DENY;
+    }
+
+    boolean decidesPublish(String topic, int qos, boolean retain) {
+      return rule.action().isPublish()
+          && qos <= rule.qosMax()
+          && (rule.retain() == null || rule.retain() == retain)
+          && pattern.matches(topic);
+    }
+
+    boolean deniesPartOf(String filter) {
+      return rule.action().isSubscribe()
+          && rule.effect() == Effect.DENY
+          && pattern.overlaps(filter);
+    }
+
+    boolean decidesSubscribe(String filter, int qos) {
+      return rule.action().isSubscribe() && qos <= rule.qosMax() && pattern.coversFilter(filter);
+    }
+  }
+
+  /// The rules that apply to one client.
+  private record OfClient(Rules all, Applied[] applied, boolean open, boolean local)
+      implements Policy {
+    @Override
+    public boolean isOpen() {
+      return open && local;
+    }
+
+    @Override
+    public boolean isStable() {
+      return true;
+    }
+
+    @Override
+    public Verdict mayConnect(Client client, Consumer<Verdict> later) {
+      return all.mayConnect(client, later);
+    }
+
+    @Override
+    public Verdict mayPublish(
+        Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
+      String meant = DelayedTopic.inner(topic);
+      for (Applied one : applied) {
+        if (one.decidesPublish(meant, qos, retain)) {
+          return one.verdict();
+        }
+      }
+      return open ? Verdict.ALLOW : Verdict.DENY;
+    }
+
+    @Override
+    public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
+      for (Applied one : applied) {
+        if (one.decidesSubscribe(filter, qos)) {
+          return one.verdict();
+        }
+      }
+      return unruled(filter);
+    }
+
+    private Verdict unruled(String filter) {
+      return (isOfTheBroker(filter) ? local : open) ? Verdict.ALLOW : Verdict.DENY;
+    }
+
+    @Override
+    public boolean checksDelivery(Client client, String filter) {
+      for (Applied one : applied) {
+        if (one.deniesPartOf(filter)) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    @Override
+    public boolean mayReceive(Client client, String topic) {
+      for (Applied one : applied) {
+        if (one.rule.action().isSubscribe() && one.pattern.matches(topic)) {
+          return one.rule.effect() == Effect.ALLOW;
+        }
+      }
+      return unruled(topic) == Verdict.ALLOW;
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package io.relais.broker.control;
+
+import io.relais.api.Json;
+import io.relais.api.Rule;
+import io.relais.broker.Administration;
+import io.relais.broker.access.AddressRange;
+import io.relais.broker.access.Groups;
+import io.relais.broker.access.Rules;
+import io.relais.cluster.ClusterControl;
+import io.relais.storage.Command;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The current access rules. They come from the configuration if it contains any, otherwise from
+/// the API.
+///
+/// Owner: its lock. Limits: [#RULES_MAX] rules.
+public final class AccessRules {
+  private static final int RULES_MAX = 10_000;
+  private static final String KEY = "authorization.rules";
+  private static final String SETTINGS = "settings";
+  private static final String OF_MESSAGES = "applies to messages, not to connecting; leave it out";
+
+  private final Administration broker;
+  private @Nullable String origin;
+  private Rules inForce;
+
+  /// @param configured null: the configuration contains no rules
+  /// @param origin where the configuration contains them
+  private AccessRules(Administration broker, @Nullable Rules configured, @Nullable String origin) {
+    this.broker = broker;
+    this.origin = origin;
+    this.inForce = configured == null ? new Rules(stored()) : configured;
+  }
+
+  /// Applies the rules. Call it before a listener opens.
+  ///
+  /// @param configured the rules of the configuration
+  /// @param origin where the configuration contains rules; null: nowhere, so the API may set them
+  public static AccessRules begin(
+      Administration broker, Rules configured, @Nullable String origin) {
+    var authorization = new AccessRules(broker, origin == null ? null : configured, origin);
+    broker.access().setRules(authorization.inForce);
+    broker.documentChanges().follow(SETTINGS, authorization::refresh);
+    return authorization;
+  }
+
+  private synchronized void refresh() {
+    if (origin == null) {
+      change(inForce, null);
+    }
+  }
+
+  /// Applies the rules of a new configuration, see [#begin].
+  public synchronized void change(Rules configured, @Nullable String nowFrom) {
+    Rules next = nowFrom == null ? new Rules(stored()) : configured;
+    origin = nowFrom;
+    if (!next.rules().equals(inForce.rules())) {
+      inForce = next;
+      broker.access().setRules(next);
+    }
+  }
+
+  private List<io.relais.broker.access.Rule> stored() {
+    String text = broker.store().documents().get(SETTINGS, KEY);
+    return text == null
+        ? List.of()
+        : parse(Arrays.asList(Json.MAPPER.readValue(text, Rule[].class)), false);
+  }
+
+  public synchronized Rules rules() {
+    return inForce;
+  }
+
+  public synchronized List<Rule> inForce() {
+    return inForce.rules().stream().map(AccessRules::toApi).toList();
+  }
+
+  /// @throws Failure with the field that is wrong, or the place where the configuration contains
+  ///   rules
+  public synchronized void set(List<Rule> wanted) {
+    if (origin != null) {
+      throw ApiException.conflict("%s is set in %s; change the rules there".formatted(KEY, origin));
+    }
+    var rules = new Rules(parse(wanted));
+    store(wanted);
+    inForce = rules;
+    broker.access().setRules(rules);
+  }
+
+  /// Stores the rules of the configuration, so that they stay in force when they are deleted there.
+  public synchronized List<Rule> copyToStore() {
+    if (origin == null || inForce.rules().isEmpty()) {
+      throw ApiException.conflict("The configuration of this node has no rules to copy");
+    }
+    List<Rule> all = inForce();
+    store(all);
+    return all;
+  }
+
+  public synchronized List<Rule> inStore() {
+    return stored().stream().map(AccessRules::toApi).toList();
+  }
+
+  private void store(List<Rule> all) {
+    ClusterControl cluster = broker.store().control();
+    boolean areNewKind = parse(all).stream().anyMatch(io.relais.broker.access.Rule::isNewKind);
+    List<String> older = cluster != null && areNewKind ? cluster.olderNodes() : List.of();
+    if (!older.isEmpty()) {
+      throw ApiException.conflict(
+          "A rule that names a listener, or has %u or %c within a level, needs this version on all nodes. First start or upgrade "
+              + String.join(", ", older));
+    }
+    BrokerAnswers.found(
+        broker.submit(
+            new Command.PutDocument(SETTINGS, KEY, false, Json.MAPPER.writeValueAsString(all))));
+  }
+
+  /// @throws Failure with the field that is wrong
+  public static List<io.relais.broker.access.Rule> parse(List<Rule> wanted) {
+    return parse(wanted, true);
+  }
+
+  /// @param areNew false: they are stored, and the version before may have allowed more filters
+  private static List<io.relais.broker.access.Rule> parse(List<Rule> wanted, boolean areNew) {
+    var check = new FieldCheck();
+    check.require(
+        wanted.size() <= RULES_MAX,
+        "",
+        "there are %d rules, but the limit is %d".formatted(wanted.size(), RULES_MAX));
+    List<io.relais.broker.access.Rule> rules = new ArrayList<>();
+    for (int i = 0; i < wanted.size(); i++) {
+      Rule one = wanted.get(i);
+      String at = "[" + i + "]";
+      if (one == null) {
+        check.require(false, at, "is null");
+        continue;
+      }
+      rules.add(parse(one, areNew, at + ".", check));
+    }
+    check.throwIfAny();
+    return rules;
+  }
+
+  private static io.relais.broker.access.Rule parse(
+      Rule rule, boolean isNew, String at, FieldCheck check) {
+    String effect = check.present(at + "effect", rule.effect(), "deny");
+    check.require(
+        effect.equals("allow") || effect.equals("deny"),
+        at + "effect",
+        "is '" + effect + "' and must be allow or deny");
+    String action = rule.action() == null ? "all" : rule.action();
+    boolean known = List.of("publish", "subscribe", "all", "connect").contains(action);
+    check.require(
+        known, at + "action", "is '" + action + "' and must be publish, subscribe, all or connect");
+    var about =
+        switch (action) {
+          case "publish" -> io.relais.broker.access.Rule.Action.PUBLISH;
+          case "subscribe" -> io.relais.broker.access.Rule.Action.SUBSCRIBE;
+          case "connect" -> io.relais.broker.access.Rule.Action.CONNECT;
+          default -> io.relais.broker.access.Rule.Action.ALL;
+        };
+    if (isNew) {
+      check.none(
+          at + "filter", io.relais.broker.access.Rule.problemWithFilter(about, rule.filter()));
+    }
+    check.none(
+        at + "clientId", io.relais.broker.access.Rule.problemWithClientId(about, rule.clientId()));
+    boolean isAboutMessages = about != io.relais.broker.access.Rule.Action.CONNECT;
+    boolean ofAnyQos = rule.maxQos() == null || rule.maxQos() == 2;
+    check.require(isAboutMessages || ofAnyQos, at + "maxQos", OF_MESSAGES);
+    check.require(isAboutMessages || rule.retain() == null, at + "retain", OF_MESSAGES);
+    AddressRange address = check.range(at + "address", rule.address());
+    check.require(
+        !"".equals(rule.listener()), at + "listener", "is empty; for all listeners, leave it out");
+    if (rule.group() != null) {
+      check.none(at + "group", Groups.problemWithName(rule.group()));
+    }
+    return new io.relais.broker.access.Rule(
+        effect.equals("allow")
+            ? io.relais.broker.access.Rule.Effect.ALLOW
+            : io.relais.broker.access.Rule.Effect.DENY,
+        about,
+        rule.filter() == null ? "" : rule.filter(),
+        rule.username(),
+        rule.clientId(),
+        address,
+        rule.certificate(),
+        rule.group(),
+        check.qos(at + "maxQos", rule.maxQos(), 2),
+        rule.retain(),
+        rule.listener());
+  }
+
+  static Rule toApi(io.relais.broker.access.Rule rule) {
+    boolean isAboutMessages = rule.action() != io.relais.broker.access.Rule.Action.CONNECT;
+    return new Rule(
+        rule.effect().name().toLowerCase(java.util.Locale.ROOT),
+        rule.action().name().toLowerCase(java.util.Locale.ROOT),
+        isAboutMessages ? rule.filter() : null,
+        rule.username(),
+        rule.clientId(),
+        rule.address() == null ? null : rule.address().toString(),
+        rule.certificateName(),
+        rule.group(),
+        isAboutMessages ? rule.qosMax() : null,
+        rule.retain(),
+        rule.listener());
+  }
+}

@@ -1,0 +1,299 @@
+package io.relais.broker.control;
+
+import io.relais.api.Ban;
+import io.relais.api.BanKind;
+import io.relais.broker.Administration;
+import io.relais.broker.access.BanList;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The bans. They are stored as documents, and the broker has a list of them. A thread bans clients
+/// that reconnect too often, and removes expired bans.
+///
+/// Owner: its lock. Limits: [#BANS_MAX] bans. Up to [#COMPARED_MAX] of them can be ranges and
+/// patterns, because each new client is compared with all of these.
+public final class Bans implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Bans.class);
+  static final int BANS_MAX = 100_000;
+  static final int COMPARED_MAX = 1_000;
+  private static final int FOUND_MAX = 10_000;
+  private static final int REMOVED_AT_ONCE = 10_000;
+  private static final long SWEEP_SECONDS = 60;
+  private static final String BY_FLAPPING = "flapping";
+
+  /// There is only one ban for each of these.
+  private record Name(io.relais.broker.access.Ban.Kind kind, String value) {
+    static Name of(io.relais.broker.access.Ban ban) {
+      return new Name(ban.kind(), ban.value());
+    }
+  }
+
+  private record Entry(String id, io.relais.broker.access.Ban ban) {
+    boolean isOver(long nowMillis) {
+      return ban.untilMillis() <= nowMillis;
+    }
+  }
+
+  /// A client that has connected too often.
+  private record Found(String clientId, Duration time) {}
+
+  private final Administration broker;
+  private final DocumentCollection<Ban> shelf;
+  private final Map<Name, Entry> entries = new HashMap<>();
+  private final BlockingQueue<Found> found = new LinkedBlockingQueue<>(FOUND_MAX);
+  private final Thread keeper =
+      Thread.ofPlatform().daemon().name("relais-bans").unstarted(this::keep);
+  private final TimeIds ids;
+
+  /// Applies the stored bans. Call it before a listener opens.
+  public Bans(Administration broker) {
+    this.broker = broker;
+    this.shelf = new DocumentCollection<>(broker, "bans", Ban.class);
+    this.ids = new TimeIds("%013x", broker.store());
+    refresh();
+    broker.documentChanges().follow("bans", this::refresh);
+    broker
+        .access()
+        .onFlapping(
+            (clientId, time) -> {
+              if (!found.offer(new Found(clientId, time))) {
+                LOG.debug(
+                    "'{}' connects too often, but too many other clients are waiting to be banned",
+                    clientId);
+              }
+            });
+    keeper.start();
+  }
+
+  /// Applies the stored bans, which other nodes change too. If two nodes have banned the same
+  /// client, the ban that ends last applies.
+  private synchronized void refresh() {
+    NavigableSet<String> kept = shelf.ids();
+    boolean fewer = entries.values().removeIf(entry -> !kept.contains(entry.id));
+    var known = new HashSet<String>();
+    entries.values().forEach(entry -> known.add(entry.id));
+    List<io.relais.broker.access.Ban> added = new ArrayList<>();
+    for (String id : kept) {
+      Ban stored = known.contains(id) ? null : shelf.get(id);
+      if (stored != null) {
+        var ban = parse(stored);
+        Entry there = entries.get(Name.of(ban));
+        if (there == null || there.ban.untilMillis() < ban.untilMillis()) {
+          entries.put(Name.of(ban), new Entry(id, ban));
+          added.add(ban);
+        }
+      }
+    }
+    if (fewer || !added.isEmpty()) {
+      putInForce(added);
+    }
+  }
+
+  private static io.relais.broker.access.Ban parse(Ban told) {
+    BanKind kind = told.kind();
+    String value = told.value();
+    if (kind == null || value == null) {
+      throw ApiException.invalid(kind == null ? "kind" : "value", "is missing");
+    }
+    Instant until = told.until();
+    try {
+      return io.relais.broker.access.Ban.of(
+          switch (kind) {
+            case CLIENT -> io.relais.broker.access.Ban.Kind.CLIENT;
+            case USER -> io.relais.broker.access.Ban.Kind.USER;
+            case ADDRESS -> io.relais.broker.access.Ban.Kind.ADDRESS;
+            case CLIENT_PATTERN -> io.relais.broker.access.Ban.Kind.CLIENT_PATTERN;
+            case USER_PATTERN -> io.relais.broker.access.Ban.Kind.USER_PATTERN;
+          },
+          value,
+          until == null ? Long.MAX_VALUE : until.toEpochMilli());
+    } catch (IllegalArgumentException e) {
+      throw ApiException.invalid("value", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void putInForce(Collection<io.relais.broker.access.Ban> added) {
+    broker
+        .access()
+        .setBans(
+            new BanList(entries.values().stream().map(Entry::ban).toList()), new BanList(added));
+  }
+
+  public NavigableSet<String> ids() {
+    return shelf.ids();
+  }
+
+  /// @return null if it does not exist or has expired
+  public @Nullable Ban get(String id) {
+    Ban ban = shelf.get(id);
+    boolean over =
+        ban != null
+            && ban.until() != null
+            && ban.until().toEpochMilli() <= broker.store().logTimeMillis();
+    return over ? null : ban;
+  }
+
+  /// @param given kind, value, reason and end
+  /// @return the new ban
+  public synchronized Ban add(Ban given, String by) {
+    long now = broker.store().logTimeMillis();
+    var ban = parse(given);
+    Entry there = entries.get(Name.of(ban));
+    if (there != null && !there.isOver(now)) {
+      throw ApiException.conflict(
+          "The %s '%s' is already banned, by %s"
+              .formatted(ban.kind().label(), ban.value(), there.id()));
+    }
+    if (isFull(now)) {
+      throw ApiException.conflict("There are %d bans, which is the limit".formatted(BANS_MAX));
+    }
+    if (ban.isCompared() && compared() >= COMPARED_MAX) {
+      throw ApiException.conflict(
+          "There are %d bans of ranges and patterns, which is the limit".formatted(COMPARED_MAX));
+    }
+    Ban made = make(ban, given.reason(), given.until(), by, now);
+    shelf.put(String.valueOf(made.id()), made);
+    enter(ban, made);
+    putInForce(List.of(ban));
+    return made;
+  }
+
+  private boolean isFull(long now) {
+    if (entries.size() >= BANS_MAX) {
+      removeOver(now);
+    }
+    return entries.size() >= BANS_MAX;
+  }
+
+  private long compared() {
+    return entries.values().stream().filter(entry -> entry.ban.isCompared()).count();
+  }
+
+  private Ban make(
+      io.relais.broker.access.Ban ban,
+      @Nullable String reason,
+      @Nullable Instant until,
+      String by,
+      long now) {
+    BanKind kind = BanKind.valueOf(ban.kind().name());
+    return new Ban(ids.next(now), kind, ban.value(), reason, Instant.ofEpochMilli(now), until, by);
+  }
+
+  private void enter(io.relais.broker.access.Ban ban, Ban made) {
+    Entry over = entries.put(Name.of(ban), new Entry(String.valueOf(made.id()), ban));
+    if (over != null) {
+      shelf.drop(over.id());
+    }
+  }
+
+  /// @return the removed ban, or null if it did not exist
+  public synchronized @Nullable Ban remove(String id) {
+    Ban ban = get(id);
+    if (ban == null) {
+      return null;
+    }
+    shelf.drop(id);
+    refresh();
+    return ban;
+  }
+
+  // ---- automatic bans
+
+  private void keep() {
+    try {
+      long sweptNanos = System.nanoTime();
+      while (true) {
+        List<Found> some = new ArrayList<>();
+        Found first = found.poll(SWEEP_SECONDS, TimeUnit.SECONDS);
+        if (first != null) {
+          some.add(first);
+          found.drainTo(some);
+        }
+        try {
+          banFlapping(some);
+          if (System.nanoTime() - sweptNanos >= TimeUnit.SECONDS.toNanos(SWEEP_SECONDS)) {
+            sweptNanos = System.nanoTime();
+            sweep();
+          }
+        } catch (RuntimeException e) {
+          LOG.warn("Cannot store bans: {}", e.toString());
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // the node ends
+    }
+  }
+
+  /// Applies the bans before they are stored, because they should take effect quickly.
+  private synchronized void banFlapping(List<Found> some) {
+    long now = broker.store().logTimeMillis();
+    List<io.relais.broker.access.Ban> added = new ArrayList<>();
+    Map<String, Ban> made = new LinkedHashMap<>();
+    for (Found one : some) {
+      long until = now + one.time.toMillis();
+      var ban =
+          new io.relais.broker.access.Ban(
+              io.relais.broker.access.Ban.Kind.CLIENT, one.clientId, until);
+      Entry there = entries.get(Name.of(ban));
+      if (there != null && !there.isOver(now) || isFull(now)) {
+        continue;
+      }
+      Ban told =
+          make(
+              ban,
+              "connected too often (limits.flapping)",
+              Instant.ofEpochMilli(until),
+              BY_FLAPPING,
+              now);
+      enter(ban, told);
+      added.add(ban);
+      made.put(String.valueOf(told.id()), told);
+    }
+    if (!added.isEmpty()) {
+      putInForce(added);
+      shelf.putAll(made);
+    }
+  }
+
+  private synchronized void sweep() {
+    removeOver(broker.store().logTimeMillis());
+  }
+
+  private void removeOver(long now) {
+    List<Entry> over =
+        entries.values().stream()
+            .filter(entry -> entry.isOver(now))
+            .limit(REMOVED_AT_ONCE)
+            .toList();
+    if (over.isEmpty()) {
+      return;
+    }
+    shelf.dropAll(over.stream().map(Entry::id).toList());
+    over.forEach(entry -> entries.remove(Name.of(entry.ban)));
+    putInForce(List.of());
+  }
+
+  @Override
+  public void close() {
+    keeper.interrupt();
+    try {
+      keeper.join(TimeUnit.SECONDS.toMillis(5));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

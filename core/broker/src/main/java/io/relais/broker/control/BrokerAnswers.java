@@ -1,0 +1,53 @@
+package io.relais.broker.control;
+
+import io.relais.broker.Administration;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.Outcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// Waits for answers of the broker. Only for virtual threads.
+public final class BrokerAnswers {
+  private static final long WAIT_SECONDS = 30;
+
+  private BrokerAnswers() {}
+
+  public static <T extends @Nullable Object> T await(CompletableFuture<T> answer) {
+    try {
+      return answer.get(WAIT_SECONDS, TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      throw ApiException.unavailable(
+          "The broker did not answer within "
+              + WAIT_SECONDS
+              + " s; if you have changed something, it may still take effect");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ApiException.unavailable("The node is stopping");
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Administration.Refused refused) {
+        String why = String.valueOf(refused.getMessage());
+        throw switch (refused.reason()) {
+          case TOPIC_NAME_INVALID -> ApiException.invalid("topic", why);
+          case NOT_AUTHORIZED -> ApiException.forbidden(why);
+          default -> ApiException.unavailable(why);
+        };
+      }
+      throw new IllegalStateException("The broker failed to answer", e.getCause());
+    }
+  }
+
+  /// @return whether the object of the command existed
+  public static boolean found(CompletableFuture<Outcome> answer) {
+    return switch (await(answer)) {
+      case Outcome.Found(boolean found) -> found;
+      case Outcome.Refused refused ->
+          throw refused.reason() == ReasonCode.QUOTA_EXCEEDED
+              ? ApiException.conflict(refused.why())
+              : ApiException.unavailable(refused.why());
+      case Outcome other -> throw new IllegalStateException("Unexpected " + other);
+    };
+  }
+}

@@ -1,0 +1,121 @@
+package io.relais.broker.control;
+
+import io.relais.api.Json;
+import io.relais.broker.Administration;
+import io.relais.storage.Command;
+import io.relais.storage.Documents;
+import io.relais.storage.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// A collection of documents in the state. Each is a record, stored as JSON.
+///
+/// Owner: any thread.
+public final class DocumentCollection<T> {
+  private final Administration broker;
+  private final String collection;
+  private final Class<T> type;
+
+  public DocumentCollection(Administration broker, String collection, Class<T> type) {
+    this.broker = broker;
+    this.collection = collection;
+    this.type = type;
+  }
+
+  private NavigableMap<String, String> texts() {
+    return broker.store().documents().all(collection);
+  }
+
+  public @Nullable T get(String id) {
+    String text = broker.store().documents().get(collection, id);
+    return text == null ? null : read(text);
+  }
+
+  private T read(String text) {
+    return Json.MAPPER.readValue(text, type);
+  }
+
+  public boolean isEmpty() {
+    return texts().isEmpty();
+  }
+
+  public int size() {
+    return texts().size();
+  }
+
+  public NavigableSet<String> ids() {
+    return texts().navigableKeySet();
+  }
+
+  /// @return false if it already exists. Then nothing changes
+  public boolean create(String id, T content) {
+    return !BrokerAnswers.found(
+        broker.submit(new Command.PutDocument(collection, id, true, write(content))));
+  }
+
+  public void put(String id, T content) {
+    BrokerAnswers.found(
+        broker.submit(new Command.PutDocument(collection, id, false, write(content))));
+  }
+
+  /// Does not wait, and does not report failures.
+  public void putLater(String id, T content) {
+    var _ = broker.submit(new Command.PutDocument(collection, id, false, write(content)));
+  }
+
+  /// Does not wait, and does not report failures.
+  public void dropLater(String id) {
+    var _ = broker.submit(new Command.DropDocument(collection, id));
+  }
+
+  /// Stores all documents together, so they need only one sync.
+  public void putAll(Map<String, T> contents) {
+    List<CompletableFuture<Outcome>> answers = new ArrayList<>();
+    contents.forEach(
+        (id, content) ->
+            answers.add(
+                broker.submit(new Command.PutDocument(collection, id, false, write(content)))));
+    answers.forEach(BrokerAnswers::found);
+  }
+
+  public void dropAll(List<String> ids) {
+    List<CompletableFuture<Outcome>> answers = new ArrayList<>();
+    ids.forEach(id -> answers.add(broker.submit(new Command.DropDocument(collection, id))));
+    answers.forEach(BrokerAnswers::found);
+  }
+
+  /// Removes the oldest documents, by their IDs, if there are too many, or if they need more than
+  /// half of the collection's limit.
+  public void dropOldest(int keptMax) {
+    dropAll(oldest(texts(), keptMax, broker.store().documents().collectionBytesMax() / 2));
+  }
+
+  /// Returns the documents that must be removed to stay within the limits. Never includes the last
+  /// one.
+  static List<String> oldest(NavigableMap<String, String> texts, int keptMax, long bytesMax) {
+    long bytes = 0;
+    int count = 0;
+    for (Map.Entry<String, String> one : texts.descendingMap().entrySet()) {
+      bytes += Documents.bytes(one.getKey(), one.getValue());
+      if (count > 0 && (count >= keptMax || bytes > bytesMax)) {
+        return List.copyOf(texts.headMap(one.getKey(), true).keySet());
+      }
+      count++;
+    }
+    return List.of();
+  }
+
+  private static String write(Object content) {
+    return Json.MAPPER.writeValueAsString(content);
+  }
+
+  /// @return whether it existed
+  public boolean drop(String id) {
+    return BrokerAnswers.found(broker.submit(new Command.DropDocument(collection, id)));
+  }
+}

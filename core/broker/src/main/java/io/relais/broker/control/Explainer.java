@@ -1,0 +1,575 @@
+package io.relais.broker.control;
+
+import io.relais.api.ExplainConnect;
+import io.relais.api.ExplainPublish;
+import io.relais.api.ExplainSubscribe;
+import io.relais.api.Explanation;
+import io.relais.api.Explanation.Step;
+import io.relais.api.Json;
+import io.relais.api.Listener;
+import io.relais.broker.Administration;
+import io.relais.broker.FilterCheck;
+import io.relais.broker.access.AuthenticationSource;
+import io.relais.broker.access.Ban;
+import io.relais.broker.access.BuiltInUsers;
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Loopback;
+import io.relais.broker.access.NamedPolicy;
+import io.relais.broker.access.Policy;
+import io.relais.broker.access.Rule;
+import io.relais.broker.access.Rules;
+import io.relais.broker.rewrite.Rewrites;
+import io.relais.broker.view.ClientState;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.protocol.Topics;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Explains step by step what would happen to a PUBLISH, SUBSCRIBE or CONNECT. This changes
+/// nothing, and needs no password.
+public final class Explainer {
+  /// An address to which no ban applies.
+  private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("", 0);
+
+  /// Looks like a client ID that the broker generates.
+  private static final String MADE_UP = "relais-0123456789abcdefghijkl";
+
+  private final Administration broker;
+  private final AccessRules authorization;
+  private final BuiltInUsers users;
+  private final Supplier<List<Listener>> listeners;
+
+  public Explainer(
+      Administration broker,
+      AccessRules authorization,
+      BuiltInUsers users,
+      Supplier<List<Listener>> listeners) {
+    this.broker = broker;
+    this.authorization = authorization;
+    this.users = users;
+    this.listeners = listeners;
+  }
+
+  // ---- the client
+
+  /// Returns the connected client, or the one that the request describes.
+  private Client client(
+      @Nullable String clientId,
+      @Nullable String username,
+      @Nullable String address,
+      @Nullable String listener,
+      List<Step> steps) {
+    ClientState state =
+        clientId == null ? null : BrokerAnswers.await(broker.clients().get(clientId));
+    if (state != null
+        && state.version() != null
+        && username == null
+        && address == null
+        && listener == null) {
+      steps.add(
+          new Step(
+              "client",
+              "connected",
+              "'%s' is connected from %s as %s"
+                  .formatted(clientId, state.address(), user(state.username()))));
+      Client connected = BrokerAnswers.await(broker.access().identity(state.clientId()));
+      return withGroupsTold(
+          connected == null
+              ? identity(clientId, state.username(), state.address(), listener(null))
+              : connected,
+          steps);
+    }
+    InetSocketAddress from = address(address);
+    steps.add(
+        new Step(
+            "client",
+            "assumed",
+            "%s, %s, from %s"
+                .formatted(
+                    clientId == null ? "any client id" : "a client with the id '" + clientId + "'",
+                    user(username),
+                    from.getAddress().getHostAddress())));
+    return withGroupsTold(identity(clientId, username, from, listener(listener)), steps);
+  }
+
+  /// A real login may add groups from a token or certificate. This client has neither, so the
+  /// explanation names the groups that were used.
+  private static Client withGroupsTold(Client client, List<Step> steps) {
+    Set<String> groups = client.groups();
+    if (!groups.isEmpty()) {
+      steps.add(
+          new Step(
+              "groups", "member", "in " + String.join(", ", groups.stream().sorted().toList())));
+    }
+    return client;
+  }
+
+  private Client identity(
+      @Nullable String clientId,
+      @Nullable String username,
+      @Nullable SocketAddress address,
+      Listener listener) {
+    var client =
+        new Client(
+            clientId == null ? "" : clientId,
+            username,
+            ProtocolVersion.MQTT_5,
+            address == null ? address(null) : address,
+            null,
+            listener.name(),
+            true);
+    return username == null
+            || !sources(listener).contains(users)
+            || users.namesInFile().contains(username)
+        ? client
+        : client.with(username, client.grant().ofUserIn(broker.store().users().groups(username)));
+  }
+
+  private static String user(@Nullable String username) {
+    return username == null ? "anonymous" : "user '" + username + "'";
+  }
+
+  private static InetSocketAddress address(@Nullable String text) {
+    if (text == null) {
+      return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    }
+    InetAddress literal = Loopback.literal(text);
+    if (literal == null) {
+      throw ApiException.invalid(
+          "address", "is '" + text + "', but must be an IPv4 or IPv6 address");
+    }
+    return new InetSocketAddress(literal, 0);
+  }
+
+  /// The rules for a client. Rules from its login replace the general ones.
+  private Rules rules(Client client) {
+    Rules own = client.grant().rules();
+    return own == null ? authorization.rules() : own;
+  }
+
+  /// @param unruled the reason if no general rule applies
+  private static boolean isAllowed(
+      Rules.Decision decision, boolean isOwn, Rules rules, String unruled, List<Step> steps) {
+    String outcome = decision.allowed() ? "allowed" : "denied";
+    steps.add(new Step("authorization", outcome, why(decision, rules, isOwn, unruled)));
+    return decision.allowed();
+  }
+
+  /// Asks the policies of the application and of plugins, as the broker would.
+  private boolean policiesAllow(
+      List<Step> steps, BiFunction<Policy, Consumer<Policy.Verdict>, Policy.Verdict> question) {
+    for (NamedPolicy one : broker.access().policies()) {
+      var later = new CompletableFuture<Policy.Verdict>();
+      Policy.Verdict verdict = question.apply(one.policy(), later::complete);
+      boolean isAllowed =
+          (verdict == Policy.Verdict.LATER ? BrokerAnswers.await(later) : verdict)
+              == Policy.Verdict.ALLOW;
+      steps.add(
+          new Step(
+              "policy",
+              isAllowed ? "allowed" : "denied",
+              one.name() + (isAllowed ? " allows this" : " does not allow this")));
+      if (!isAllowed) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean hasOwnRules(Client client) {
+    return client.grant().rules() != null;
+  }
+
+  /// The reason for a decision without a rule.
+  private static String unruled(Rules.Decision decision, Rules rules, String what) {
+    return decision.allowed()
+        ? "there are no rules%s, so everybody may %s"
+            .formatted(rules.rules().isEmpty() ? "" : " about that", what)
+        : "no rule matches, so this is denied";
+  }
+
+  /// The rule as JSON, like in the API.
+  private static String written(io.relais.api.Rule rule) {
+    ObjectNode node = Json.MAPPER.valueToTree(rule);
+    node.removeNulls();
+    return node.toString();
+  }
+
+  private static String why(Rules.Decision decision, Rules rules, boolean isOwn, String unruled) {
+    List<Rule> all = rules.rules();
+    String whose = isOwn ? " from the login of the client" : "";
+    if (decision.index() >= 0) {
+      return "rule %d of %d%s decides: %s"
+          .formatted(
+              decision.index() + 1,
+              all.size(),
+              isOwn ? " rules" + whose : "",
+              written(AccessRules.toApi(all.get(decision.index()))));
+    }
+    return isOwn
+        ? "none of the %d rules%s matches, so this is denied".formatted(all.size(), whose)
+        : unruled;
+  }
+
+  /// @return null if a rule applies but cannot create a valid topic
+  private static @Nullable String rewritten(
+      Rewrites.Outcome outcome, String before, List<Step> steps) {
+    return switch (outcome) {
+      case Rewrites.Outcome.Same() -> before;
+      case Rewrites.Outcome.Other(String topic, int rule) -> {
+        steps.add(
+            new Step(
+                "rewrite",
+                "rewritten",
+                "rewrite rule %d changes the topic to '%s'".formatted(rule, topic)));
+        yield topic;
+      }
+      case Rewrites.Outcome.Refused(String why, int _) -> {
+        steps.add(new Step("rewrite", "denied", why + " (rewrite)"));
+        yield null;
+      }
+    };
+  }
+
+  // ---- PUBLISH
+
+  /// @param audience finds the subscribers of a topic
+  public Explanation publish(ExplainPublish asked, Function<String, Audience> audience) {
+    var check = new FieldCheck();
+    String topic = check.present("topic", asked.topic(), "");
+    check.none("topic", asked.topic() == null ? null : Topics.problemWithName(topic));
+    int qos = check.qos("qos", asked.qos(), 0);
+    check.throwIfAny();
+    boolean retain = Boolean.TRUE.equals(asked.retain());
+    List<Step> steps = new ArrayList<>();
+    Client client =
+        client(asked.clientId(), asked.username(), asked.address(), asked.listener(), steps);
+    String written = rewritten(broker.access().rewrites().ofTopic(topic, client), topic, steps);
+    if (written == null) {
+      return new Explanation("denied", steps);
+    }
+    topic = written;
+    Rules rules = rules(client);
+    Rules.Decision decision = rules.onPublish(client, topic, qos, retain);
+    String unruledPublish = unruled(decision, rules, "publish");
+    if (!isAllowed(decision, hasOwnRules(client), rules, unruledPublish, steps)
+        || !policiesAllow(
+            steps,
+            (policy, later) ->
+                policy.forClient(client).mayPublish(client, written, qos, retain, later))) {
+      return new Explanation("denied", steps);
+    }
+    String problem = problemWith(topic);
+    if (problem != null) {
+      steps.add(new Step("topic", "denied", problem));
+      return new Explanation("denied", steps);
+    }
+    String meant = DelayedTopic.inner(topic);
+    if (!meant.equals(topic)) {
+      steps.add(new Step("delay", "kept", "published to '" + meant + "' after the delay"));
+    }
+    if (broker.store().isDiskFull() && (qos > 0 || retain)) {
+      steps.add(
+          new Step(
+              "store",
+              "dropped",
+              "the disk is nearly full, so Relais refuses messages that it has to store"
+                  + " (limits.disk-reserve-bytes)"));
+      return new Explanation("dropped", steps);
+    }
+    if (retain) {
+      steps.add(new Step("retain", "kept", "stored as the retained message of '" + meant + "'"));
+    }
+    Audience recipients = audience.apply(meant);
+    return new Explanation(
+        deliver(recipients, meant, qos, client, steps), steps, recipients.missing());
+  }
+
+  private static @Nullable String problemWith(String topic) {
+    if (topic.startsWith(DelayedTopic.PREFIX)) {
+      return DelayedTopic.parse(topic) == null ? "expected " + DelayedTopic.SHAPE : null;
+    }
+    return Topics.isReserved(topic) ? "only the broker itself publishes to this topic" : null;
+  }
+
+  private static String counted(long count, String what) {
+    return count + " " + what + (count == 1 ? "" : "s");
+  }
+
+  /// @return the outcome
+  private static String deliver(
+      Audience recipients, String topic, int qos, Client publisher, List<Step> steps) {
+    if (recipients.count() == 0) {
+      steps.add(new Step("match", "no-subscriber", "no subscription matches '" + topic + "'"));
+      return "no-subscriber";
+    }
+    steps.add(
+        new Step(
+            "match",
+            "matched",
+            "%s and %s"
+                .formatted(
+                    counted(recipients.sessionCount(), "session"),
+                    counted(recipients.groups().size(), "shared group"))));
+    boolean delivered = false;
+    boolean queued = false;
+    for (Audience.Subscriber one : recipients.sessions()) {
+      boolean isPublisher = one.clientId().equals(publisher.clientId());
+      List<Audience.Match> taking =
+          one.matches().stream().filter(s -> !(isPublisher && s.noLocal())).toList();
+      int most = taking.stream().mapToInt(Audience.Match::qos).max().orElse(0);
+      int given = Math.min(qos, most);
+      String by = filters(one.matches());
+      if (taking.isEmpty()) {
+        steps.add(
+            new Step(
+                "deliver",
+                "dropped",
+                "not sent to '%s', subscription %s: the client published it, and does not want its own messages (No Local)"
+                    .formatted(one.clientId(), by)));
+      } else if (one.heldBack()) {
+        steps.add(
+            new Step(
+                "deliver",
+                "denied",
+                "not sent to '%s', subscription %s: a rule does not allow the client to receive this topic"
+                    .formatted(one.clientId(), by)));
+      } else if (one.connected()) {
+        delivered = true;
+        steps.add(
+            new Step(
+                "deliver",
+                "delivered",
+                "sent to '%s', subscription %s, with QoS %d".formatted(one.clientId(), by, given)));
+      } else if (given > 0) {
+        queued = true;
+        steps.add(
+            new Step(
+                "deliver",
+                "queued",
+                "queued for '%s', subscription %s, with QoS %d: the client is offline"
+                    .formatted(one.clientId(), by, given)));
+      } else {
+        steps.add(
+            new Step(
+                "deliver",
+                "dropped",
+                "not queued for '%s', subscription %s: the client is offline, and QoS 0 messages are not stored"
+                    .formatted(one.clientId(), by)));
+      }
+    }
+    if (recipients.sessionCount() > recipients.sessions().size()) {
+      int more = recipients.sessionCount() - recipients.sessions().size();
+      steps.add(new Step("deliver", "more", more + " more sessions"));
+    }
+    for (String group : recipients.groups()) {
+      delivered = true;
+      steps.add(new Step("shared-group", "delivered", "sent to one member of '" + group + "'"));
+    }
+    return delivered ? "delivered" : queued ? "queued" : "dropped";
+  }
+
+  private static String filters(List<Audience.Match> subscriptions) {
+    return String.join(", ", subscriptions.stream().map(one -> "'" + one.filter() + "'").toList());
+  }
+
+  // ---- SUBSCRIBE
+
+  public Explanation subscribe(ExplainSubscribe asked) {
+    var check = new FieldCheck();
+    String text = check.present("filter", asked.filter(), "");
+    int qos = check.qos("qos", asked.qos(), 0);
+    SubscriptionFilter filter = check.filter("filter", asked.filter() == null ? "#" : text);
+    check.throwIfAny();
+    List<Step> steps = new ArrayList<>();
+    Client client =
+        client(asked.clientId(), asked.username(), asked.address(), asked.listener(), steps);
+    String written =
+        rewritten(broker.access().rewrites().ofFilter(filter, client), filter.filter(), steps);
+    if (written == null) {
+      return new Explanation("denied", steps);
+    }
+    switch (broker.filterCheck().of(client, filter, qos, false)) {
+      case FilterCheck.Passed passed -> {
+        filter = passed.filter();
+        qos = passed.qos();
+      }
+      case FilterCheck.Refused refused -> {
+        steps.add(new Step("filter", "denied", refused.why()));
+        return new Explanation("denied", steps);
+      }
+    }
+    if (filter.kind() != SubscriptionFilter.Kind.PLAIN) {
+      steps.add(
+          new Step(
+              "filter",
+              filter.kind().name().toLowerCase(Locale.ROOT),
+              "the rules are checked for '" + filter.filter() + "'"));
+    }
+    Rules rules = rules(client);
+    Rules.Decision decision = rules.onSubscribe(client, filter.filter(), qos);
+    String unruledSubscribe =
+        Rules.isOfTheBroker(filter.filter())
+            ? "no rule matches, so only clients on this machine may read $SYS and $events"
+            : unruled(decision, rules, "subscribe");
+    if (broker.access().narrowsFilters() && Rules.narrows(rules, client, filter)) {
+      steps.add(
+          new Step(
+              "authorization",
+              "allowed",
+              "no rule allows all topics of this filter, so Relais checks each message (authorization.wide-filters: narrow)"));
+    } else if (!isAllowed(decision, hasOwnRules(client), rules, unruledSubscribe, steps)) {
+      return new Explanation("denied", steps);
+    }
+    String plain = filter.filter();
+    int granted = qos;
+    if (!policiesAllow(
+        steps,
+        (policy, later) -> policy.forClient(client).maySubscribe(client, plain, granted, later))) {
+      return new Explanation("denied", steps);
+    }
+    if (rules.forClient(client).checksDelivery(client, filter.filter())) {
+      steps.add(
+          new Step(
+              "delivery",
+              "checked",
+              "a rule denies some of the topics that match this filter; Relais checks each"
+                  + " message"));
+    }
+    steps.add(new Step("subscribe", "allowed", "allowed up to QoS " + qos));
+    return new Explanation("allowed", steps);
+  }
+
+  // ---- CONNECT
+
+  public Explanation connect(ExplainConnect asked) {
+    List<Step> steps = new ArrayList<>();
+    Listener listener = listener(asked.listener());
+    steps.add(
+        new Step(
+            "listener",
+            "found",
+            listener.name() + " (" + listener.transport() + ") on " + listener.address()));
+    if (!broker.store().hasQuorum()) {
+      steps.add(
+          new Step(
+              "store",
+              "denied",
+              "this node cannot reach "
+                  + Objects.requireNonNull(broker.store().cluster()).missing()));
+      return new Explanation("denied", steps);
+    }
+    InetSocketAddress from = asked.address() == null ? NOWHERE : address(asked.address());
+    Ban ban = broker.access().ban(identity(asked.clientId(), asked.username(), from, listener));
+    if (ban != null) {
+      steps.add(
+          new Step(
+              "bans",
+              "denied",
+              "the %s '%s' is banned".formatted(ban.kind().label(), ban.value())));
+      return new Explanation("denied", steps);
+    }
+    String username = hasUsers(listener) && !"".equals(asked.username()) ? asked.username() : null;
+    boolean isLocal = asked.address() != null && Loopback.isAddress(address(asked.address()));
+    if (!isLetIn(listener, username, isLocal, steps)) {
+      return new Explanation("denied", steps);
+    }
+    String given = asked.clientId();
+    boolean isMadeUp = given == null || given.isEmpty();
+    if (isMadeUp) {
+      steps.add(new Step("client-id", "assumed", "the broker generates one, like " + MADE_UP));
+    }
+    Client client =
+        identity(isMadeUp ? MADE_UP : given, username, address(asked.address()), listener);
+    Rules rules = authorization.rules();
+    Rules.Decision decision = rules.onConnect(withGroupsTold(client, steps));
+    String unruledConnect = unruled(decision, rules, "connect under any client id");
+    boolean allowed =
+        isAllowed(decision, false, rules, unruledConnect, steps)
+            && policiesAllow(steps, (policy, later) -> policy.mayConnect(client, later));
+    return new Explanation(allowed ? "allowed" : "denied", steps);
+  }
+
+  /// @param username null: it does not count
+  private boolean isLetIn(
+      Listener listener, @Nullable String username, boolean isLocal, List<Step> steps) {
+    if (username == null) {
+      return isLetInWithoutName(listener, isLocal, steps);
+    }
+    List<AuthenticationSource> sources = sources(listener);
+    boolean known =
+        sources.stream()
+            .anyMatch(one -> one instanceof BuiltInUsers builtIn && builtIn.has(username));
+    List<String> others =
+        sources.stream()
+            .filter(one -> !(one instanceof BuiltInUsers))
+            .map(one -> "authentication." + one.name())
+            .toList();
+    if (!known && !others.isEmpty()) {
+      String why =
+          "Relais has no user '%s', so %s decides. This assumes that it accepts the client"
+              .formatted(username, String.join(" or ", others));
+      steps.add(new Step("authentication", "assumed", why));
+      return true;
+    }
+    steps.add(
+        new Step(
+            "authentication",
+            known ? "allowed" : "denied",
+            known
+                ? "the user '" + username + "' can log in with the right password"
+                : "there is no user '" + username + "'"));
+    return known;
+  }
+
+  private List<AuthenticationSource> sources(Listener listener) {
+    return broker.access().sourcesOf(listener.name());
+  }
+
+  private boolean hasUsers(Listener listener) {
+    return sources(listener).stream().anyMatch(AuthenticationSource::isConfigured);
+  }
+
+  private boolean isLetInWithoutName(Listener listener, boolean isLocal, List<Step> steps) {
+    String why =
+        hasUsers(listener)
+            ? "the client gives no user name"
+            : "there are no users, so Relais ignores user names and passwords";
+    boolean allowed = isLocal ? listener.allowLocalAnonymous() : listener.allowAnonymous();
+    steps.add(
+        new Step(
+            "authentication",
+            allowed ? "allowed" : "denied",
+            why
+                + (allowed
+                    ? ", and the listener accepts anonymous clients"
+                        + (listener.allowAnonymous() ? "" : " from loopback")
+                    : ", and the listener refuses anonymous clients (allow-anonymous: false)")));
+    return allowed;
+  }
+
+  private Listener listener(@Nullable String name) {
+    List<Listener> all = listeners.get();
+    for (Listener one : all) {
+      if (name == null || one.name().equals(name)) {
+        return one;
+      }
+    }
+    throw ApiException.invalid("listener", "there is no listener '" + name + "'");
+  }
+}

@@ -1,0 +1,78 @@
+package io.relais.broker.control;
+
+import io.relais.api.ConfigurationRevision;
+import io.relais.api.Json;
+import io.relais.broker.Administration;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// The changes of the configuration through the API. Each revision contains all values that the API
+/// has set so far. So only the newest one matters, and a change writes only one document.
+///
+/// Owner: the lock of [ConfigurationCalls]. Limits: the newest [#KEPT_MAX], each with up to
+/// [#VALUES_BYTES_MAX] of values.
+public final class Revisions {
+  /// The collection of the documents.
+  public static final String COLLECTION = "configuration";
+
+  public static final int KEPT_MAX = 200;
+  public static final int VALUES_BYTES_MAX = 64 * 1024;
+
+  private final DocumentCollection<ConfigurationRevision> shelf;
+
+  public Revisions(Administration broker) {
+    shelf = new DocumentCollection<>(broker, COLLECTION, ConfigurationRevision.class);
+  }
+
+  /// The newest revision in the collection; null if there is none.
+  public static @Nullable ConfigurationRevision newest(NavigableMap<String, String> documents) {
+    Map.Entry<String, String> last = documents.lastEntry();
+    return last == null
+        ? null
+        : Json.MAPPER.readValue(last.getValue(), ConfigurationRevision.class);
+  }
+
+  private static String id(long number) {
+    return "%019d".formatted(number);
+  }
+
+  public NavigableSet<String> newestFirst() {
+    return shelf.ids().descendingSet();
+  }
+
+  public @Nullable ConfigurationRevision get(String id) {
+    return shelf.get(id);
+  }
+
+  public @Nullable ConfigurationRevision get(long number) {
+    return shelf.get(id(number));
+  }
+
+  public @Nullable ConfigurationRevision newest() {
+    NavigableSet<String> ids = newestFirst();
+    return ids.isEmpty() ? null : shelf.get(ids.first());
+  }
+
+  /// The current values.
+  public Map<String, JsonNode> values() {
+    ConfigurationRevision newest = newest();
+    return newest == null ? Map.of() : values(newest);
+  }
+
+  public static Map<String, JsonNode> values(ConfigurationRevision revision) {
+    Map<String, JsonNode> values = revision.values();
+    return values == null ? Map.of() : values;
+  }
+
+  /// @throws Failure if another node has just added a revision with this number
+  public void add(ConfigurationRevision revision) {
+    if (!shelf.create(id(revision.number()), revision)) {
+      throw ApiException.conflict(
+          "The configuration was changed on another node at the same moment; try again");
+    }
+    shelf.dropOldest(KEPT_MAX);
+  }
+}

@@ -1,0 +1,115 @@
+package io.relais.broker.count;
+
+import io.relais.protocol.ReasonCode;
+import java.util.Locale;
+
+/// What a node counts. Metrics derive their names from these.
+public enum Counter {
+  BYTES_RECEIVED("Bytes of MQTT from clients"),
+  BYTES_SENT("Bytes of MQTT to clients"),
+  PACKETS_RECEIVED("Packets of any type from clients"),
+  PACKETS_SENT("Packets of any type to clients"),
+  PUBLISH_RECEIVED("Messages that clients have published"),
+  PUBLISH_SENT("Messages that were sent to subscribers"),
+  PUBLISH_BYTES_RECEIVED("Payload bytes that clients have published"),
+  PUBLISH_BYTES_SENT("Payload bytes that were sent to subscribers"),
+  CONNECTIONS_OPENED("Connections that got as far as MQTT"),
+  CONNECTIONS_ACCEPTED("Clients that were let in"),
+  CONNECTIONS_CLOSED("Connections that have ended"),
+  SESSIONS_CLOSED("Clients that were let in and have left"),
+  SESSIONS_TAKEN_OVER("Connections that ended because their client ID connected again"),
+  SESSIONS_EXPIRED("Stored sessions that have expired"),
+  SUBSCRIPTIONS_MADE("Subscriptions that connected clients have made or resumed"),
+  SUBSCRIPTIONS_ENDED("Subscriptions that have ended, or whose client has left"),
+  SHARED_SUBSCRIPTIONS_MADE("Shared subscriptions that connected clients have made or resumed"),
+  SHARED_SUBSCRIPTIONS_ENDED("Shared subscriptions that have ended, or whose client has left"),
+  REFUSED_CONNECTS("Clients that were refused, for any reason"),
+  BANNED_CONNECTS("Clients that were refused because of a ban"),
+  DENIED_CONNECTS("Clients whose client ID the access rules or their token deny"),
+  LOGINS_WRONG("Logins with wrong or missing credentials"),
+  LOGINS_GUESSING("Logins that were refused after too many wrong passwords"),
+  LOGINS_BUSY("Logins that were refused because too many were waiting"),
+  LOGINS_UNDECIDED(
+      "Logins for which a service, a directory or the keys of tokens were not available"),
+  LOGINS_ABANDONED("Logins whose client left before the answer"),
+  STORE_REFUSED_CONNECTS("Clients for whose session or will the store had no room"),
+  STORE_REFUSED_SUBSCRIBES("Subscriptions for which the store had no room"),
+  MALFORMED_PACKETS("Packets that broke the protocol"),
+  KEEP_ALIVE_TIMEOUTS("Clients that were silent for too long"),
+  RATE_LIMITED_CONNECTS("Clients that a rate limit refused"),
+  RATE_LIMITED_SUBSCRIBES("Subscriptions that a rate limit refused"),
+  RATE_LIMITED_READS("Pauses in reading from a client because of a rate limit"),
+  CROWDED_OUT_CONNECTS("Connections that were closed before their login to free memory"),
+  CROWDED_OUT_SENDERS("Connections that were closed in the middle of a packet to free memory"),
+  CROWDED_OUT_READERS("Clients that did not read, and were closed to free memory"),
+  PUBLISH_REFUSED("Messages and wills that an access rule or a limit refused"),
+  PUBLISH_UNMATCHED("Messages that no subscription matched"),
+  DROPPED_QUEUE_FULL,
+  DROPPED_STORE_FULL,
+  DROPPED_DISK_FULL,
+  DROPPED_EXPIRED,
+  DROPPED_TOO_LARGE,
+  DROPPED_SLOW_CONSUMER,
+  DROPPED_NOT_AUTHORIZED,
+  DROPPED_NO_MEMBER,
+  DROPPED_SESSION_ENDED,
+  DROPPED_NODE_BEHIND,
+  DROPPED_NOT_RECORDED,
+  DROPPED_QUEUE_DELETED,
+  DROPPED_REPLAY_BEHIND,
+  DROPPED_EVENTS;
+
+  public static final Counter[] ALL = values();
+
+  private final String meaning;
+
+  /// A reason of dropped messages.
+  Counter() {
+    this("Messages that were not delivered");
+  }
+
+  Counter(String meaning) {
+    this.meaning = meaning;
+  }
+
+  /// The help of its metric.
+  public String meaning() {
+    return meaning;
+  }
+
+  public static Counter of(io.relais.storage.DropReason reason) {
+    return switch (reason) {
+      case QUEUE_FULL -> DROPPED_QUEUE_FULL;
+      case STORE_FULL -> DROPPED_STORE_FULL;
+      case DISK_FULL -> DROPPED_DISK_FULL;
+      case EXPIRED -> DROPPED_EXPIRED;
+      case TOO_LARGE -> DROPPED_TOO_LARGE;
+      case SLOW_CONSUMER -> DROPPED_SLOW_CONSUMER;
+      case NOT_AUTHORIZED -> DROPPED_NOT_AUTHORIZED;
+      case NO_MEMBER -> DROPPED_NO_MEMBER;
+      case NOT_RECORDED -> DROPPED_NOT_RECORDED;
+      case NODE_BEHIND -> DROPPED_NODE_BEHIND;
+      case SESSION_ENDED -> DROPPED_SESSION_ENDED;
+    };
+  }
+
+  /// The counter of a log-in that was refused with this reason code.
+  public static Counter ofRefusedLogin(ReasonCode reason) {
+    return switch (reason) {
+      case SERVER_BUSY -> LOGINS_BUSY;
+      case CONNECTION_RATE_EXCEEDED -> LOGINS_GUESSING;
+      case SERVER_UNAVAILABLE -> LOGINS_UNDECIDED;
+      default -> LOGINS_WRONG;
+    };
+  }
+
+  /// Whether it counts dropped messages, for one reason.
+  public static boolean isDrop(Counter counter) {
+    return counter.ordinal() >= DROPPED_QUEUE_FULL.ordinal();
+  }
+
+  /// The reason of a drop as it is written in metrics and the API, such as `queue-full`.
+  public String reason() {
+    return name().substring("DROPPED_".length()).toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

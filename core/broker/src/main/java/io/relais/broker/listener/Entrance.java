@@ -1,0 +1,133 @@
+package io.relais.broker.listener;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.AttributeKey;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles accepted connections of a listener. It counts them, refuses those above the limits, and
+/// pauses if the system cannot accept more. Refused connections are closed properly, see
+/// [Farewell]. If there are more than [#FAREWELLS_MAX] of these, further ones are closed at once.
+///
+/// Owner: the acceptor's loop. All loops decrease the number of open connections.
+@ChannelHandler.Sharable // by the sockets of one listener
+final class Entrance extends ChannelInboundHandlerAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(Entrance.class);
+
+  /// Marks a connection that is refused.
+  static final AttributeKey<Refusal> REFUSED = AttributeKey.valueOf(Entrance.class, "refused");
+
+  static final long PAUSE_MILLIS = 500;
+  private static final int FAREWELLS_MAX = 256;
+  private static final long BETWEEN_LOGS_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /// The current limits. Only the acceptor uses the bucket.
+  private record Terms(ListenerSettings settings, @Nullable TokenBucket rate) {}
+
+  private volatile Terms terms;
+  private final ListenerCounters counters;
+  private final LongSupplier nanoTime;
+  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger farewells = new AtomicInteger();
+  private final Set<ChannelHandlerContext> pausing = new HashSet<>();
+  private boolean everLogged;
+  private long loggedNanos;
+
+  Entrance(ListenerSettings settings, ListenerCounters counters, LongSupplier nanoTime) {
+    this.counters = counters;
+    this.nanoTime = nanoTime;
+    this.terms = terms(settings);
+  }
+
+  private Terms terms(ListenerSettings settings) {
+    int perSecond = settings.connectionsPerSecond();
+    return new Terms(settings, perSecond == 0 ? null : new TokenBucket(perSecond, nanoTime));
+  }
+
+  /// Changes the limits for new connections. Any thread.
+  void change(ListenerSettings settings) {
+    terms = terms(settings);
+  }
+
+  int open() {
+    return open.get();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    Channel accepted = (Channel) message;
+    counters.countAccepted();
+    Terms now = terms;
+    TokenBucket rate = now.rate;
+    if (rate != null && !rate.take()) {
+      refuse(ctx, accepted, Refusal.RATE);
+    } else if (open.get() >= now.settings.maximumConnections()) {
+      refuse(ctx, accepted, Refusal.LIMIT);
+    } else {
+      DescriptorGap.keepBehind(accepted);
+      open.incrementAndGet();
+      accepted.closeFuture().addListener(_ -> open.decrementAndGet());
+      ctx.fireChannelRead(accepted);
+    }
+  }
+
+  private void refuse(ChannelHandlerContext ctx, Channel accepted, Refusal refusal) {
+    counters.count(refusal);
+    LOG.debug(
+        "listener {}: {} refused: {}", terms.settings.name(), accepted.remoteAddress(), refusal);
+    if (farewells.get() >= FAREWELLS_MAX) {
+      accepted.unsafe().closeForcibly();
+      return;
+    }
+    farewells.incrementAndGet();
+    accepted.closeFuture().addListener(_ -> farewells.decrementAndGet());
+    accepted.attr(REFUSED).set(refusal);
+    ctx.fireChannelRead(accepted);
+  }
+
+  /// If the system cannot accept a connection, it stays in the queue, and the next attempt would
+  /// come at once.
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    counters.count(Refusal.ACCEPT);
+    long now = nanoTime.getAsLong();
+    if (!everLogged || now - loggedNanos >= BETWEEN_LOGS_NANOS) {
+      everLogged = true;
+      loggedNanos = now;
+      String message = String.valueOf(cause.getMessage());
+      if (message.contains("Too many open files")) {
+        LOG.error(
+            "listener {}: connections have to wait, because the process has reached its limit of"
+                + " open files ({} are open); raise it with `ulimit -n`, or with LimitNOFILE for a"
+                + " service",
+            terms.settings.name(),
+            open.get());
+      } else {
+        LOG.error("listener {}: cannot accept connections: {}", terms.settings.name(), cause);
+      }
+    }
+    ChannelConfig config = ctx.channel().config();
+    config.setAutoRead(false);
+    if (pausing.add(ctx)) {
+      var _ =
+          ctx.executor()
+              .schedule(
+                  () -> {
+                    pausing.remove(ctx);
+                    config.setAutoRead(true);
+                  },
+                  PAUSE_MILLIS,
+                  TimeUnit.MILLISECONDS);
+    }
+  }
+}

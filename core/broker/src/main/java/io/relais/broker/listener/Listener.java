@@ -1,0 +1,326 @@
+package io.relais.broker.listener;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.util.NetUtil;
+import io.relais.broker.access.HeldMemory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Accepts connections at an address and prepares them for MQTT.
+///
+/// After PROXY header, TLS and WebSocket handshake, the connection handler is created on the
+/// channel's loop and added as the last handler. From then on, it reads and writes MQTT. The
+/// connection starts in its `handlerAdded`. At that time, the channel is active and has a
+/// [Peer#KEY]. Do not use `channelActive`, because it is not called for all transports.
+/// [Peer#CONNECT_DEADLINE_NANOS] contains the rest of the connect timeout.
+///
+/// [#stopAccepting] and [#close] do not close connections that have been passed on.
+///
+/// Owner: the thread that starts, changes and stops the node, never an event loop.
+public final class Listener implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
+
+  /// How many connections the system keeps until they are accepted. The system may have a lower
+  /// limit (`somaxconn`).
+  static final int BACKLOG = 4096;
+
+  /// If more is unsent, the channel is not writable until it is back at the lower value.
+  static final int WRITE_HIGH_BYTES = 64 * 1024;
+
+  static final int WRITE_LOW_BYTES = 32 * 1024;
+
+  private volatile ListenerSettings settings; // read once for each connection
+  private final ListenerCounters counters;
+  private final RefusalLog refusals;
+  private final Function<Channel, ChannelHandler> connectionHandler;
+  private final Function<EventLoop, HeldMemory> strangers;
+  private final AddressRanges trustedProxies;
+  private final OriginRule origins;
+  private final @Nullable TlsIdentity tls;
+  private final Map<EventLoop, TlsQueue> tlsQueues = new ConcurrentHashMap<>();
+  private final @Nullable UnixPath unixPath;
+  private final Entrance entrance;
+  private final Channel channel;
+  private final @Nullable Channel onIpv6Loopback;
+  private final SocketAddress address;
+
+  /// @param strangers the memory of clients before login, on each loop
+  /// @throws IOException with the listener, its address or file, and the problem
+  public static Listener bind(
+      ListenerSettings settings,
+      EventLoopGroup acceptor,
+      EventLoopGroup loops,
+      Function<Channel, ChannelHandler> connectionHandler,
+      Function<EventLoop, HeldMemory> strangers,
+      ListenerCounters counters,
+      RefusalLog refusals)
+      throws IOException {
+    return new Listener(
+        settings,
+        Sockets.serverChannels(acceptor, settings.transport(), settings.reach()),
+        acceptor,
+        loops,
+        connectionHandler,
+        strangers,
+        counters,
+        refusals);
+  }
+
+  /// Checks the files of a listener without opening it.
+  ///
+  /// @throws IOException with the listener, the file and the problem
+  public static void verify(ListenerSettings settings) throws IOException {
+    var _ = identity(settings);
+  }
+
+  private static @Nullable TlsIdentity identity(ListenerSettings settings) throws IOException {
+    try {
+      return settings.tls() == null ? null : new TlsIdentity(settings.name(), settings.tls());
+    } catch (IOException e) {
+      throw new IOException("listener " + settings.name() + ": " + e.getMessage(), e);
+    }
+  }
+
+  Listener(
+      ListenerSettings settings,
+      ChannelFactory<ServerChannel> serverChannels,
+      EventLoopGroup acceptor,
+      EventLoopGroup loops,
+      Function<Channel, ChannelHandler> connectionHandler,
+      Function<EventLoop, HeldMemory> strangers,
+      ListenerCounters counters,
+      RefusalLog refusals)
+      throws IOException {
+    this.settings = settings;
+    this.counters = counters;
+    this.refusals = refusals;
+    this.connectionHandler = connectionHandler;
+    this.strangers = strangers;
+    this.trustedProxies = AddressRanges.parse(settings.trustedProxies());
+    this.origins = OriginRule.of(settings.allowedOrigins());
+    this.entrance = new Entrance(settings, counters, System::nanoTime);
+    boolean unix = settings.transport() == Transport.UNIX;
+    this.unixPath = unix ? new UnixPath(Path.of(settings.bind())) : null;
+    this.tls = identity(settings);
+    ServerBootstrap bootstrap =
+        new ServerBootstrap()
+            .group(acceptor, loops)
+            .channelFactory(serverChannels)
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .handler(entrance)
+            .childHandler(new Beginning())
+            .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+            .childOption(
+                ChannelOption.WRITE_BUFFER_WATER_MARK,
+                new WriteBufferWaterMark(WRITE_LOW_BYTES, WRITE_HIGH_BYTES));
+    if (!unix) {
+      bootstrap
+          .option(ChannelOption.SO_REUSEADDR, true)
+          .childOption(ChannelOption.TCP_NODELAY, true)
+          .childOption(ChannelOption.SO_KEEPALIVE, true);
+    }
+    this.channel = bound(bootstrap, acceptor);
+    this.address = channel.localAddress();
+    this.onIpv6Loopback = boundOnIpv6Loopback(bootstrap);
+    if (unixPath != null) {
+      try {
+        unixPath.restrict();
+      } catch (IOException e) {
+        stopAccepting();
+        throw cannotBind(e);
+      }
+    }
+    if (tls != null) {
+      tls.watch();
+    }
+    if (!settings.name().equals(ListenerSettings.OF_BRIDGES)) {
+      LOG.info("listener {}: {} on {}", settings.name(), settings.transport(), address);
+    }
+  }
+
+  private Channel bound(ServerBootstrap bootstrap, EventLoopGroup acceptor) throws IOException {
+    SocketAddress where;
+    try {
+      if (unixPath != null) {
+        unixPath.clear();
+        where = Sockets.unixAddress(acceptor, settings.bind());
+      } else {
+        where = BindAddress.parse(settings.bind()).resolve();
+      }
+    } catch (IOException e) {
+      throw cannotBind(e);
+    }
+    ChannelFuture bind = bootstrap.bind(where).awaitUninterruptibly();
+    Throwable failure = bind.cause();
+    if (failure != null) {
+      throw cannotBind(failure);
+    }
+    return bind.channel();
+  }
+
+  /// For many clients, `localhost` is `::1`. It is no error if the machine lacks this address.
+  private @Nullable Channel boundOnIpv6Loopback(ServerBootstrap bootstrap) {
+    if (settings.reach().family() != null
+        || !(address instanceof InetSocketAddress at)
+        || !NetUtil.LOCALHOST4.equals(at.getAddress())) {
+      return null;
+    }
+    ChannelFuture bind = bootstrap.bind(NetUtil.LOCALHOST6, at.getPort()).awaitUninterruptibly();
+    if (!bind.isSuccess()) {
+      LOG.debug("listener {}: not on ::1: {}", settings.name(), String.valueOf(bind.cause()));
+      return null;
+    }
+    return bind.channel();
+  }
+
+  private IOException cannotBind(Throwable cause) {
+    String message = String.valueOf(cause.getMessage());
+    String reason;
+    if (cause instanceof UnknownHostException) {
+      reason = "the host name is unknown";
+    } else if (message.contains("Address already in use")) {
+      reason = "another process already listens there";
+    } else if (message.contains("Permission denied")) {
+      reason =
+          settings.transport() == Transport.UNIX
+              ? "the user '" + System.getProperty("user.name") + "' may not write to its directory"
+              : "permission denied; ports below 1024 need root or CAP_NET_BIND_SERVICE";
+    } else if (message.contains("Cannot assign requested address")) {
+      reason = "this machine does not have that address";
+    } else if (settings.transport() == Transport.UNIX
+        && message.contains("No such file or directory")) {
+      reason = "the directory of the socket does not exist";
+    } else {
+      reason = message;
+    }
+    return new IOException(
+        "listener " + settings.name() + ": cannot bind " + settings.bind() + ": " + reason, cause);
+  }
+
+  /// Starts the handshake of accepted connections.
+  private final class Beginning extends ChannelInitializer<Channel> {
+    @Override
+    protected void initChannel(Channel accepted) {
+      if (accepted.hasAttr(Entrance.REFUSED)) {
+        refusals.onHandshake(
+            accepted.remoteAddress(), settings, accepted.attr(Entrance.REFUSED).get());
+        accepted.pipeline().addLast(new Farewell());
+        return;
+      }
+      SocketAddress remote = accepted.remoteAddress();
+      if (remote == null) { // NIO may not know it any more if the peer left at once
+        counters.count(Refusal.ABANDONED);
+        var _ = accepted.close();
+      } else if (settings.proxyProtocol() || tls != null || settings.transport().isWebSocket()) {
+        new Handshake(Listener.this, accepted).begin();
+      } else {
+        accepted.attr(Peer.KEY).set(new Peer(remote, remote, null, settings, false));
+        accepted.pipeline().addLast(connectionHandler(accepted));
+      }
+    }
+  }
+
+  public ListenerSettings settings() {
+    return settings;
+  }
+
+  /// Changes settings that need no new socket. Existing connections keep the old ones.
+  ///
+  /// @param now settings for which [ListenerSettings#needsNoOtherSocket] is true
+  public void change(ListenerSettings now) {
+    if (!now.needsNoOtherSocket(settings)) {
+      throw new IllegalArgumentException("Listener " + now.name() + " would need another socket");
+    }
+    settings = now;
+    entrance.change(now);
+  }
+
+  /// The address, with the actual port if port 0 was configured.
+  public SocketAddress address() {
+    return address;
+  }
+
+  /// The number of open connections, including handshakes.
+  public int connections() {
+    return entrance.open();
+  }
+
+  ListenerCounters counters() {
+    return counters;
+  }
+
+  RefusalLog refusals() {
+    return refusals;
+  }
+
+  HeldMemory strangers(EventLoop loop) {
+    return strangers.apply(loop);
+  }
+
+  AddressRanges trustedProxies() {
+    return trustedProxies;
+  }
+
+  OriginRule origins() {
+    return origins;
+  }
+
+  /// The certificates that new clients see; empty without TLS. Any thread.
+  public List<X509Certificate> chain() {
+    return tls == null ? List.of() : tls.chain();
+  }
+
+  @Nullable TlsIdentity tls() {
+    return tls;
+  }
+
+  TlsQueue tlsQueue(EventLoop loop) {
+    return tlsQueues.computeIfAbsent(loop, TlsQueue::new);
+  }
+
+  ChannelHandler connectionHandler(Channel accepted) {
+    return connectionHandler.apply(accepted);
+  }
+
+  /// Closes the listening socket. When this returns, nobody can connect.
+  public void stopAccepting() {
+    var _ = channel.close().awaitUninterruptibly();
+    if (onIpv6Loopback != null) {
+      var _ = onIpv6Loopback.close().awaitUninterruptibly();
+    }
+    if (unixPath != null) {
+      unixPath.remove();
+    }
+  }
+
+  /// Stops accepting, and stops looking for new certificates. Running handshakes continue.
+  @Override
+  public void close() {
+    stopAccepting();
+    if (tls != null) {
+      tls.close();
+    }
+  }
+}

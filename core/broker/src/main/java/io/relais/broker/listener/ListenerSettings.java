@@ -1,0 +1,199 @@
+package io.relais.broker.listener;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The configuration of a listener.
+///
+/// @param name the name for logs and metrics
+/// @param transport how clients connect
+/// @param bind `host:port`, see [BindAddress], or the path of a Unix domain socket
+/// @param allowAnonymous whether clients need no user name
+/// @param allowLocalAnonymous the same for clients on loopback
+/// @param path the path for WebSocket. Ignored for other transports
+/// @param maximumConnections the number of open connections, at least 1
+/// @param connectionsPerSecond the number of new connections a second, which may all come at once;
+///   0: unlimited
+/// @param maximumPacketBytes the size of an MQTT packet
+/// @param connectTimeout the time from the accepted connection to the complete CONNECT, including
+///   all handshakes
+/// @param proxyProtocol whether all connections must begin with a PROXY header (version 1 or 2)
+/// @param trustedProxies the addresses of proxies whose PROXY header or X-Forwarded-For is used
+/// @param allowedOrigins websites that may open a WebSocket, in addition to the listener's own
+///   origin and loopback: `https://app.example.com`. `http://*:18083` allows this port on the host
+///   that the WebSocket connects to. `*` allows all websites
+/// @param tls null for transports without TLS
+/// @param anyPath whether WebSocket is accepted on all paths
+public record ListenerSettings(
+    String name,
+    Transport transport,
+    String bind,
+    boolean allowAnonymous,
+    boolean allowLocalAnonymous,
+    String path,
+    int maximumConnections,
+    int connectionsPerSecond,
+    int maximumPacketBytes,
+    Duration connectTimeout,
+    boolean proxyProtocol,
+    List<String> trustedProxies,
+    List<String> allowedOrigins,
+    @Nullable TlsSettings tls,
+    boolean anyPath,
+    Reach reach) {
+
+  /// The name of the listener that the bridges of this node connect to.
+  public static final String OF_BRIDGES = "(bridges)";
+
+  /// The limit of the system, without the NUL at the end.
+  private static final int UNIX_PATH_BYTES_MAX = 107;
+
+  public ListenerSettings {
+    trustedProxies = List.copyOf(trustedProxies);
+    allowedOrigins = List.copyOf(allowedOrigins);
+    check(!name.isBlank(), "?", "it has no name");
+    check(!bind.isBlank(), name, "it has no bind address");
+    if (transport == Transport.UNIX) {
+      int bytes = bind.getBytes(StandardCharsets.UTF_8).length;
+      check(
+          bytes <= UNIX_PATH_BYTES_MAX,
+          name,
+          "the path "
+              + bind
+              + " has "
+              + bytes
+              + " bytes; a Unix socket's has at most "
+              + UNIX_PATH_BYTES_MAX);
+    } else {
+      valid(name, bind, BindAddress::parse);
+    }
+    if (transport.isWebSocket()) {
+      check(
+          path.startsWith("/") && path.indexOf('?') < 0 && path.indexOf('#') < 0,
+          name,
+          "path '" + path + "' is not a path such as /mqtt");
+    }
+    check(
+        transport.isSecure() == (tls != null),
+        name,
+        transport.isSecure()
+            ? "transport " + transport + " needs a certificate and a key"
+            : "transport " + transport + " takes no certificate");
+    check(
+        maximumConnections > 0,
+        name,
+        "maximum-connections is " + maximumConnections + ", not 1 or more");
+    check(
+        connectionsPerSecond >= 0,
+        name,
+        "connection-rate is " + connectionsPerSecond + ", not 0 (any) or more");
+    check(
+        maximumPacketBytes > 0,
+        name,
+        "maximum-packet-size is " + maximumPacketBytes + ", not 1 or more");
+    check(
+        connectTimeout.isPositive(),
+        name,
+        "connect-timeout is " + connectTimeout + ", not positive");
+    check(
+        !proxyProtocol || transport == Transport.UNIX || !trustedProxies.isEmpty(),
+        name,
+        "proxy-protocol without trusted-proxies refuses everyone; name the proxies' addresses");
+    valid(name, trustedProxies, AddressRanges::parse);
+    valid(name, allowedOrigins, OriginRule::of);
+  }
+
+  /// With one path, on all interfaces.
+  public ListenerSettings(
+      String name,
+      Transport transport,
+      String bind,
+      boolean allowAnonymous,
+      boolean allowLocalAnonymous,
+      String path,
+      int maximumConnections,
+      int connectionsPerSecond,
+      int maximumPacketBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsSettings tls) {
+    this(
+        name,
+        transport,
+        bind,
+        allowAnonymous,
+        allowLocalAnonymous,
+        path,
+        maximumConnections,
+        connectionsPerSecond,
+        maximumPacketBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        false,
+        Reach.ANY);
+  }
+
+  public static ListenerSettings ofBridges(int maximumPacketBytes) {
+    return new ListenerSettings(
+        OF_BRIDGES,
+        Transport.TCP,
+        "127.0.0.1:0",
+        false,
+        false,
+        "",
+        16,
+        0,
+        maximumPacketBytes,
+        Duration.ofSeconds(30),
+        false,
+        List.of(),
+        List.of(),
+        null,
+        false,
+        Reach.ipv4(null));
+  }
+
+  /// Whether an open listener can change between these settings and `before` without a new socket.
+  public boolean needsNoOtherSocket(ListenerSettings before) {
+    return equals(
+        new ListenerSettings(
+            before.name,
+            before.transport,
+            before.bind,
+            before.allowAnonymous,
+            before.allowLocalAnonymous,
+            before.path,
+            maximumConnections,
+            connectionsPerSecond,
+            maximumPacketBytes,
+            connectTimeout,
+            before.proxyProtocol,
+            before.trustedProxies,
+            before.allowedOrigins,
+            before.tls,
+            before.anyPath,
+            before.reach));
+  }
+
+  private static void check(boolean right, String name, String sentence) {
+    if (!right) {
+      throw new IllegalArgumentException("listener " + name + ": " + sentence);
+    }
+  }
+
+  private static <T> void valid(String name, T value, Consumer<T> parse) {
+    try {
+      parse.accept(value);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("listener " + name + ": " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.relais.broker.listener;
+
+import io.relais.broker.access.Loopback;
+import io.relais.formats.Urls;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which websites may open a WebSocket. Browsers allow this for all websites, and send the
+/// origin of the website. Without this rule, every website that somebody in this network visits
+/// could connect to the broker.
+///
+/// It accepts requests without an origin (they do not come from a browser), the listener's own
+/// origin, loopback, and the configured origins. The listener's own origin is the host in the
+/// request. A website could let its own name point to 127.0.0.1 and would then have the same
+/// origin. So if both ends are on loopback, the host in the request must be loopback too.
+///
+/// Owner: immutable.
+final class OriginRule {
+  /// Scheme, host and port of a website. The host is in lower case.
+  private record Page(String scheme, String host, int port) {}
+
+  private final boolean any;
+  private final Set<Page> pages;
+
+  /// Only scheme and port, for websites on another port of the requested host.
+  private final Set<Page> portsOfSameHost;
+
+  private OriginRule(boolean any, Set<Page> pages, Set<Page> portsOfSameHost) {
+    this.any = any;
+    this.pages = pages;
+    this.portsOfSameHost = portsOfSameHost;
+  }
+
+  static OriginRule of(List<String> allowed) {
+    boolean any = false;
+    Set<Page> pages = new HashSet<>();
+    Set<Page> portsOfSameHost = new HashSet<>();
+    for (String text : allowed) {
+      if (text.equals("*")) {
+        any = true;
+        continue;
+      }
+      int star = text.indexOf("://*:");
+      Page page = page(star < 0 ? text : text.replace("://*:", "://any:"));
+      if (page == null) {
+        throw new IllegalArgumentException(
+            "allowed origin '" + text + "' must be like https://host or https://host:port, or *");
+      }
+      if (star < 0) {
+        pages.add(page);
+      } else {
+        portsOfSameHost.add(new Page(page.scheme, "", page.port));
+      }
+    }
+    return new OriginRule(any, Set.copyOf(pages), Set.copyOf(portsOfSameHost));
+  }
+
+  /// @param origin the header `Origin`; null: missing
+  /// @param host the header `Host`
+  /// @param confined whether both ends of the connection are on loopback
+  boolean allows(@Nullable String origin, @Nullable String host, boolean confined) {
+    if (origin == null || any) {
+      return true;
+    }
+    Page page = page(origin);
+    if (page == null) {
+      return false;
+    }
+    if (Loopback.isHost(page.host) || pages.contains(page)) {
+      return true;
+    }
+    Page asked = host == null ? null : page(page.scheme + "://" + host);
+    if (asked == null || !asked.host.equals(page.host)) {
+      return false;
+    }
+    if (confined && !Loopback.isHost(asked.host)) {
+      return false;
+    }
+    return asked.port == page.port
+        || portsOfSameHost.contains(new Page(page.scheme, "", page.port));
+  }
+
+  private static @Nullable Page page(String text) {
+    URI uri;
+    try {
+      uri = new URI(text);
+    } catch (URISyntaxException _) {
+      return null;
+    }
+    String scheme = uri.getScheme();
+    String host = Urls.host(uri);
+    boolean bare =
+        (uri.getRawPath() == null || uri.getRawPath().isEmpty())
+            && uri.getRawQuery() == null
+            && uri.getRawFragment() == null
+            && Urls.userInfo(uri) == null;
+    if (scheme == null || host == null || !bare) {
+      return null;
+    }
+    scheme = scheme.toLowerCase(Locale.ROOT);
+    int port = Urls.port(uri);
+    if (port < 0) {
+      port = scheme.equals("https") ? 443 : 80;
+    }
+    return new Page(scheme, host.toLowerCase(Locale.ROOT), port);
+  }
+}

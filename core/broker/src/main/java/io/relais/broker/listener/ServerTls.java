@@ -1,0 +1,128 @@
+package io.relais.broker.listener;
+
+import io.netty.handler.ssl.JdkSslContext;
+import java.io.IOException;
+import java.security.KeyManagementException;
+import java.security.Provider;
+import java.security.SecureRandom;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLContextSpi;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLServerSocketFactory;
+import javax.net.ssl.SSLSessionContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/// TLS for servers that do not use Netty, with the same files and rules as a listener. New
+/// connections use changed files.
+///
+/// Owner: any thread. The caller that created it must close it.
+public final class ServerTls implements AutoCloseable {
+  private final TlsIdentity identity;
+  private final TlsSettings settings;
+  private final SSLContext context;
+
+  /// @param name the name of the server for messages
+  /// @throws IOException with the file and the problem
+  public ServerTls(String name, TlsSettings settings) throws IOException {
+    this.identity = new TlsIdentity(name, settings);
+    this.settings = settings;
+    this.context = new Following(new Now(identity), current(identity).getProvider());
+    identity.watch();
+  }
+
+  private static SSLContext current(TlsIdentity identity) {
+    return ((JdkSslContext) identity.context()).context();
+  }
+
+  /// The context stays the same object when the files change.
+  public SSLContext context() {
+    return context;
+  }
+
+  /// The parameters for one connection.
+  public SSLParameters parameters() {
+    SSLParameters parameters = current(identity).getDefaultSSLParameters();
+    parameters.setProtocols(settings.versions().toArray(String[]::new));
+    parameters.setCipherSuites(identity.context().cipherSuites().toArray(String[]::new));
+    switch (settings.clientCertificate()) {
+      case NONE -> {}
+      case OPTIONAL -> parameters.setWantClientAuth(true);
+      case REQUIRED -> parameters.setNeedClientAuth(true);
+    }
+    return parameters;
+  }
+
+  @Override
+  public void close() {
+    identity.close();
+  }
+
+  /// Servers of the JDK keep one context forever, so this one passes on all calls.
+  private static final class Following extends SSLContext {
+    Following(SSLContextSpi now, Provider provider) {
+      super(now, provider, "TLS");
+    }
+  }
+
+  /// Passes on calls to the current context.
+  private static final class Now extends SSLContextSpi {
+    private final TlsIdentity identity;
+
+    Now(TlsIdentity identity) {
+      this.identity = identity;
+    }
+
+    @Override
+    protected void engineInit(
+        KeyManager @Nullable [] keys,
+        TrustManager @Nullable [] trust,
+        @Nullable SecureRandom random)
+        throws KeyManagementException {
+      throw new KeyManagementException("This context follows files and is not initialized");
+    }
+
+    @Override
+    protected SSLSocketFactory engineGetSocketFactory() {
+      return current(identity).getSocketFactory();
+    }
+
+    @Override
+    protected SSLServerSocketFactory engineGetServerSocketFactory() {
+      return current(identity).getServerSocketFactory();
+    }
+
+    @Override
+    protected SSLEngine engineCreateSSLEngine() {
+      return current(identity).createSSLEngine();
+    }
+
+    @Override
+    protected SSLEngine engineCreateSSLEngine(String host, int port) {
+      return current(identity).createSSLEngine(host, port);
+    }
+
+    @Override
+    protected SSLSessionContext engineGetServerSessionContext() {
+      return current(identity).getServerSessionContext();
+    }
+
+    @Override
+    protected SSLSessionContext engineGetClientSessionContext() {
+      return current(identity).getClientSessionContext();
+    }
+
+    @Override
+    protected SSLParameters engineGetDefaultSSLParameters() {
+      return current(identity).getDefaultSSLParameters();
+    }
+
+    @Override
+    protected SSLParameters engineGetSupportedSSLParameters() {
+      return current(identity).getSupportedSSLParameters();
+    }
+  }
+}

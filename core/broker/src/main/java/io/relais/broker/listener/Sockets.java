@@ -1,0 +1,112 @@
+package io.relais.broker.listener;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.unix.RawUnixChannelOption;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.spi.SelectorProvider;
+import java.nio.charset.StandardCharsets;
+
+/// Chooses between epoll and NIO for the event loops. The channels then use the same.
+public final class Sockets {
+  // The numbers of Linux.
+  private static final int SOL_SOCKET = 1;
+  private static final int SO_BINDTODEVICE = 25;
+  private static final int IPPROTO_IPV6 = 41;
+  private static final int IPV6_V6ONLY = 26;
+
+  private Sockets() {}
+
+  /// The event loops use epoll on Linux, and NIO elsewhere.
+  public static IoHandlerFactory ioHandlers() {
+    return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+  }
+
+  static ChannelFactory<ServerChannel> serverChannels(
+      EventLoopGroup acceptor, Transport transport, Reach reach) {
+    if (transport == Transport.UNIX) {
+      return isEpoll(acceptor)
+          ? EpollServerDomainSocketChannel::new
+          : NioServerDomainSocketChannel::new;
+    }
+    return isEpoll(acceptor) ? () -> epoll(reach) : () -> nio(reach);
+  }
+
+  /// Not as options of the bootstrap, which would only log a failure and then listen everywhere.
+  private static ServerChannel epoll(Reach reach) {
+    var channel = new EpollServerSocketChannel(reach.family());
+    try {
+      if (reach.family() == SocketProtocolFamily.INET6) {
+        channel
+            .config()
+            .setOption(new IntegerUnixChannelOption("IPV6_V6ONLY", IPPROTO_IPV6, IPV6_V6ONLY), 1);
+      }
+      if (reach.device() != null) {
+        byte[] name = reach.device().getBytes(StandardCharsets.US_ASCII);
+        channel
+            .config()
+            .setOption(
+                new RawUnixChannelOption(
+                    "SO_BINDTODEVICE", SOL_SOCKET, SO_BINDTODEVICE, name.length),
+                ByteBuffer.wrap(name));
+      }
+      return channel;
+    } catch (ChannelException e) {
+      channel.unsafe().closeForcibly();
+      throw new ChannelException(
+          reach.device() == null
+              ? "this machine has no IPv6"
+              : "there is no network interface "
+                  + reach.device()
+                  + ", or this user may not bind to it",
+          e);
+    }
+  }
+
+  private static ServerChannel nio(Reach reach) {
+    if (reach.device() != null || reach.family() == SocketProtocolFamily.INET6) {
+      throw new ChannelException("bind-interface and socket-domain: ipv6 work only on Linux");
+    }
+    return new NioServerSocketChannel(SelectorProvider.provider(), reach.family());
+  }
+
+  /// For how long the other side has accepted nothing of what waits for it. Its system decides
+  /// that, long before our buffers show it.
+  ///
+  /// @return `Long.MAX_VALUE` if this channel cannot tell
+  public static long stalledMillis(Channel channel) {
+    if (!(channel instanceof EpollSocketChannel tcp) || !tcp.isActive()) {
+      return Long.MAX_VALUE;
+    }
+    // A dead peer is sent data again and again, and one that does not read still answers probes.
+    EpollTcpInfo state = tcp.tcpInfo();
+    return Math.max(state.lastDataSent(), state.lastAckRecv());
+  }
+
+  static SocketAddress unixAddress(EventLoopGroup acceptor, String path) {
+    return isEpoll(acceptor) ? new DomainSocketAddress(path) : UnixDomainSocketAddress.of(path);
+  }
+
+  private static boolean isEpoll(EventLoopGroup group) {
+    return group instanceof IoEventLoopGroup io && io.isIoType(EpollIoHandler.class);
+  }
+}

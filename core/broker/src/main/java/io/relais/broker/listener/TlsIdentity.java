@@ -1,0 +1,327 @@
+package io.relais.broker.listener;
+
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.relais.formats.tls.CipherSuites;
+import io.relais.formats.tls.Identity;
+import io.relais.formats.tls.Pem;
+import io.relais.formats.tls.TlsFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The certificate and key of a listener. The files are read every two seconds and compared. So any
+/// kind of change works: overwriting a file, renaming one, or switching a link, as Kubernetes does.
+/// If new files do not work, the old ones stay in use. This is different for lists of revoked
+/// certificates: without them, no client certificate is trusted.
+///
+/// Owner: a virtual thread writes `context`, all loops read it. Limits: those of [TlsFile], and
+/// [#CRL_BYTES_MAX] for the lists.
+final class TlsIdentity implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
+  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
+
+  private static final int CRL_BYTES_MAX = 32 << 20;
+
+  /// The current contents of the files, or why they cannot be read.
+  ///
+  /// @param crlFailure why there are no lists of revoked certificates
+  private record Look(
+      @Nullable Contents contents,
+      List<TlsFile> crl,
+      @Nullable IOException failure,
+      @Nullable IOException crlFailure) {
+    static Look at(TlsSettings settings) {
+      List<TlsFile> crl = new ArrayList<>();
+      IOException crlFailure = null;
+      try {
+        for (Path file : settings.crl()) {
+          crl.add(TlsFile.read(file, CRL_BYTES_MAX));
+        }
+      } catch (IOException e) {
+        crl.clear();
+        crlFailure = e;
+      }
+      try {
+        return new Look(Contents.of(settings), List.copyOf(crl), null, crlFailure);
+      } catch (IOException e) {
+        return new Look(null, List.of(), e, crlFailure);
+      }
+    }
+
+    boolean sameAs(Look other) {
+      return Objects.equals(contents, other.contents);
+    }
+
+    boolean hasSameListsAs(Look other) {
+      return crl.equals(other.crl) && (crlFailure == null) == (other.crlFailure == null);
+    }
+  }
+
+  private record Contents(
+      TlsFile certificate, TlsFile key, @Nullable TlsFile password, List<TlsFile> authorities) {
+    static Contents of(TlsSettings settings) throws IOException {
+      TlsFile certificate = TlsFile.read(settings.certificate());
+      TlsFile key = TlsFile.read(settings.key());
+      List<TlsFile> authorities = new ArrayList<>();
+      if (settings.ca() != null) {
+        authorities.add(TlsFile.read(settings.ca()));
+      }
+      if (settings.caDirectory() != null) {
+        authorities.addAll(TlsFile.readHashed(settings.caDirectory()));
+      }
+      Path password = settings.keyPasswordFile();
+      return new Contents(
+          certificate, key, password == null ? null : TlsFile.read(password), authorities);
+    }
+  }
+
+  private final String listener;
+  private final TlsSettings settings;
+  private volatile SslContext context;
+  private Look served;
+  private volatile Material material;
+  private Look listed;
+  private RevocationLists lists;
+  private List<String> problems;
+  private @Nullable Look unlisted; // lists that could not be read, once
+  private @Nullable Thread watcher;
+
+  /// @throws IOException with the file and the problem
+  TlsIdentity(String listener, TlsSettings settings) throws IOException {
+    this.listener = listener;
+    this.settings = settings;
+    this.served = Look.at(settings);
+    this.listed = served;
+    this.material = material(settings, served);
+    this.lists = lists(settings, served);
+    Instant now = Instant.now();
+    this.problems = lists.problems(now);
+    this.context = context(settings, material, lists, now);
+    warn(problems);
+    warnOfDates();
+  }
+
+  /// Returns the context for a new connection.
+  SslContext context() {
+    return context;
+  }
+
+  List<X509Certificate> chain() {
+    return material.identity.chain();
+  }
+
+  void watch() {
+    watcher = Thread.ofVirtual().name("relais-certificates-" + listener).start(this::run);
+  }
+
+  private void run() {
+    Look failed = served;
+    boolean logged = true;
+    while (true) {
+      try {
+        Thread.sleep(BETWEEN_LOOKS);
+      } catch (InterruptedException _) { // closed
+        return;
+      }
+      Look now = Look.at(settings);
+      lookAtLists(now);
+      if (now.sameAs(served)) {
+        failed = served;
+        logged = true;
+        continue;
+      }
+      // Certificate and key are not replaced at the same moment. So an error counts only if it is
+      // still there at the next check.
+      boolean again = now.sameAs(failed);
+      if (again && logged) {
+        continue;
+      }
+      try {
+        Material next = material(settings, now);
+        if (next.hasExpired() && !material.hasExpired()) {
+          throw new IOException(
+              settings.certificate() + ": expired on " + next.own().getNotAfter().toInstant());
+        }
+        context = context(settings, next, lists, Instant.now());
+        material = next;
+        served = now;
+        failed = now;
+        logged = true;
+        LOG.info(
+            "listener {}: new connections now use the new {}", listener, settings.certificate());
+        warnOfDates();
+      } catch (IOException e) {
+        failed = now;
+        logged = again;
+        if (again) {
+          LOG.warn(
+              "listener {}: the changed TLS files do not work, so the old ones stay in use: {}",
+              listener,
+              e.getMessage());
+        }
+      } catch (RuntimeException e) { // a provider that stumbles over a file must not end the watch
+        failed = now;
+        logged = true;
+        LOG.warn("listener {}: the changed TLS files are not used", listener, e);
+      }
+    }
+  }
+
+  /// Applies lists that have changed or expired. If they cannot be read twice in a row, no client
+  /// certificate is trusted. Once is not enough, because a file may just be changing.
+  private void lookAtLists(Look now) {
+    if (settings.crl().isEmpty()) {
+      return;
+    }
+    try {
+      RevocationLists next = lists;
+      if (now.hasSameListsAs(listed)) {
+        unlisted = null;
+      } else {
+        next = changed(now);
+      }
+      Instant time = Instant.now();
+      List<String> wrong = next.problems(time);
+      if (next == lists && wrong.equals(problems)) {
+        return;
+      }
+      context = context(settings, material, next, time);
+      lists = next;
+      problems = wrong;
+      warn(wrong);
+    } catch (IOException | RuntimeException e) { // a provider must not end the watch
+      LOG.warn("listener {}: the changed lists of revoked certificates are not used", listener, e);
+    }
+  }
+
+  private RevocationLists changed(Look now) {
+    boolean again = unlisted != null && now.hasSameListsAs(unlisted);
+    try {
+      RevocationLists next = lists(settings, now);
+      listed = now;
+      unlisted = null;
+      LOG.info("listener {}: new lists of revoked certificates are in use", listener);
+      return next;
+    } catch (IOException e) {
+      if (!again) {
+        unlisted = now;
+        return lists;
+      }
+      listed = now;
+      unlisted = null;
+      LOG.warn(
+          "listener {}: clients with certificates are refused, because a list of revoked"
+              + " certificates cannot be read: {}",
+          listener,
+          e.getMessage());
+      return RevocationLists.none();
+    }
+  }
+
+  private void warn(List<String> wrong) {
+    for (String one : wrong) {
+      LOG.warn(
+          "listener {}: clients with certificates of this authority are refused until there is a"
+              + " new list of revoked certificates: {}",
+          listener,
+          one);
+    }
+  }
+
+  /// This is no reason not to serve: the clock may be wrong, and many devices check no dates.
+  private void warnOfDates() {
+    Instant begin = material.own().getNotBefore().toInstant();
+    if (material.hasExpired() || begin.isAfter(Instant.now())) {
+      LOG.warn(
+          "listener {}: clients may refuse {}, which is valid only from {} to {}; renew it, or correct the clock",
+          listener,
+          settings.certificate(),
+          begin,
+          material.own().getNotAfter().toInstant());
+    }
+  }
+
+  /// The contents of the certificate and key files.
+  ///
+  /// @param authorities of client certificates
+  private record Material(Identity identity, List<X509Certificate> authorities) {
+    X509Certificate own() {
+      return identity.chain().getFirst();
+    }
+
+    boolean hasExpired() {
+      return own().getNotAfter().toInstant().isBefore(Instant.now());
+    }
+  }
+
+  private static RevocationLists lists(TlsSettings settings, Look look) throws IOException {
+    if (look.crlFailure != null) {
+      throw look.crlFailure;
+    }
+    return settings.crl().isEmpty() ? RevocationLists.none() : RevocationLists.of(look.crl);
+  }
+
+  private static Material material(TlsSettings settings, Look look) throws IOException {
+    if (look.failure != null) {
+      throw look.failure;
+    }
+    Contents files = Objects.requireNonNull(look.contents);
+    String password = files.password == null ? null : files.password.firstLine();
+    Identity identity = Identity.of(files.certificate, files.key, password);
+    List<X509Certificate> authorities = new ArrayList<>();
+    for (TlsFile file : files.authorities) {
+      authorities.addAll(Pem.certificates(file));
+    }
+    if (authorities.isEmpty() && settings.clientCertificate() != ClientCertificate.NONE) {
+      throw new IOException(
+          "%1$s: contains no authority; put their certificates there and run `openssl rehash %1$s`"
+              .formatted(settings.caDirectory()));
+    }
+    return new Material(identity.completedFrom(authorities), authorities);
+  }
+
+  private static SslContext context(
+      TlsSettings settings, Material material, RevocationLists lists, Instant now)
+      throws IOException {
+    SslContextBuilder builder =
+        SslContextBuilder.forServer(material.identity.key(), material.identity.chain())
+            .ciphers(CipherSuites.chosen(settings.ciphers()))
+            .sslProvider(SslProvider.JDK)
+            .protocols(settings.versions())
+            .clientAuth(
+                switch (settings.clientCertificate()) {
+                  case NONE -> ClientAuth.NONE;
+                  case OPTIONAL -> ClientAuth.OPTIONAL;
+                  case REQUIRED -> ClientAuth.REQUIRE;
+                });
+    if (!settings.crl().isEmpty()) {
+      builder.trustManager(lists.trust(material.authorities, now));
+    } else if (settings.clientCertificate() != ClientCertificate.NONE) {
+      builder.trustManager(material.authorities);
+    }
+    try {
+      return builder.build();
+    } catch (SSLException e) {
+      throw new IOException(settings.certificate() + ": " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (watcher != null) {
+      watcher.interrupt();
+    }
+  }
+}

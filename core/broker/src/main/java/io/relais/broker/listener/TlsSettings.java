@@ -1,0 +1,80 @@
+package io.relais.broker.listener;
+
+import io.relais.broker.access.CertificateName;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The TLS configuration of a listener. The files are read when the listener opens, and again when
+/// they change.
+///
+/// @param certificate the server's certificate and those of its authorities, see [Identity#of]
+/// @param key its private key
+/// @param ca the authorities of client certificates, and intermediate certificates of the server
+/// @param clientCertificate whether clients need a certificate
+/// @param versions `TLSv1.2`, `TLSv1.3`; empty: both
+/// @param usernameFrom the part of the client certificate that becomes the user name
+/// @param crl PEM or DER files with lists of revoked certificates; empty: revocation is not checked
+/// @param caDirectory more of `ca`, see [TlsFile#readHashed]
+/// @param keyPasswordFile null: the key has no password
+/// @param ciphers see [CipherSuites#chosen]
+public record TlsSettings(
+    Path certificate,
+    Path key,
+    @Nullable Path ca,
+    ClientCertificate clientCertificate,
+    List<String> versions,
+    CertificateName usernameFrom,
+    List<Path> crl,
+    @Nullable Path caDirectory,
+    @Nullable Path keyPasswordFile,
+    List<String> ciphers) {
+
+  private static final List<String> KNOWN = List.of("TLSv1.2", "TLSv1.3");
+
+  public TlsSettings {
+    versions = versions.isEmpty() ? KNOWN : List.copyOf(versions);
+    for (String version : versions) {
+      if (!KNOWN.contains(version)) {
+        throw new IllegalArgumentException(
+            "TLS version '" + version + "' is not one of " + String.join(", ", KNOWN));
+      }
+    }
+    if (clientCertificate != ClientCertificate.NONE && ca == null && caDirectory == null) {
+      throw new IllegalArgumentException(
+          "client certificates are asked for, but there is no ca file to check them against");
+    }
+    if (usernameFrom != CertificateName.NONE && clientCertificate == ClientCertificate.NONE) {
+      throw new IllegalArgumentException(
+          "the user name cannot come from a certificate where no client certificate is asked for");
+    }
+    crl = List.copyOf(crl);
+    ciphers = List.copyOf(ciphers);
+    if (!crl.isEmpty() && clientCertificate == ClientCertificate.NONE) {
+      throw new IllegalArgumentException(
+          "revoked certificates are listed, but no client certificate is asked for");
+    }
+  }
+
+  /// With plain files and the usual cipher suites.
+  public TlsSettings(
+      Path certificate,
+      Path key,
+      @Nullable Path ca,
+      ClientCertificate clientCertificate,
+      List<String> versions,
+      CertificateName usernameFrom,
+      List<Path> crl) {
+    this(
+        certificate,
+        key,
+        ca,
+        clientCertificate,
+        versions,
+        usernameFrom,
+        crl,
+        null,
+        null,
+        List.of());
+  }
+}

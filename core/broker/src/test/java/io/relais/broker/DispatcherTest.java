@@ -1,0 +1,196 @@
+package io.relais.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.broker.count.Counter;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.Outcome;
+import io.relais.storage.QueueEntry;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class DispatcherTest {
+  private static final String GROUP = "$share/g/t";
+  private static final String NAMED = "$queue/q/t";
+
+  private final OneLoop node = new OneLoop();
+  private final List<QueueEntry> queue = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private void enqueue(int qos, String... payloads) {
+    for (String payload : payloads) {
+      queue.add(OneLoop.entry(queue.size(), OneLoop.message(payload, qos, 0)));
+    }
+  }
+
+  private void begin(String filter) throws MalformedPacket {
+    node.dispatchers.begin(SubscriptionFilter.parse(filter), 1);
+    settle();
+  }
+
+  /// Runs the dispatcher until it has read all that it wants.
+  private void settle() {
+    node.runTasks();
+    while (node.lane.hasReads()) {
+      node.lane.answerRead(queue);
+      node.runTasks();
+    }
+  }
+
+  /// The entries that the store has been asked to remove.
+  private List<Long> removing() {
+    return node.lane.commands().stream()
+        .flatMapToLong(one -> Arrays.stream(((Command.RemoveShared) one).sequences()))
+        .boxed()
+        .toList();
+  }
+
+  @Test
+  void members_take_turns() throws MalformedPacket {
+    var one = node.connect("one");
+    var other = node.connect("other");
+    one.subscribe(GROUP, 1);
+    other.subscribe(GROUP, 1);
+    enqueue(1, "a", "b", "c", "d");
+
+    begin(GROUP);
+
+    assertThat(one.payloads()).containsExactly("a", "c");
+    assertThat(other.payloads()).containsExactly("b", "d");
+  }
+
+  @Test
+  void entries_wait_for_the_first_member() throws MalformedPacket {
+    enqueue(1, "a");
+    begin(GROUP);
+    var member = node.connect("member");
+
+    member.subscribe(GROUP, 1);
+    settle();
+
+    assertThat(member.payloads()).containsExactly("a");
+  }
+
+  @Test
+  void puback_removes_an_entry_and_makes_room_for_the_next() throws MalformedPacket {
+    var member = node.connect("member", ProtocolVersion.MQTT_5, false, OneLoop.receiveMaximum(1));
+    member.subscribe(GROUP, 1);
+    enqueue(1, "a", "b");
+    begin(GROUP);
+    assertThat(member.payloads()).containsExactly("a");
+    assertThat(removing()).isEmpty();
+
+    member.outbound.onPuback(1);
+
+    assertThat(member.payloads()).containsExactly("b");
+    assertThat(removing()).containsExactly(0L);
+  }
+
+  @Test
+  void an_entry_of_qos_2_is_removed_before_it_is_sent() throws MalformedPacket {
+    var member = node.connect("member");
+    member.subscribe(GROUP, 2);
+    enqueue(2, "a", "gone");
+    begin(GROUP);
+    assertThat(member.payloads()).isEmpty();
+    assertThat(removing()).containsExactly(0L, 1L);
+
+    node.lane.answer(new Outcome.SharedRemoved(List.of(true, false)));
+
+    assertThat(member.payloads()).containsExactly("a");
+  }
+
+  @Test
+  void another_member_gets_what_one_leaves_unacknowledged() throws MalformedPacket {
+    var leaving = node.connect("leaving");
+    Subscription subscription = leaving.subscribe(GROUP, 1);
+    enqueue(1, "a", "b");
+    begin(GROUP);
+    assertThat(leaving.payloads()).containsExactly("a", "b");
+    leaving.outbound.onPuback(1);
+    var staying = node.connect("staying");
+    staying.subscribe(GROUP, 1);
+
+    leaving.leave(subscription);
+    settle();
+
+    assertThat(staying.payloads()).containsExactly("b");
+  }
+
+  @Test
+  void the_store_moves_an_entry_to_a_persistent_member() throws MalformedPacket {
+    var member = node.connect("member", ProtocolVersion.MQTT_5, true, Properties.NONE);
+    member.subscribe(GROUP, 1);
+    enqueue(1, "a");
+
+    begin(GROUP);
+
+    assertThat(node.lane.commands())
+        .containsExactly(
+            new Command.AssignShared(
+                SubscriptionFilter.parse(GROUP),
+                1,
+                List.of(new Command.Assignment(0, "member", 0))));
+    assertThat(member.received()).isEmpty();
+  }
+
+  @Test
+  void an_expired_entry_is_removed_and_counted() throws MalformedPacket {
+    var member = node.connect("member");
+    member.subscribe(GROUP, 1);
+    queue.add(OneLoop.entry(0, OneLoop.message("old", 1, node.nowMillis - 1)));
+    enqueue(1, "a");
+
+    begin(GROUP);
+
+    assertThat(member.payloads()).containsExactly("a");
+    assertThat(removing()).containsExactly(0L);
+    assertThat(node.count(Counter.DROPPED_EXPIRED)).isEqualTo(1);
+  }
+
+  @Test
+  void a_named_queue_keeps_an_entry_until_a_member_accepts_it() throws MalformedPacket {
+    var small =
+        node.connect(
+            "small",
+            ProtocolVersion.MQTT_5,
+            false,
+            Properties.builder().add(Property.MAXIMUM_PACKET_SIZE, 20).build());
+    small.subscribe(NAMED, 1);
+    String large = "x".repeat(20);
+    enqueue(1, large, "a");
+    begin(NAMED);
+    assertThat(small.payloads()).containsExactly("a");
+    var other = node.connect("other");
+
+    other.subscribe(NAMED, 1);
+    settle();
+
+    assertThat(other.payloads()).containsExactly(large);
+  }
+
+  @Test
+  void the_members_of_a_deleted_named_queue_are_disconnected() throws MalformedPacket {
+    var member = node.connect("member");
+    member.subscribe(NAMED, 1);
+    begin(NAMED);
+
+    node.dispatchers.end(SubscriptionFilter.parse(NAMED));
+    node.runTasks();
+
+    assertThat(member.connection.endedWith).isEqualTo(ReasonCode.ADMINISTRATIVE_ACTION);
+  }
+}

@@ -1,0 +1,112 @@
+package io.relais.broker;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.relais.broker.access.Client;
+import io.relais.broker.trace.Watches;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.Sender;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// An MQTT connection without a socket. It has a real [Outbox], and notes what it is asked to do.
+final class FakeConnection implements ConnectionControl {
+  static final int PAYLOAD_BYTES_MAX = 100;
+
+  final Set<PauseReason> pauses = EnumSet.noneOf(PauseReason.class);
+  @Nullable ReasonCode endedWith;
+
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final Client client;
+  private final Outbox outbox;
+  private final ConnectionTrace trace;
+
+  FakeConnection(LoopParts parts, Client client) {
+    this.client = client;
+    this.outbox = new Outbox(parts.loop(), parts.buffers(), parts.directMemory(), channel);
+    this.trace = new ConnectionTrace(parts.timeline(), new Watches(), outbox, client.address());
+  }
+
+  /// The packets that have left since the last call.
+  List<Packet> takeSent() throws MalformedPacket {
+    var all = new ByteArrayOutputStream();
+    for (ByteBuf buffer; (buffer = channel.readOutbound()) != null; ) {
+      all.writeBytes(ByteBufUtil.getBytes(buffer));
+      buffer.release();
+    }
+    byte[] bytes = all.toByteArray();
+    List<Packet> packets = new ArrayList<>();
+    for (int at = 0; at < bytes.length; ) {
+      int end =
+          at + PacketDecoder.frameLength(client.version(), bytes, at, bytes.length, bytes.length);
+      packets.add(PacketDecoder.decode(client.version(), Sender.SERVER, bytes, at, end));
+      at = end;
+    }
+    return packets;
+  }
+
+  void close() {
+    channel.finishAndReleaseAll();
+  }
+
+  @Override
+  public Outbox outbox() {
+    return outbox;
+  }
+
+  @Override
+  public ConnectionTrace trace() {
+    return trace;
+  }
+
+  @Override
+  public AckLevel ackLevel() {
+    return AckLevel.PERSISTED;
+  }
+
+  @Override
+  public int payloadBytesMax() {
+    return PAYLOAD_BYTES_MAX;
+  }
+
+  @Override
+  public boolean isOfBridge() {
+    return false;
+  }
+
+  @Override
+  public void send(Packet packet) {
+    outbox.write(packet, client.version());
+  }
+
+  @Override
+  public void pause(PauseReason reason) {
+    pauses.add(reason);
+  }
+
+  @Override
+  public void resume(PauseReason reason) {
+    pauses.remove(reason);
+  }
+
+  @Override
+  public void endIfHandled() {}
+
+  @Override
+  public void disconnect(ReasonCode reason, String why) {
+    endedWith = reason;
+  }
+
+  @Override
+  public void closeRefused(ReasonCode reason, String why) {
+    endedWith = reason;
+  }
+}

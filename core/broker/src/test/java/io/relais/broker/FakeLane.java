@@ -1,0 +1,120 @@
+package io.relais.broker;
+
+import io.relais.cluster.Lane;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.KeptState;
+import io.relais.storage.Outcome;
+import io.relais.storage.QueueEntry;
+import io.relais.storage.State.RetainedPage;
+import io.relais.storage.StreamBlock;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps what a loop asks of the store, until the test answers it.
+final class FakeLane implements Lane {
+  private record Submitted(Command command, Consumer<Outcome> outcome) {}
+
+  private record Read(long from, Consumer<List<QueueEntry>> page) {}
+
+  private final ArrayDeque<Submitted> submitted = new ArrayDeque<>();
+  private final ArrayDeque<Read> reads = new ArrayDeque<>();
+
+  /// The commands that have no answer yet, oldest first.
+  List<Command> commands() {
+    return submitted.stream().map(Submitted::command).toList();
+  }
+
+  /// Answers the oldest command.
+  void answer(Outcome outcome) {
+    submitted.remove().outcome.accept(outcome);
+  }
+
+  boolean hasReads() {
+    return !reads.isEmpty();
+  }
+
+  /// Answers the oldest read from a queue that has these entries.
+  void answerRead(List<QueueEntry> queue) {
+    Read read = reads.remove();
+    read.page.accept(queue.stream().filter(entry -> entry.sequence() >= read.from).toList());
+  }
+
+  @Override
+  public void submit(Command command, Consumer<Outcome> outcome) {
+    submitted.add(new Submitted(command, outcome));
+  }
+
+  @Override
+  public void submit(
+      Command command,
+      @Nullable Series series,
+      Consumer<Outcome> applied,
+      Consumer<Outcome> outcome) {
+    submit(command, applied.andThen(outcome));
+  }
+
+  @Override
+  public void submitLater(Command command, Consumer<Outcome> outcome) {
+    submit(command, outcome);
+  }
+
+  @Override
+  public boolean offer(Command.RecordMessage command, Consumer<Outcome> outcome) {
+    submit(command, outcome);
+    return true;
+  }
+
+  @Override
+  public void readQueue(
+      String clientId, long from, int entriesMax, long bytesMax, Consumer<List<QueueEntry>> page) {
+    reads.add(new Read(from, page));
+  }
+
+  @Override
+  public void readShared(
+      SubscriptionFilter filter,
+      long from,
+      int entriesMax,
+      long bytesMax,
+      Consumer<List<QueueEntry>> page) {
+    reads.add(new Read(from, page));
+  }
+
+  @Override
+  public void flush() {}
+
+  @Override
+  public boolean isCongested() {
+    return false;
+  }
+
+  @Override
+  public void readStream(long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void readRetained(
+      String filter, @Nullable String after, int limit, Consumer<RetainedPage> page) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void catchUp() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <T> void look(Function<KeptState, T> question, Consumer<T> answer) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <T> void lookNow(Function<KeptState, T> question, Consumer<T> answer) {
+    throw new UnsupportedOperationException();
+  }
+}

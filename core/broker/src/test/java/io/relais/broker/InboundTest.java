@@ -1,0 +1,280 @@
+package io.relais.broker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Policy;
+import io.relais.broker.count.Counter;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.Properties;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.PublishView;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.Sender;
+import io.relais.storage.DropReason;
+import io.relais.storage.Outcome;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class InboundTest {
+  private static final Outcome STORED = new Outcome.Appended(0, false, List.of());
+  private static final Outcome FULL =
+      new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.STORE_FULL, "full");
+
+  /// Answers each question about a message later, when the test does.
+  private static final class SlowPolicy implements Policy {
+    final ArrayDeque<Consumer<Verdict>> questions = new ArrayDeque<>();
+
+    @Override
+    public Verdict mayConnect(Client client, Consumer<Verdict> later) {
+      return Verdict.ALLOW;
+    }
+
+    @Override
+    public Verdict mayPublish(
+        Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
+      questions.add(later);
+      return Verdict.LATER;
+    }
+
+    @Override
+    public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
+      return Verdict.ALLOW;
+    }
+  }
+
+  private final OneLoop node = new OneLoop();
+  private final OneLoop.Connected publisher = node.connect("publisher");
+  private final OneLoop.Connected subscriber = node.connect("subscriber");
+  private final Inbound inbound = publisher.inboundOnSingleNode();
+
+  @BeforeEach
+  void subscribe() throws MalformedPacket {
+    subscriber.subscribe("t", 0);
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private static Packet plain(int qos, int packetId, String payload) {
+    return new Packet.Publish(
+        false, qos, false, "t", packetId, Properties.NONE, payload.getBytes(UTF_8));
+  }
+
+  private static Packet retained(int qos, int packetId, String payload) {
+    return new Packet.Publish(
+        false, qos, true, "t", packetId, Properties.NONE, payload.getBytes(UTF_8));
+  }
+
+  private static void publish(Inbound to, Packet packet) throws MalformedPacket {
+    publish(to, packet, ProtocolVersion.MQTT_5);
+  }
+
+  private static void publish(Inbound to, Packet packet, ProtocolVersion version)
+      throws MalformedPacket {
+    byte[] bytes = new byte[PacketEncoder.size(packet, version)];
+    PacketEncoder.write(packet, version, bytes, 0);
+    var view = new PublishView();
+    PacketDecoder.publish(version, Sender.CLIENT, bytes, 0, bytes.length, view);
+    to.accept(view);
+    Arrays.fill(bytes, (byte) 0); // the loop reuses its input
+  }
+
+  private static Packet puback(int packetId, ReasonCode reason) {
+    return new Packet.Puback(packetId, reason, Properties.NONE);
+  }
+
+  private SlowPolicy useSlowPolicy() {
+    var policy = new SlowPolicy();
+    node.rules.policy().set(policy);
+    publisher.session.onPolicy();
+    inbound.onPolicy();
+    return policy;
+  }
+
+  @Test
+  void a_message_for_transient_subscribers_does_not_visit_the_store() throws MalformedPacket {
+    publish(inbound, plain(1, 7, "a"));
+
+    assertThat(subscriber.payloads()).containsExactly("a");
+    assertThat(publisher.received()).containsExactly(puback(7, ReasonCode.SUCCESS));
+    assertThat(node.lane.commands()).isEmpty();
+  }
+
+  @Test
+  void puback_tells_that_nobody_has_subscribed() throws MalformedPacket {
+    publish(inbound, new Packet.Publish(false, 1, false, "other", 7, Properties.NONE, new byte[0]));
+
+    assertThat(publisher.received()).containsExactly(puback(7, ReasonCode.NO_MATCHING_SUBSCRIBERS));
+  }
+
+  @Test
+  void acknowledgements_wait_for_the_store_and_keep_their_order() throws MalformedPacket {
+    publish(inbound, retained(1, 1, "a"));
+    publish(inbound, plain(1, 2, "b"));
+    assertThat(subscriber.payloads()).containsExactly("a", "b");
+    assertThat(publisher.received()).isEmpty();
+
+    node.lane.answer(STORED);
+
+    assertThat(publisher.received())
+        .containsExactly(puback(1, ReasonCode.SUCCESS), puback(2, ReasonCode.SUCCESS));
+  }
+
+  @Test
+  void qos_2_reaches_subscribers_after_the_store_and_is_not_overtaken() throws MalformedPacket {
+    publish(inbound, retained(2, 1, "a"));
+    publish(inbound, plain(2, 2, "b"));
+    assertThat(subscriber.payloads()).isEmpty();
+
+    node.lane.answer(STORED);
+    node.lane.answer(STORED);
+
+    assertThat(subscriber.payloads()).containsExactly("a", "b");
+  }
+
+  @Test
+  void qos_2_that_the_store_already_has_is_not_delivered_again() throws MalformedPacket {
+    publish(inbound, retained(2, 1, "a"));
+
+    node.lane.answer(new Outcome.Appended(0, true, List.of()));
+
+    assertThat(subscriber.payloads()).isEmpty();
+    assertThat(publisher.received())
+        .containsExactly(new Packet.Pubrec(1, ReasonCode.SUCCESS, Properties.NONE));
+  }
+
+  @Test
+  void a_packet_id_of_qos_2_is_new_only_after_pubrel() throws MalformedPacket {
+    publish(inbound, plain(2, 1, "a"));
+
+    publish(inbound, plain(2, 1, "repeated"));
+    inbound.onPubrel(1);
+    publish(inbound, plain(2, 1, "b"));
+
+    assertThat(subscriber.payloads()).containsExactly("a", "b");
+  }
+
+  @Test
+  void a_refusal_of_the_store_is_told_and_counted() throws MalformedPacket {
+    publish(inbound, retained(1, 1, "a"));
+
+    node.lane.answer(FULL);
+
+    assertThat(publisher.received())
+        .singleElement()
+        .isInstanceOfSatisfying(
+            Packet.Puback.class,
+            ack -> assertThat(ack.reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED));
+    assertThat(node.count(Counter.DROPPED_STORE_FULL)).isEqualTo(1);
+  }
+
+  @Test
+  void a_refusal_of_the_store_closes_a_client_of_3_1_1() throws MalformedPacket {
+    var old = node.connect("old", ProtocolVersion.MQTT_3_1_1, false, Properties.NONE);
+    publish(old.inboundOnSingleNode(), retained(1, 1, "a"), ProtocolVersion.MQTT_3_1_1);
+
+    node.lane.answer(FULL);
+
+    assertThat(old.received()).isEmpty();
+    assertThat(old.connection.endedWith).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+  }
+
+  @Test
+  void more_than_the_receive_maximum_breaks_the_protocol() throws MalformedPacket {
+    for (int id = 1; id <= OneLoop.RECEIVE_MAXIMUM; id++) {
+      publish(inbound, retained(1, id, "a"));
+    }
+
+    assertThatThrownBy(() -> publish(inbound, plain(1, 9, "b")))
+        .isInstanceOfSatisfying(
+            MalformedPacket.class,
+            e -> assertThat(e.reason()).isEqualTo(ReasonCode.RECEIVE_MAXIMUM_EXCEEDED));
+  }
+
+  @Test
+  void a_payload_above_the_limit_breaks_the_protocol() throws MalformedPacket {
+    String largest = "x".repeat(FakeConnection.PAYLOAD_BYTES_MAX);
+    publish(inbound, plain(0, 0, largest));
+
+    assertThatThrownBy(() -> publish(inbound, plain(0, 0, largest + "x")))
+        .isInstanceOfSatisfying(
+            MalformedPacket.class,
+            e -> assertThat(e.reason()).isEqualTo(ReasonCode.PACKET_TOO_LARGE));
+    assertThat(subscriber.payloads()).containsExactly(largest);
+  }
+
+  @Test
+  void the_connection_pauses_until_the_policy_allows_the_message() throws MalformedPacket {
+    SlowPolicy policy = useSlowPolicy();
+    publish(inbound, plain(0, 0, "a"));
+    assertThat(subscriber.payloads()).isEmpty();
+    assertThat(publisher.connection.pauses).containsExactly(PauseReason.POLICY);
+
+    policy.questions.remove().accept(Policy.Verdict.ALLOW);
+
+    assertThat(subscriber.payloads()).containsExactly("a");
+    assertThat(publisher.connection.pauses).isEmpty();
+  }
+
+  @Test
+  void an_answer_of_rules_that_have_changed_does_not_count() throws MalformedPacket {
+    SlowPolicy before = useSlowPolicy();
+    publish(inbound, plain(1, 1, "a"));
+    SlowPolicy now = useSlowPolicy();
+
+    before.questions.remove().accept(Policy.Verdict.ALLOW);
+    node.runTasks();
+    now.questions.remove().accept(Policy.Verdict.DENY);
+
+    assertThat(subscriber.payloads()).isEmpty();
+    assertThat(publisher.received())
+        .singleElement()
+        .isInstanceOfSatisfying(
+            Packet.Puback.class,
+            ack -> assertThat(ack.reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED));
+  }
+
+  @Test
+  void in_a_cluster_qos_1_takes_the_log_while_subscribers_may_be_unknown() throws MalformedPacket {
+    Inbound clustered = publisher.inboundInCluster();
+    publish(clustered, plain(1, 1, "a"));
+    assertThat(subscriber.payloads()).isEmpty();
+    assertThat(publisher.received()).isEmpty();
+
+    node.lane.answer(STORED);
+    node.flushApplied();
+
+    assertThat(subscriber.payloads()).containsExactly("a");
+    assertThat(publisher.received()).containsExactly(puback(1, ReasonCode.SUCCESS));
+  }
+
+  @Test
+  void in_a_cluster_qos_0_takes_the_log_only_behind_earlier_messages() throws MalformedPacket {
+    Inbound clustered = publisher.inboundInCluster();
+    publish(clustered, retained(0, 0, "a"));
+    publish(clustered, plain(0, 0, "b"));
+    assertThat(subscriber.payloads()).isEmpty();
+    node.lane.answer(STORED);
+    node.lane.answer(STORED);
+    node.flushApplied();
+    node.runTasks();
+
+    publish(clustered, plain(0, 0, "c"));
+
+    assertThat(subscriber.payloads()).containsExactly("a", "b", "c");
+    assertThat(node.lane.commands()).isEmpty();
+  }
+}

@@ -1,0 +1,297 @@
+package io.relais.broker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Policy;
+import io.relais.broker.count.Counter;
+import io.relais.broker.count.Drops;
+import io.relais.broker.rate.FlappingLimits;
+import io.relais.broker.rate.RateSettings;
+import io.relais.broker.rate.Rates;
+import io.relais.broker.trace.TraceLimits;
+import io.relais.cluster.Store;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Message;
+import io.relais.storage.QueueEntry;
+import io.relais.storage.StoredSubscription;
+import io.relais.storage.table.HeapTables;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// The real parts of a node with one loop, but without threads. The test sets the time, runs the
+/// tasks of the loop, and answers in place of the store.
+final class OneLoop implements AutoCloseable {
+  static final int RECEIVE_MAXIMUM = 3;
+  static final int BACKLOG_MESSAGES_MAX = 2;
+
+  private static final BrokerSettings SETTINGS =
+      new BrokerSettings(
+          new Limits(
+              RECEIVE_MAXIMUM,
+              10,
+              10,
+              10,
+              100,
+              100,
+              10,
+              BACKLOG_MESSAGES_MAX,
+              1 << 20,
+              Duration.ofHours(1),
+              Duration.ZERO,
+              100),
+          new Mqtt(2, Duration.ZERO, null, null, false, false, false),
+          new FlappingLimits(0, Duration.ZERO, Duration.ZERO),
+          false,
+          false,
+          false);
+
+  private record Limits(
+      int receiveMaximum,
+      int maxInflight,
+      int topicAlias,
+      int topicLevels,
+      int clientIdBytes,
+      int subscriptions,
+      int queues,
+      int queueMessages,
+      long queueBytes,
+      Duration sessionExpiry,
+      Duration keepAlive,
+      int connections)
+      implements BrokerSettings.Limits {}
+
+  private record Mqtt(
+      int maxQos,
+      Duration sysInterval,
+      @Nullable String responseInformation,
+      @Nullable String redirectTo,
+      boolean redirectForGood,
+      boolean events,
+      boolean refusesControlCharacters)
+      implements BrokerSettings.Mqtt {}
+
+  final FakeLane lane = new FakeLane();
+  final LiveRules rules = new LiveRules(Policy.OPEN);
+  final Dispatchers dispatchers;
+  long nowMillis = 1_000;
+
+  private final EmbeddedChannel tasks = new EmbeddedChannel();
+  private final Store store =
+      Store.ofSingleNode(
+          "n1",
+          new HeapTables(),
+          0,
+          failure -> {
+            throw new IllegalStateException(failure);
+          });
+  private final SubscriptionTree tree = new SubscriptionTree(1, SharedPolicy.ROUND_ROBIN);
+  private final Loop loop;
+  private final LoopParts parts;
+  private final RemoteNodes remote;
+  private final AppliedMessages applied;
+  private final List<FakeConnection> connections = new ArrayList<>();
+
+  OneLoop() {
+    this(null, 1 << 30);
+  }
+
+  /// @param owner the thread that owns the parts; null: that of the test
+  OneLoop(@Nullable EventLoop owner, long memoryBytes) {
+    tasks.freezeTime();
+    var node =
+        new NodeSettings(
+            "n1",
+            1,
+            SharedPolicy.ROUND_ROBIN,
+            RateSettings.OFF,
+            TraceLimits.STANDARD,
+            List.of(),
+            memoryBytes,
+            false);
+    var directory = new Directory(store);
+    var router = new Router(tree, store.durable(), 1, List.of());
+    loop =
+        new Loop(
+            0,
+            "n1",
+            owner == null ? tasks.eventLoop() : owner,
+            lane,
+            () -> nowMillis,
+            new Drops(),
+            tree::meterDrop);
+    parts = LoopParts.of(loop, node, router, directory, new AtomicInteger());
+    List<Distributor> distributors = List.of(parts.distributor());
+    dispatchers = new Dispatchers(List.of(loop), tree, false);
+    remote =
+        new RemoteNodes(
+            store,
+            tree,
+            dispatchers,
+            distributors,
+            new LocalClients(loop, directory),
+            new Rates(RateSettings.OFF, 1, 100, false));
+    applied = new AppliedMessages(parts.distributor(), new Inflow());
+    parts.distributor().start(distributors);
+    dispatchers.start(remote);
+  }
+
+  /// A client with an open session.
+  final class Connected {
+    final SessionStatus session;
+    final FakeConnection connection;
+    final Outbound outbound;
+
+    private Connected(Client client, boolean persistent, Properties connect) {
+      session = new SessionStatus(loop, client, persistent, rules.policy());
+      connection = new FakeConnection(parts, client);
+      outbound =
+          new Outbound(
+              session,
+              connection,
+              connect,
+              SETTINGS,
+              parts.distributor(),
+              dispatchers,
+              remote,
+              parts.budgets(),
+              parts.slow());
+      connections.add(connection);
+      session.open();
+    }
+
+    Inbound inboundOnSingleNode() {
+      return inbound(new SingleNodePaths(parts.distributor(), AckLevel.PERSISTED));
+    }
+
+    /// The node has no leases, so it does not know the subscribers of the others.
+    Inbound inboundInCluster() {
+      return inbound(new ClusterPaths(connection, parts.distributor(), store, remote, applied));
+    }
+
+    private Inbound inbound(PublishPaths paths) {
+      var topics =
+          new PublishedTopics(
+              session,
+              SETTINGS,
+              rules.rewrites(),
+              parts.distributor().routes(),
+              parts.budgets().longNames());
+      return new Inbound(
+          session,
+          connection,
+          SETTINGS,
+          topics,
+          paths,
+          parts.distributor(),
+          parts.tracing(),
+          parts.devices(),
+          rules.interception().get());
+    }
+
+    Subscription subscribe(String text, int qos) throws MalformedPacket {
+      SubscriptionFilter filter = SubscriptionFilter.parse(text);
+      var subscription =
+          new Subscription(outbound, new StoredSubscription(filter, qos, false, false, 0, 0));
+      subscription.isAnswered = true;
+      if (filter.isShared()) {
+        outbound.tellLoad(filter);
+        tree.join(subscription);
+        dispatchers.onMembers(filter);
+      } else {
+        tree.attach(filter.filter(), 0, session.isPersistent()).add(subscription);
+      }
+      return subscription;
+    }
+
+    /// Ends the session of the member of a shared group.
+    void leave(Subscription member) {
+      session.end();
+      var _ = outbound.end();
+      tree.leave(member);
+      dispatchers.onMembers(member.subscription.filter());
+    }
+
+    /// Ends the turn, and returns what the client has got since the last call.
+    List<Packet> received() throws MalformedPacket {
+      runTasks();
+      return connection.takeSent();
+    }
+
+    /// Like [#received], for a client that gets nothing but messages.
+    List<String> payloads() throws MalformedPacket {
+      return received().stream()
+          .map(one -> new String(((Packet.Publish) one).payload(), UTF_8))
+          .toList();
+    }
+  }
+
+  Connected connect(String clientId) {
+    return connect(clientId, ProtocolVersion.MQTT_5, false, Properties.NONE);
+  }
+
+  Connected connect(
+      String clientId, ProtocolVersion version, boolean persistent, Properties connect) {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    return new Connected(
+        new Client(clientId, null, version, address, null, "tcp", true), persistent, connect);
+  }
+
+  static Properties receiveMaximum(int messages) {
+    return Properties.builder().add(Property.RECEIVE_MAXIMUM, messages).build();
+  }
+
+  static Message message(String payload, int qos, long expiresAtMillis) {
+    return new Message(
+        "t",
+        Message.topicBytes("t"),
+        payload.getBytes(UTF_8),
+        new byte[0],
+        qos,
+        false,
+        expiresAtMillis,
+        null);
+  }
+
+  static QueueEntry entry(long sequence, Message message) {
+    return new QueueEntry(sequence, message, message.qos(), false, QueueEntry.NO_IDS, false);
+  }
+
+  void runTasks() {
+    tasks.runPendingTasks();
+  }
+
+  /// Ends a batch of the cluster's log, as the applier does.
+  void flushApplied() {
+    applied.flush();
+  }
+
+  void pass(long millis) {
+    nowMillis += millis;
+    loop.updateTime();
+  }
+
+  long count(Counter counter) {
+    return loop.counters().get(counter);
+  }
+
+  @Override
+  public void close() {
+    connections.forEach(FakeConnection::close);
+    tasks.finishAndReleaseAll();
+    remote.close();
+    parts.buffers().close();
+  }
+}

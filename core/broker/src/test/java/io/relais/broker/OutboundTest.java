@@ -1,0 +1,206 @@
+package io.relais.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.broker.count.Counter;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class OutboundTest {
+  private final OneLoop node = new OneLoop();
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private OneLoop.Connected connect(Properties properties) {
+    return node.connect("subscriber", ProtocolVersion.MQTT_5, false, properties);
+  }
+
+  private static DeliveryOutcome offer(Subscription to, String payload, int qos) {
+    return offer(to, OneLoop.message(payload, qos, 0));
+  }
+
+  private static DeliveryOutcome offer(Subscription to, Message message) {
+    return to.outbound.offer(to.outbound.deliveryOf(message), to);
+  }
+
+  @Test
+  void a_message_leaves_with_the_lower_qos() throws MalformedPacket {
+    var client = connect(Properties.NONE);
+    Subscription subscription = client.subscribe("t", 1);
+
+    offer(subscription, "a", 2);
+    offer(subscription, "b", 0);
+
+    assertThat(client.received())
+        .extracting(one -> ((Packet.Publish) one).qos())
+        .containsExactly(1, 0);
+  }
+
+  @Test
+  void a_message_waits_until_the_window_has_room() throws MalformedPacket {
+    var client = connect(OneLoop.receiveMaximum(1));
+    Subscription subscription = client.subscribe("t", 1);
+    assertThat(offer(subscription, "a", 1)).isEqualTo(DeliveryOutcome.SENT);
+    assertThat(offer(subscription, "b", 1)).isEqualTo(DeliveryOutcome.QUEUED);
+    assertThat(client.payloads()).containsExactly("a");
+
+    client.outbound.onPuback(1);
+
+    assertThat(client.payloads()).containsExactly("b");
+  }
+
+  @Test
+  void a_full_backlog_drops_its_oldest_message() throws MalformedPacket {
+    var client = connect(OneLoop.receiveMaximum(1));
+    Subscription subscription = client.subscribe("t", 1);
+    for (String payload : List.of("a", "b", "c", "d")) {
+      offer(subscription, payload, 1);
+    }
+
+    client.outbound.onPuback(1);
+    client.outbound.onPuback(2);
+
+    assertThat(client.payloads()).containsExactly("a", "c", "d");
+    assertThat(node.count(Counter.DROPPED_QUEUE_FULL)).isEqualTo(1);
+  }
+
+  @Test
+  void all_backlogs_share_a_quarter_of_the_memory_of_the_broker() throws MalformedPacket {
+    try (var small = new OneLoop(null, 40_000)) {
+      Subscription one =
+          small
+              .connect("one", ProtocolVersion.MQTT_5, false, OneLoop.receiveMaximum(1))
+              .subscribe("t", 1);
+      Subscription other =
+          small
+              .connect("other", ProtocolVersion.MQTT_5, false, OneLoop.receiveMaximum(1))
+              .subscribe("t", 1);
+      offer(one, "fills the window", 1);
+      offer(other, "fills the window", 1);
+
+      assertThat(offer(one, "x".repeat(6_000), 1)).isEqualTo(DeliveryOutcome.QUEUED);
+      assertThat(offer(other, "x".repeat(6_000), 1)).isEqualTo(DeliveryOutcome.DROPPED);
+    }
+  }
+
+  @Test
+  void a_message_that_expires_while_it_waits_is_dropped() throws MalformedPacket {
+    var client = connect(OneLoop.receiveMaximum(1));
+    Subscription subscription = client.subscribe("t", 1);
+    offer(subscription, "a", 1);
+    offer(subscription, OneLoop.message("b", 1, node.nowMillis + 1_000));
+
+    node.pass(2_000);
+    client.outbound.onPuback(1);
+
+    assertThat(client.payloads()).containsExactly("a");
+    assertThat(node.count(Counter.DROPPED_EXPIRED)).isEqualTo(1);
+  }
+
+  @Test
+  void a_message_above_the_packet_size_of_the_client_is_dropped() throws MalformedPacket {
+    var client = connect(Properties.builder().add(Property.MAXIMUM_PACKET_SIZE, 20).build());
+    Subscription subscription = client.subscribe("t", 1);
+
+    offer(subscription, "x".repeat(20), 1);
+
+    assertThat(client.received()).isEmpty();
+    assertThat(client.outbound.inFlightMessages()).isZero();
+    assertThat(node.count(Counter.DROPPED_TOO_LARGE)).isEqualTo(1);
+  }
+
+  @Test
+  void qos_2_stays_in_the_window_until_pubcomp() throws MalformedPacket {
+    var client = connect(OneLoop.receiveMaximum(1));
+    Subscription subscription = client.subscribe("t", 2);
+    offer(subscription, "a", 2);
+    offer(subscription, "b", 2);
+    assertThat(client.payloads()).containsExactly("a");
+
+    client.outbound.onPubrec(1, 0);
+    assertThat(client.received())
+        .containsExactly(new Packet.Pubrel(1, ReasonCode.SUCCESS, Properties.NONE));
+    client.outbound.onPubcomp(1);
+
+    assertThat(client.payloads()).containsExactly("b");
+  }
+
+  @Test
+  void puback_for_qos_2_breaks_the_protocol() throws MalformedPacket {
+    var client = connect(Properties.NONE);
+    offer(client.subscribe("t", 2), "a", 2);
+
+    assertThatThrownBy(() -> client.outbound.onPuback(1))
+        .isInstanceOfSatisfying(
+            MalformedPacket.class,
+            e -> assertThat(e.reason()).isEqualTo(ReasonCode.PROTOCOL_ERROR));
+  }
+
+  @Test
+  void the_second_message_of_a_topic_has_only_its_alias() throws MalformedPacket {
+    var client = connect(Properties.builder().add(Property.TOPIC_ALIAS_MAXIMUM, 1).build());
+    Subscription subscription = client.subscribe("t", 0);
+
+    offer(subscription, "a", 0);
+    offer(subscription, "b", 0);
+
+    assertThat(client.received())
+        .extracting(one -> ((Packet.Publish) one).topic())
+        .containsExactly("t", "");
+  }
+
+  @Test
+  void a_persistent_session_reads_its_queue_and_tells_the_store_what_was_acknowledged()
+      throws MalformedPacket {
+    var client = node.connect("subscriber", ProtocolVersion.MQTT_5, true, Properties.NONE);
+    client.outbound.open(
+        new Outcome.Claimed(1, true, List.of(), 0, 2, 1, Map.of(), new BitSet(), false));
+    client.outbound.drain();
+    node.lane.answerRead(
+        List.of(
+            OneLoop.entry(0, OneLoop.message("a", 1, 0)),
+            OneLoop.entry(1, OneLoop.message("b", 1, 0))));
+    assertThat(client.received())
+        .extracting(one -> ((Packet.Publish) one).dup())
+        .containsExactly(true, false);
+
+    client.outbound.onPuback(1);
+    client.outbound.onPuback(2);
+    node.runTasks();
+
+    assertThat(node.lane.commands())
+        .singleElement()
+        .isInstanceOfSatisfying(
+            Command.Acknowledge.class, done -> assertThat(done.sequences()).containsExactly(0, 1));
+  }
+
+  @Test
+  void what_a_member_has_not_acknowledged_is_left_for_its_group() throws MalformedPacket {
+    var client = connect(OneLoop.receiveMaximum(1));
+    Subscription member = client.subscribe("$share/g/t", 1);
+    List<Message> messages =
+        List.of(OneLoop.message("sent", 1, 0), OneLoop.message("waiting", 1, 0));
+    messages.forEach(one -> client.outbound.offerToMember(client.outbound.deliveryOf(one), member));
+
+    Map<SubscriptionFilter, List<Message>> unsent = client.outbound.end();
+
+    assertThat(unsent).containsExactly(Map.entry(member.subscription.filter(), messages));
+  }
+}

@@ -1,0 +1,21 @@
+package io.relais.broker.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class DocumentCollectionTest {
+  @Test
+  void the_oldest_go_that_are_beyond_the_number_or_the_bytes_and_the_newest_stays() {
+    var texts = new TreeMap<String, String>();
+    for (String id : new String[] {"1", "2", "3", "4"}) {
+      texts.put(id, "x".repeat(1_000));
+    }
+
+    assertThat(DocumentCollection.oldest(texts, 4, 1 << 20)).isEmpty();
+    assertThat(DocumentCollection.oldest(texts, 3, 1 << 20)).containsExactly("1");
+    assertThat(DocumentCollection.oldest(texts, 4, 2_500)).containsExactly("1", "2");
+    assertThat(DocumentCollection.oldest(texts, 4, 10)).containsExactly("1", "2", "3");
+  }
+}

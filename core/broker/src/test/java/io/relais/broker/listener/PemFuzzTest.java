@@ -1,0 +1,89 @@
+package io.relais.broker.listener;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.relais.formats.tls.Identity;
+import io.relais.formats.tls.TlsFile;
+import io.relais.protocol.FuzzTarget;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
+
+/// An input is read as a file of certificates, and of a key. If it begins with `=LABEL=`, the rest
+/// is put into a block with this label, so that the search changes DER and not its Base64.
+class PemFuzzTest implements FuzzTarget {
+  private static final Path FILE = Path.of("fuzz.pem");
+
+  private final Authority authority = new Authority("fuzz");
+  private final List<Authority.Issued> issued =
+      List.of(
+          authority.issue("a", "EC"), authority.issue("b", "RSA"), authority.issue("c", "Ed25519"));
+
+  @Override
+  public List<byte[]> seeds() throws Exception {
+    List<String> seeds = new ArrayList<>();
+    for (Authority.Issued one : issued) {
+      String certificate = Authority.pem(one.certificate());
+      String key = Authority.pem(new JcaPKCS8Generator(one.pair().getPrivate(), null));
+      String oldKey = one.oldKeyPem();
+      seeds.addAll(List.of(certificate + key, opened(certificate), opened(key), opened(oldKey)));
+      seeds.add(opened(certificate).split("=", 3)[2]); // DER
+      seeds.add(opened(key).split("=", 3)[2]);
+      seeds.add("a comment\r\n" + oldKey + certificate);
+    }
+    seeds.add("=ENCRYPTED PRIVATE KEY=a");
+    seeds.add("=CERTIFICATE=0\u0084\u007F\u00FF\u00FF\u00FF");
+    seeds.add("<<10000*-----BEGIN A----->>");
+    seeds.add("-----BEGIN <<50000*A>>-----<<50000*A>>-----END <<50000*A>>");
+    return FuzzTarget.texts(seeds.toArray(String[]::new));
+  }
+
+  private static String opened(String block) {
+    String[] parts = block.split("-----", -1);
+    byte[] der = Base64.getMimeDecoder().decode(parts[2]);
+    return "=" + parts[1].substring("BEGIN ".length()) + "=" + new String(der, ISO_8859_1);
+  }
+
+  @Override
+  public void parse(byte[] input) throws IOException {
+    var file = new TlsFile(FILE, closed(input));
+    read(() -> Identity.of(file, file, null));
+    read(
+        () ->
+            Identity.of(
+                file, new TlsFile(FILE, closed("=RSA PRIVATE KEY=a".getBytes(ISO_8859_1))), null));
+    for (Authority.Issued one : issued) {
+      var certificate = new TlsFile(FILE, Authority.pem(one.certificate()).getBytes(ISO_8859_1));
+      read(() -> Identity.of(certificate, file, null));
+    }
+  }
+
+  private static byte[] closed(byte[] input) {
+    String[] parts = new String(input, ISO_8859_1).split("=", 3);
+    if (parts.length < 3 || !parts[0].isEmpty()) {
+      return input;
+    }
+    String base64 = Base64.getMimeEncoder().encodeToString(parts[2].getBytes(ISO_8859_1));
+    return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
+        .formatted(parts[1], base64, parts[1])
+        .getBytes(ISO_8859_1);
+  }
+
+  private interface Reading {
+    void run() throws IOException;
+  }
+
+  /// The parser's own error names the file.
+  private static void read(Reading reading) throws IOException {
+    try {
+      reading.run();
+    } catch (IOException refused) {
+      if (!String.valueOf(refused.getMessage()).startsWith(FILE + ": ")) {
+        throw refused;
+      }
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.relais.broker.listener;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.formats.tls.Identity;
+import io.relais.formats.tls.Pem;
+import io.relais.formats.tls.TlsFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+class PemTest {
+  private static final Path FILE = Path.of("a.pem");
+
+  private final Authority authority = new Authority("ca");
+
+  private void read(byte[] key) throws IOException {
+    Identity.of(
+        new TlsFile(FILE, Authority.pem(authority.certificate()).getBytes(US_ASCII)),
+        new TlsFile(FILE, key),
+        null);
+  }
+
+  private static byte[] block(String label, String content) {
+    return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
+        .formatted(label, content, label)
+        .getBytes(US_ASCII);
+  }
+
+  @Test
+  void an_encrypted_key_of_the_old_format_is_called_encrypted() {
+    byte[] key =
+        block("EC PRIVATE KEY", "Proc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\nAAAA");
+
+    assertThatThrownBy(() -> read(key))
+        .hasMessageContainingAll("a.pem: the private key is encrypted", "openssl pkey");
+  }
+
+  @Test
+  void a_key_that_is_larger_than_any_real_one_is_not_parsed() {
+    byte[] key = block("PRIVATE KEY", "AAAA".repeat(11_000));
+
+    assertThatThrownBy(() -> read(key))
+        .hasMessageEndingWith("it has 33000 bytes, but a key has at most 32768");
+  }
+
+  @Test
+  void a_certificate_with_indefinite_lengths_is_not_parsed() {
+    byte[] certificate = block("CERTIFICATE", "MAQwgAAA"); // 30 04 30 80 00 00
+
+    assertThatThrownBy(() -> Pem.certificates(new TlsFile(FILE, certificate)))
+        .hasMessageContaining("certificate 1 is damaged: a part of it has no length");
+  }
+}

@@ -1,0 +1,91 @@
+package io.relais.cluster;
+
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.storage.Command;
+import io.relais.storage.State;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// On the leader: takes away the sessions and exclusive filters of nodes that are silent or were
+/// removed.
+///
+/// Owner: the applier.
+final class AbsentNodes {
+  private static final Logger LOG = LoggerFactory.getLogger(AbsentNodes.class);
+
+  /// If the leader does not hear from a node for this time, the node loses its sessions. Its
+  /// clients may be on other nodes, and their wills are due.
+  static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
+  private static final long LOOKS_EACH_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int ENTRY_CHARS_MAX = 1 << 20; // client IDs can be long
+
+  private final String node;
+  private final State state;
+  private final ReplicatedLog log;
+  private final @Nullable KnownMembers members; // null: nobody is ever removed
+  private long lookedNanos = System.nanoTime();
+  private final ArrayDeque<Command> left = new ArrayDeque<>(); // still to be sent
+
+  AbsentNodes(String node, State state, ReplicatedLog log, @Nullable KnownMembers members) {
+    this.node = node;
+    this.state = state;
+    this.log = log;
+    this.members = members;
+  }
+
+  /// @return the commands to send now, if any
+  List<Command> look() {
+    if (!left.isEmpty()) {
+      return List.of(left.remove());
+    }
+    if (System.nanoTime() - lookedNanos < LOOKS_EACH_NANOS) {
+      return List.of();
+    }
+    lookedNanos = System.nanoTime();
+    for (String silent : log.silent(SILENCE_MAX)) {
+      List<String> clients = state.ownedBefore(silent, Long.MAX_VALUE);
+      if (!clients.isEmpty()) {
+        LOG.warn("{} is silent: its {} clients are taken for gone", silent, clients.size());
+        return release(silent, clients);
+      }
+    }
+    if (members != null && node.equals(log.leader())) {
+      for (String known : state.startedNodes()) {
+        if (!members.roster().has(known)) {
+          List<String> clients = state.ownedBefore(known, Long.MAX_VALUE);
+          return clients.isEmpty() ? List.of(new Command.NodeGone(known)) : release(known, clients);
+        }
+      }
+    }
+    return List.of();
+  }
+
+  /// First gives the node a new incarnation. So if it is still alive, the others ignore what it
+  /// sends.
+  private List<Command> release(String absent, List<String> clients) {
+    long next = state.incarnation(absent) + 1;
+    left.addAll(disown(absent, next, clients));
+    return List.of(new Command.NodeUp(absent, next), left.remove());
+  }
+
+  /// The commands that release sessions, each small enough for an entry.
+  static List<Command.Disown> disown(String owner, long before, List<String> clients) {
+    List<Command.Disown> commands = new ArrayList<>();
+    for (int from = 0, to = 0; from < clients.size(); from = to) {
+      for (long chars = 0;
+          to < clients.size() && to - from < Command.DISOWNED_MAX && chars < ENTRY_CHARS_MAX;
+          to++) {
+        chars += clients.get(to).length();
+      }
+      commands.add(new Command.Disown(owner, before, List.copyOf(clients.subList(from, to))));
+    }
+    return commands;
+  }
+}

@@ -1,0 +1,186 @@
+package io.relais.cluster;
+
+import io.relais.cluster.peer.Transfers;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.PrivateFiles;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends checkpoints to other nodes, and downloads theirs. The sender keeps the checkpoint and the
+/// log after it for [#KEPT] beyond a transfer. So a broken download continues where it ended, and
+/// the other node can catch up afterwards, however long the download took.
+///
+/// Owner: its monitor guards the offers. One thread at a time downloads.
+final class CheckpointTransfer {
+  private static final Logger LOG = LoggerFactory.getLogger(CheckpointTransfer.class);
+  private static final String KIND = "checkpoint";
+  private static final Duration KEPT = Duration.ofMinutes(3);
+  private static final int FILES_MAX = 100_000;
+
+  /// A checkpoint that is held for one node.
+  private static final class Offer {
+    final String id = UUID.randomUUID().toString();
+    final Path folder;
+    int readers;
+    long endedNanos;
+
+    Offer(Path folder) {
+      this.folder = folder;
+    }
+  }
+
+  private final Checkpoints checkpoints;
+  private final Transfers transfers;
+  private final Map<String, Offer> offers = new HashMap<>(); // by node
+  private String downloading = ""; // the ID of the offer
+
+  CheckpointTransfer(Checkpoints checkpoints, Transfers transfers) {
+    this.checkpoints = checkpoints;
+    this.transfers = transfers;
+    transfers.offer(Transfers.WHOLE_CHECKPOINT, (to, _, out) -> send(to, "", Map.of(), false, out));
+    transfers.offer(KIND, (to, in, out) -> send(to, in.readUTF(), readSizes(in), true, out));
+  }
+
+  // ---- sending
+
+  private static Map<String, Long> readSizes(DataInputStream in) throws IOException {
+    Map<String, Long> sizes = new HashMap<>();
+    for (int left = Math.min(in.readInt(), FILES_MAX); left > 0; left--) {
+      sizes.put(in.readUTF(), in.readLong());
+    }
+    return sizes;
+  }
+
+  /// @param begun the ID of the offer that `present` is about
+  private void send(
+      String to, String begun, Map<String, Long> present, boolean tellsId, DataOutputStream out)
+      throws IOException {
+    Offer offer = enter(to, begun);
+    try {
+      if (tellsId) {
+        out.writeUTF(offer == null ? "" : offer.id);
+      }
+      out.writeUTF(offer == null ? "" : offer.folder.getFileName().toString());
+      Transfers.send(
+          offer == null ? List.of() : files(offer.folder),
+          offer != null && offer.id.equals(begun) ? present : Map.of(),
+          out);
+    } finally {
+      if (offer != null) {
+        leave(offer);
+      }
+    }
+  }
+
+  private @Nullable Offer enter(String to, String begun) throws IOException {
+    synchronized (this) {
+      Offer offer = offers.get(to);
+      if (offer != null && offer.id.equals(begun)) {
+        offer.readers++;
+        return offer;
+      }
+    }
+    Path held = checkpoints.hold();
+    if (held == null) {
+      return null;
+    }
+    var offer = new Offer(held);
+    offer.readers++;
+    Offer earlier;
+    synchronized (this) {
+      earlier = offers.put(to, offer);
+    }
+    if (earlier != null) {
+      checkpoints.release(earlier.folder); // its reader, if any, has lost its connection
+    }
+    return offer;
+  }
+
+  private synchronized void leave(Offer offer) {
+    offer.readers--;
+    offer.endedNanos = System.nanoTime();
+  }
+
+  /// Whether another node needs the entries after an older checkpoint.
+  synchronized boolean needsLog() {
+    return offers.values().stream().anyMatch(one -> !isOver(one));
+  }
+
+  private static boolean isOver(Offer offer) {
+    return offer.readers == 0 && System.nanoTime() - offer.endedNanos > KEPT.toNanos();
+  }
+
+  /// Deletes the checkpoints that nobody has asked for lately.
+  void release() throws IOException {
+    List<Offer> over;
+    synchronized (this) {
+      over = offers.values().stream().filter(CheckpointTransfer::isOver).toList();
+      offers.values().removeAll(over);
+    }
+    for (Offer offer : over) {
+      checkpoints.release(offer.folder);
+    }
+  }
+
+  // ---- downloading
+
+  /// Fills [Checkpoints#download] with the newest checkpoint of another node. After a failure, the
+  /// next call continues.
+  ///
+  /// @return its name, or an empty string if that node has none
+  String download(String from) throws IOException {
+    Path into = checkpoints.download();
+    PrivateFiles.createFolder(into);
+    boolean continues = transfers.isKnownBy(from);
+    String name =
+        transfers.ask(
+            from,
+            continues ? KIND : Transfers.WHOLE_CHECKPOINT,
+            (in, out) -> {
+              String id = continues ? askForRest(into, in, out) : "";
+              if (id.isEmpty() || !id.equals(downloading)) {
+                DataDirectory.delete(into);
+                PrivateFiles.createFolder(into);
+              } else {
+                LOG.info("The download of the data of {} continues where it broke off", from);
+              }
+              downloading = id;
+              String sent = in.readUTF();
+              Transfers.receive(in, into);
+              return sent;
+            });
+    downloading = "";
+    return name;
+  }
+
+  private String askForRest(Path into, DataInputStream in, DataOutputStream out)
+      throws IOException {
+    List<Path> present = files(into);
+    out.writeUTF(downloading);
+    out.writeInt(present.size());
+    for (Path file : present) {
+      out.writeUTF(file.getFileName().toString());
+      out.writeLong(Files.size(file));
+    }
+    out.flush();
+    return in.readUTF();
+  }
+
+  private static List<Path> files(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.toList();
+    }
+  }
+}

@@ -1,0 +1,548 @@
+package io.relais.cluster;
+
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.peer.NodeTls;
+import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.Peers.Change;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Roster;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.Outcome;
+import io.relais.storage.State;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What operators can do with a cluster: add and remove members, drain them, choose the leader, and
+/// finish an upgrade. Every node accepts each request, and passes it on if another node must do the
+/// work.
+///
+/// Owner: any thread that may wait, unless a method says otherwise. Limits: [#MEMBERS_MAX] members,
+/// and one change of the voters at a time.
+public final class ClusterControl {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterControl.class);
+  private static final int MEMBERS_MAX = 15;
+  private static final Duration STORE_MAX = Duration.ofSeconds(15);
+  private static final Duration ELECTION_MAX = Duration.ofSeconds(5);
+  private static final Duration LINKS_MAX = Duration.ofSeconds(1);
+  private static final long LOOKS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /// A request cannot be carried out. The message tells the operator why.
+  public static final class Refused extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Refused(String why) {
+      super(why);
+    }
+
+    Refused(String why, Throwable cause) {
+      super(why, cause);
+    }
+  }
+
+  /// The clients of this node.
+  ///
+  /// @param address where they connect, as `HOST:PORT`. Empty: unknown
+  /// @param sendAway disconnects all of them, without waiting
+  public record Service(Supplier<String> address, Runnable sendAway) {}
+
+  private final ClusterSettings settings;
+  private final String node;
+  private final KnownMembers members;
+  private final Peers peers;
+  private final ReplicatedLog log;
+  private final Requests requests;
+  private final SharedLimits limits;
+  private final ReentrantLock changingVoters = new ReentrantLock();
+  private volatile @Nullable Service service; // null: the node is starting
+  private volatile boolean draining;
+  private volatile boolean stopping;
+
+  ClusterControl(
+      ClusterSettings settings,
+      KnownMembers members,
+      Peers peers,
+      ReplicatedLog log,
+      Requests requests,
+      State state) {
+    this.settings = settings;
+    this.node = settings.node();
+    this.members = members;
+    this.peers = peers;
+    this.log = log;
+    this.requests = requests;
+    this.limits =
+        new SharedLimits(
+            members, peers, state, requests.lane(Runnable::run), () -> node.equals(log.leader()));
+  }
+
+  SharedLimits limits() {
+    return limits;
+  }
+
+  /// See [NodeTls#firstToExpire]. Null if the nodes do not use TLS. Any thread.
+  public @Nullable X509Certificate certificate() {
+    NodeTls tls = settings.tls();
+    return tls == null ? null : tls.firstToExpire();
+  }
+
+  // ---- the start of this node
+
+  /// Waits briefly for the links to the nodes that have clients. Without a link, their subscribers
+  /// would miss the first QoS 0 messages from here.
+  public void awaitLinks() {
+    await(
+        LINKS_MAX,
+        () -> serving(peers.present()).stream().map(Presence::node).allMatch(peers::isLinked));
+  }
+
+  /// The listeners are open.
+  public void serve(Service clients) {
+    service = clients;
+  }
+
+  boolean isServing() {
+    return service != null && !draining;
+  }
+
+  String clientAddress() {
+    Service own = service;
+    return own == null ? "" : own.address.get();
+  }
+
+  // ---- adding
+
+  public boolean isMember(String member) {
+    return members.roster().has(member);
+  }
+
+  /// Whether the nodes use TLS. If not, all of them must be on this machine.
+  public boolean isEncrypted() {
+    return settings.tls() != null;
+  }
+
+  /// The address that a node has with `cluster.discovery`. Null if that is not configured.
+  public @Nullable InetSocketAddress discoveredAddress(String member) {
+    InetSocketAddress name = settings.discovery();
+    return name == null ? null : ClusterSettings.addressBelow(name, member);
+  }
+
+  /// Allows a node to join. It counts for the majority only after it has started and copied the
+  /// data.
+  ///
+  /// @param votes false: it never counts
+  public void add(String member, InetSocketAddress address, boolean votes) throws Refused {
+    leader();
+    Roster roster = members.roster();
+    if (!votes && log.external() != null) {
+      throw new Refused("With cluster.log, no node votes. Add it as a normal member");
+    }
+    if (!votes && roster.format() < ClusterFormats.OWN.newest()) {
+      throw new Refused("A non-voting member cannot be added: " + Store.NOT_FINALIZED);
+    }
+    if (roster.has(member)) {
+      throw new Refused("The node '" + member + "' is already a member");
+    }
+    if (roster.addresses().containsValue(address)) {
+      throw new Refused("Another member has the address " + Roster.written(address));
+    }
+    if (roster.names().size() >= MEMBERS_MAX) {
+      throw new Refused("A cluster has at most " + MEMBERS_MAX + " members");
+    }
+    for (String other : roster.names()) {
+      if (!joined().contains(other)) {
+        throw new Refused(
+            "The node '%s' has not joined yet. Start it and wait until it is ready, or remove it"
+                .formatted(other));
+      }
+    }
+    store(roster.with(member, address, votes));
+  }
+
+  /// On the leader. The log refuses even unchanged voters until its last change is committed.
+  private void takeVote(String member) throws Refused {
+    lockVoters();
+    try {
+      log.setMembers(joinedWithout(member));
+    } finally {
+      changingVoters.unlock();
+    }
+  }
+
+  /// On the leader: sends the log to a member without data, then lets it vote.
+  private void admit(String member) throws Refused {
+    lockVoters();
+    try {
+      if (!isMember(member)) {
+        throw new Refused("The node '" + member + "' is not a member");
+      }
+      List<String> next = joinedWithout(member);
+      LOG.info("{} joins the cluster and copies its data", member);
+      next.add(member);
+      log.setMembers(next);
+      if (!isMember(member)) {
+        log.setMembers(joinedWithout(member));
+        throw new Refused("The node '" + member + "' was removed while it joined");
+      }
+      LOG.info("{} is a member of the cluster", member);
+    } finally {
+      changingVoters.unlock();
+    }
+  }
+
+  // ---- removing
+
+  /// Removes a member for good. If it runs, it drains first and stops afterwards.
+  ///
+  /// @param accepted runs before the removal, while this node can still write to the log
+  public void remove(String member, Runnable accepted) throws Refused {
+    leader();
+    Map<String, Presence> present = peers.presentNow();
+    requireMajorityWithout(member, present);
+    Presence other = present.get(member);
+    if (member.equals(node) || other != null && other.isServing()) {
+      drain(member);
+    }
+    accepted.run();
+    if (member.equals(leader())) {
+      transfer(null);
+    }
+    ask(leader(), Change.REMOVE, member);
+    await(ELECTION_MAX, () -> !isMember(member));
+  }
+
+  private void requireMajorityWithout(String member, Map<String, Presence> present) throws Refused {
+    Set<String> left = new TreeSet<>(log.status().voters());
+    left.remove(member);
+    if (left.isEmpty()) {
+      throw new Refused("The node '" + member + "' is the last one that has the data and votes");
+    }
+    if (log.external() != null) {
+      if (!left.contains(node) && left.stream().noneMatch(one -> hasData(present.get(one)))) {
+        throw new Refused("No other node with the data is running. First start one of " + left);
+      }
+      return;
+    }
+    List<String> away =
+        left.stream().filter(one -> !one.equals(node) && !hasData(present.get(one))).toList();
+    if (2 * away.size() >= left.size()) {
+      throw new Refused(
+          "Without '%s', the cluster would have no majority. First start or remove %s"
+              .formatted(member, String.join(", ", away)));
+    }
+  }
+
+  private static boolean hasData(@Nullable Presence other) {
+    return other != null && other.standing() == Presence.Standing.MEMBER;
+  }
+
+  /// On the leader. The vote goes first: the member stops when it sees the new roster, and the
+  /// change of the voters may still need it.
+  private void dismiss(String member) throws Refused {
+    Set<String> joined = joined();
+    if (!joined.contains(member) && joined.size() > 1) {
+      // Without the lock, because a learner that cannot copy the log holds it again and again.
+      store(members.roster().without(member));
+      return;
+    }
+    lockVoters();
+    try {
+      if (member.equals(node)) {
+        throw new Refused("The node '" + member + "' has become the leader. Try again");
+      }
+      requireMajorityWithout(member, peers.presentNow());
+      log.setMembers(joinedWithout(member));
+      store(members.roster().without(member));
+    } finally {
+      changingVoters.unlock();
+    }
+  }
+
+  private void lockVoters() throws Refused {
+    if (!node.equals(log.leader())) {
+      throw new Refused("The leader has changed. Try again");
+    }
+    if (!changingVoters.tryLock()) {
+      throw new Refused("Another node is joining or leaving. Try again when it is done");
+    }
+  }
+
+  private List<String> joinedWithout(String member) {
+    List<String> others = new ArrayList<>(joined());
+    others.removeIf(one -> one.equals(member) || !isMember(one));
+    return others;
+  }
+
+  /// The members that get the log.
+  private Set<String> joined() {
+    Set<String> all = new TreeSet<>(log.status().voters());
+    all.addAll(log.nonVoters());
+    return all;
+  }
+
+  private void store(Roster next) throws Refused {
+    var answer = new CompletableFuture<Outcome>();
+    Lane lane = requests.lane(Runnable::run);
+    lane.submit(members.change(next), answer::complete);
+    lane.flush();
+    if (!await(STORE_MAX, answer::isDone)) {
+      throw new Refused(
+          "No majority has confirmed the change yet. Check `relais ctl cluster status`");
+    }
+    if (answer.join() instanceof Outcome.Refused refused) {
+      throw new Refused("The change cannot be stored: " + refused.why());
+    }
+    if (answer.join().equals(new Outcome.Found(true))) {
+      throw new Refused("The members have changed meanwhile. Try again");
+    }
+  }
+
+  // ---- upgrading
+
+  /// The cluster format that all members write.
+  public int format() {
+    return members.roster().format();
+  }
+
+  /// Whether all members have been upgraded, and wait for [#finalizeUpgrade]. Any thread, without
+  /// waiting.
+  public boolean isUpgradePending() {
+    return format() < ClusterFormats.OWN.newest()
+        && notUpgraded(members.roster(), peers.present()).isEmpty();
+  }
+
+  /// Switches on the newest format of this version. Earlier versions cannot run afterwards.
+  public void finalizeUpgrade() throws Refused {
+    leader();
+    Roster roster = members.roster();
+    if (roster.format() == ClusterFormats.OWN.newest()) {
+      return;
+    }
+    List<String> old = notUpgraded(roster, peers.presentNow());
+    if (!old.isEmpty()) {
+      throw new Refused(
+          "All members must run the new version. First start, upgrade or remove "
+              + String.join(", ", old));
+    }
+    store(roster.withFormat(ClusterFormats.OWN.newest()));
+  }
+
+  /// The other members that do not answer, or run the second release or the first.
+  public List<String> olderNodes() {
+    Map<String, Presence> present = peers.present();
+    return members.roster().names().stream()
+        .filter(one -> !one.equals(node))
+        .filter(one -> !present.containsKey(one) || present.get(one).requests() == 0)
+        .toList();
+  }
+
+  private List<String> notUpgraded(Roster roster, Map<String, Presence> present) {
+    return roster.names().stream()
+        .filter(one -> !one.equals(node))
+        .filter(
+            one -> {
+              Presence other = present.get(one);
+              return other == null || other.newestFormat() < ClusterFormats.OWN.newest();
+            })
+        .toList();
+  }
+
+  // ---- the leader
+
+  /// Makes another node the leader.
+  ///
+  /// @param to null: any node that is ready
+  /// @return the new leader
+  public String transfer(@Nullable String to) throws Refused {
+    String leader = leader();
+    if (leader.equals(to)) {
+      return leader;
+    }
+    List<String> fit = successors(leader, peers.presentNow());
+    if (to == null ? fit.isEmpty() : !fit.contains(to)) {
+      throw new Refused(
+          to == null
+              ? "No other node is ready to lead"
+              : "The node '%s' cannot lead, because it %s"
+                  .formatted(to, members.roster().votes(to) ? "is not ready" : "does not vote"));
+    }
+    String next = to == null ? fit.getFirst() : to;
+    ask(leader, Change.TRANSFER, next);
+    await(ELECTION_MAX, () -> next.equals(log.leader()));
+    return next;
+  }
+
+  private List<String> successors(String leader, Map<String, Presence> present) {
+    List<String> fit = new ArrayList<>();
+    if (isServing()) {
+      fit.add(node);
+    }
+    serving(present).forEach(other -> fit.add(other.node()));
+    fit.remove(leader);
+    fit.retainAll(log.status().voters());
+    return fit;
+  }
+
+  private String leader() throws Refused {
+    await(ELECTION_MAX, () -> log.leader() != null);
+    String leader = log.leader();
+    if (leader == null) {
+      ReplicatedLog.External external = log.external();
+      throw new Refused(
+          external == null
+              ? "The cluster has no majority. First start the nodes that are gone"
+              : "This node cannot reach " + external.address());
+    }
+    return leader;
+  }
+
+  // ---- draining
+
+  /// Moves the leadership and all clients away from a member, until [#resume] or its next start.
+  public void drain(String member) throws Refused {
+    ask(member, Change.DRAIN, member);
+  }
+
+  public void resume(String member) throws Refused {
+    ask(member, Change.RESUME, member);
+  }
+
+  private void drainThisNode() throws Refused {
+    Service own = service;
+    if (own == null) {
+      throw new Refused("The node '" + node + "' is still starting");
+    }
+    requireOtherServer();
+    if (!draining) {
+      draining = true;
+      try {
+        requireOtherServer(); // again, because the others may have begun to drain meanwhile
+      } catch (Refused e) {
+        draining = false;
+        throw e;
+      }
+    }
+    handOver(own);
+    if (node.equals(log.leader())) {
+      throw new Refused("The node '" + node + "' is draining, but is still the leader. Try again");
+    }
+  }
+
+  private void requireOtherServer() throws Refused {
+    if (serving(peers.presentNow()).isEmpty()) {
+      throw new Refused("No other node is ready to take the clients of '" + node + "'");
+    }
+  }
+
+  /// Drains this node because it stops. If no other node is ready, its clients are left alone.
+  public void drainToStop() {
+    stopping = true;
+    draining = true; // first, so that nodes that stop together do not choose each other
+    Service own = service;
+    if (own != null && !serving(peers.presentNow()).isEmpty()) {
+      handOver(own);
+    }
+  }
+
+  private void handOver(Service own) {
+    LOG.info("This node is draining: its clients are sent to the other nodes");
+    List<String> fit = successors(node, peers.present());
+    if (node.equals(log.leader()) && !fit.isEmpty()) {
+      try {
+        log.transferLeadership(fit.getFirst());
+      } catch (LogFailure e) {
+        LOG.warn("This node could not hand over the leadership: {}", e.getMessage());
+      }
+    }
+    own.sendAway.run();
+  }
+
+  /// Any thread, without waiting.
+  public boolean isDraining() {
+    return draining;
+  }
+
+  /// The client address of another node that is ready, chosen at random. Null if there is none. Any
+  /// thread, without waiting.
+  public @Nullable String otherServer() {
+    List<String> all =
+        serving(peers.present()).stream()
+            .map(Presence::clientAddress)
+            .filter(at -> !at.isEmpty())
+            .toList();
+    return all.isEmpty() ? null : all.get(ThreadLocalRandom.current().nextInt(all.size()));
+  }
+
+  private static List<Presence> serving(Map<String, Presence> present) {
+    return present.values().stream().filter(Presence::isServing).toList();
+  }
+
+  // ---- between nodes
+
+  private void ask(String other, Change change, String member) throws Refused {
+    String refusal;
+    try {
+      refusal = other.equals(node) ? onChange(change, member) : peers.ask(other, change, member);
+    } catch (IOException e) {
+      throw new Refused("The node '" + other + "' does not answer", e);
+    }
+    if (!refusal.isEmpty()) {
+      throw new Refused(refusal);
+    }
+  }
+
+  /// See [Peers.Duties#onChange].
+  String onChange(Change change, String member) {
+    try {
+      switch (change) {
+        case RESIGN -> takeVote(member);
+        case JOIN -> admit(member);
+        case REMOVE -> dismiss(member);
+        case TRANSFER -> log.transferLeadership(member);
+        case DRAIN -> drainThisNode();
+        case RESUME -> {
+          if (stopping) {
+            throw new Refused("The node '" + node + "' is stopping");
+          }
+          draining = false;
+          LOG.info("This node accepts clients");
+        }
+      }
+      return "";
+    } catch (Refused e) {
+      return String.valueOf(e.getMessage());
+    } catch (LogFailure e) {
+      LOG.debug("{} of {} has failed", change, member, e);
+      return e.getMessage() + ". Try again";
+    }
+  }
+
+  /// @return whether the condition came true in time
+  private static boolean await(Duration most, BooleanSupplier condition) {
+    long start = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - start > most.toNanos() || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      LockSupport.parkNanos(LOOKS_EACH_NANOS);
+    }
+    return true;
+  }
+}

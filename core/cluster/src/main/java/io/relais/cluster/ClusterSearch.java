@@ -1,0 +1,203 @@
+package io.relais.cluster;
+
+import io.relais.cluster.Membership.Phase;
+import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Presence.Standing;
+import io.relais.cluster.peer.Roster;
+import io.relais.storage.ClusterFormats;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds the cluster of a node that has none yet, or decides that this node creates it.
+///
+/// A cluster is created only if all configured nodes answer, have the same list, and know of no
+/// cluster. DNS can lead to a cluster that exists, but never decides who creates one. So nodes that
+/// get different answers from it cannot create two clusters.
+///
+/// Owner: the thread that starts the node.
+final class ClusterSearch {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterSearch.class);
+  private static final long LOOKS_EACH_MILLIS = 200;
+  private static final int DISCOVERED_MAX = 32;
+
+  private final ClusterSettings settings;
+  private final Peers peers;
+  private volatile String waitsFor = "Looking for the other nodes";
+
+  ClusterSearch(ClusterSettings settings, Peers peers) {
+    this.settings = settings;
+    this.peers = peers;
+  }
+
+  /// A sentence for the log. Any thread.
+  String waitsFor() {
+    return waitsFor;
+  }
+
+  /// @param hasData whether this node has the data of a single node
+  Membership find(boolean hasData) throws IOException, InterruptedException {
+    while (true) {
+      Map<String, Presence> others = new TreeMap<>(peers.presentNow());
+      Set<String> silent = new TreeSet<>(settings.configured().names());
+      discover(others, silent);
+      silent.remove(settings.node());
+      silent.removeAll(others.keySet());
+      if (hasData) {
+        requireEmpty(others.values());
+      }
+      Presence member =
+          others.values().stream()
+              .filter(other -> other.standing() == Standing.MEMBER)
+              .max(Comparator.comparingLong(other -> other.roster().version()))
+              .orElse(null);
+      if (member == null) {
+        requireSameSettings(others.values());
+        if (silent.isEmpty() && creates(others.values(), hasData)) {
+          var first = new Roster(0, ClusterFormats.OWN.newest(), settings.configured().seats());
+          return new Membership(
+              Phase.CREATING, UUID.randomUUID(), settings.node(), first, settings.logType());
+        }
+        waitsFor =
+            silent.isEmpty()
+                ? "All nodes are running. Waiting for %s to create the cluster. If this takes long, its log says why"
+                    .formatted(creator(others.values()))
+                : "A new cluster starts when all nodes are running. Waiting for " + silent;
+      } else if (member.roster().has(settings.node())) {
+        var found =
+            new Membership(
+                Phase.JOINING,
+                UUID.fromString(member.cluster()),
+                settings.node(),
+                member.roster(),
+                member.logType());
+        found.check(settings);
+        return found;
+      } else {
+        waitsFor =
+            "This node is not a member of the cluster yet. Add it with `relais ctl cluster add %s %s`"
+                .formatted(settings.node(), Roster.written(settings.address()));
+      }
+      TimeUnit.MILLISECONDS.sleep(LOOKS_EACH_MILLIS);
+    }
+  }
+
+  /// Checks the configured nodes that the data of this node does not know. If they are another
+  /// cluster, the data directory is probably the wrong one.
+  void requireNoOtherCluster(Membership own) throws IOException {
+    Map<String, InetSocketAddress> unknown = new TreeMap<>(settings.configured().addresses());
+    unknown.keySet().removeAll(own.roster().names());
+    for (InetSocketAddress address : unknown.values()) {
+      Presence other;
+      try {
+        other = peers.presenceAt(address);
+      } catch (IOException e) {
+        LOG.debug("{} does not answer: {}", address, e.toString());
+        continue;
+      }
+      if (other.standing() == Standing.MEMBER
+          && !other.cluster().equals(own.cluster().toString())) {
+        throw new IOException(
+            "The data directory %s belongs to another cluster than that of the node '%s'. To join that cluster, move the data directory away. Otherwise, delete that node from cluster.members"
+                .formatted(settings.data().toAbsolutePath().normalize(), other.node()));
+      }
+    }
+  }
+
+  /// Asks all addresses of the DNS name, and adds each to `others` or to `silent`.
+  private void discover(Map<String, Presence> others, Set<String> silent) {
+    InetSocketAddress name = settings.discovery();
+    if (name == null) {
+      return;
+    }
+    InetAddress[] all;
+    try {
+      all = InetAddress.getAllByName(name.getHostString());
+    } catch (UnknownHostException _) {
+      silent.add("the DNS name " + name.getHostString());
+      return;
+    }
+    for (InetAddress one : Arrays.copyOf(all, Math.min(all.length, DISCOVERED_MAX))) {
+      String host = one.getHostAddress();
+      try {
+        Presence other = peers.presenceAt(InetSocketAddress.createUnresolved(host, name.getPort()));
+        if (!other.node().equals(settings.node())) {
+          others.put(other.node(), other);
+        }
+      } catch (IOException e) {
+        LOG.debug("{} does not answer: {}", host, e.toString());
+        silent.add(host);
+      }
+    }
+  }
+
+  private void requireEmpty(Collection<Presence> others) throws IOException {
+    for (Presence other : others) {
+      if (other.standing() != Standing.EMPTY) {
+        throw new IOException(
+            "The data directory %s contains the data of a single node, but the node '%s' %s. Only one node can bring data into a new cluster. Move the data directory of one of them away"
+                .formatted(
+                    settings.data().toAbsolutePath().normalize(),
+                    other.node(),
+                    other.standing() == Standing.ALONE
+                        ? "has such data, too"
+                        : "already belongs to a cluster"));
+      }
+    }
+  }
+
+  private void requireSameSettings(Collection<Presence> others) throws IOException {
+    for (Presence other : others) {
+      if (!other.logType().equals(settings.logType())) {
+        throw new IOException(
+            "To create a cluster, cluster.log must be the same on all nodes. This node has %s, but '%s' has %s"
+                .formatted(
+                    ClusterSettings.settingFor(settings.logType()),
+                    other.node(),
+                    ClusterSettings.settingFor(other.logType())));
+      }
+      if (other.cluster().isEmpty() && !other.roster().equals(settings.configured())) {
+        throw new IOException(
+            "To create a cluster, %s must be the same on all nodes. On this node the members are %s, on '%s' they are %s"
+                .formatted(
+                    settings.discovery() == null ? "cluster.members" : "cluster.discovery",
+                    settings.configured(),
+                    other.node(),
+                    other.roster()));
+      }
+    }
+  }
+
+  private String creator(Collection<Presence> others) {
+    return others.stream()
+        .filter(other -> other.standing() == Standing.ALONE)
+        .map(Presence::node)
+        .findFirst()
+        .orElse(Collections.min(settings.configured().names()));
+  }
+
+  /// The node with data creates the cluster. If none has data, the one whose name comes first does.
+  private boolean creates(Collection<Presence> others, boolean hasData) {
+    Roster founders = settings.configured();
+    return others.stream()
+            .allMatch(
+                other -> other.standing() == Standing.EMPTY && other.roster().equals(founders))
+        && (hasData
+            ? founders.has(settings.node())
+            : Collections.min(founders.names()).equals(settings.node()));
+  }
+}

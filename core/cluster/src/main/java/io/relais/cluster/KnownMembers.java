@@ -1,0 +1,154 @@
+package io.relais.cluster;
+
+import io.relais.cluster.Membership.Phase;
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.peer.Roster;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.Command;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.Documents;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What this node knows about the members of its cluster. It learns of changes from the log and
+/// from other nodes, and keeps the newest [Roster] in its [Membership].
+///
+/// In the state, each version of the roster is a document. Only one change can create the next
+/// version, so two changes at the same time cannot overwrite each other.
+///
+/// Owner: any thread. Changes hold its monitor.
+final class KnownMembers {
+  private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
+  private static final String COLLECTION = "members";
+
+  private final ClusterSettings settings;
+  private final Path logFolder;
+  private final Consumer<Throwable> failed;
+  private final CompletableFuture<Boolean> removed = new CompletableFuture<>();
+  private volatile @Nullable Membership membership; // null: no cluster yet
+  private Consumer<Roster> follower = _ -> {};
+
+  /// @throws IOException if the data directory does not fit the configuration
+  KnownMembers(ClusterSettings settings, Path logFolder, Consumer<Throwable> failed)
+      throws IOException {
+    this.settings = settings;
+    this.logFolder = logFolder;
+    this.failed = failed;
+    Membership stored = Membership.read(logFolder);
+    if (stored != null) {
+      stored.check(settings);
+    }
+    this.membership = stored;
+  }
+
+  /// Passes on the roster now, and after each change.
+  synchronized void followBy(Consumer<Roster> next) {
+    follower = next;
+    next.accept(roster());
+  }
+
+  /// Null if this node has not found its cluster yet.
+  @Nullable Membership membership() {
+    return membership;
+  }
+
+  /// Without a cluster, the nodes of the configuration.
+  Roster roster() {
+    Membership own = membership;
+    return own == null ? settings.configured() : own.roster();
+  }
+
+  boolean isRemoved() {
+    return removed.isDone();
+  }
+
+  void whenRemoved(Runnable then, Executor by) {
+    var _ = removed.thenRunAsync(then, by);
+  }
+
+  synchronized void forget() {
+    membership = null;
+    follower.accept(roster());
+  }
+
+  synchronized void set(Membership next) throws IOException {
+    if (next.roster().format() == ClusterFormats.OWN.newest()) {
+      DataDirectory.raiseFormat(settings.data());
+    }
+    next.write(logFolder);
+    membership = next;
+    follower.accept(next.roster());
+  }
+
+  /// Stores how far this node has come, unless it was removed.
+  synchronized void enter(Phase phase) throws IOException {
+    if (!isRemoved()) {
+      set(Objects.requireNonNull(membership).in(phase));
+    }
+  }
+
+  /// Takes over a roster of this cluster, unless a newer one is known.
+  synchronized void learn(Roster roster) {
+    Membership own = membership;
+    if (own == null || isRemoved() || roster.version() <= own.roster().version()) {
+      return;
+    }
+    Membership next = own.with(roster);
+    try {
+      set(next);
+    } catch (IOException e) {
+      failed.accept(new LogFailure("The members of the cluster cannot be stored: " + e, e));
+      return;
+    }
+    if (roster.format() == own.roster().format()) {
+      LOG.info("The members of the cluster are now {}", roster);
+    } else {
+      LOG.info("The cluster now uses format {}. Its members are {}", roster.format(), roster);
+    }
+    if (next.phase() == Phase.REMOVED) {
+      removed.complete(true);
+    }
+  }
+
+  /// Takes over the newest roster in the state.
+  void learn(Documents documents) {
+    Map.Entry<String, String> newest =
+        documents.all(COLLECTION).subMap(id(0), true, id(Long.MAX_VALUE), true).lastEntry();
+    if (newest != null) {
+      learn(Roster.decode(newest.getValue()));
+    }
+  }
+
+  /// The command that stores a roster, unless its version exists.
+  Command change(Roster next) {
+    return new Command.PutDocument(COLLECTION, id(next.version()), true, next.encode());
+  }
+
+  /// Whether the roster has another address for this node than its configuration.
+  boolean hasMoved() {
+    Roster.Seat own = roster().seats().get(settings.node());
+    return own != null && !isRemoved() && !own.isAt(settings.address());
+  }
+
+  /// The command that stores the address of this node.
+  Command storeAddress() {
+    return change(roster().withMoved(settings.node(), settings.address()));
+  }
+
+  static boolean isChange(Command command) {
+    return command instanceof Command.PutDocument put && put.collection().equals(COLLECTION);
+  }
+
+  /// Names the cluster, because a restored backup contains the rosters of another one.
+  private String id(long version) {
+    return "%s/%019d".formatted(Objects.requireNonNull(membership).cluster(), version);
+  }
+}

@@ -1,0 +1,121 @@
+package io.relais.cluster;
+
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Roster;
+import io.relais.storage.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// The membership of a node in its cluster, as the node remembers it. It is a file in the folder of
+/// the log.
+///
+/// @param cluster a random id from the creation of the cluster. Nodes with different ids do not
+///   accept each other's entries
+/// @param node the name of the node that this data belongs to
+/// @param roster the newest members that the node has heard of
+/// @param logType a cluster keeps the type of log that it was created with
+record Membership(Phase phase, UUID cluster, String node, Roster roster, String logType) {
+  private static final String FILE = "cluster";
+  private static final String FORMAT = "relais cluster 2";
+
+  /// How far the node has come.
+  enum Phase {
+    /// It creates the cluster. The others have nothing yet.
+    CREATING,
+    /// It has no log. The others may still count it as a voter, if it has lost its data.
+    JOINING,
+    /// It is copying the log. It can get its vote at any moment, so it keeps what it has.
+    COPYING,
+    /// It has all data and votes.
+    MEMBER,
+    /// Its data differs from that of a majority. It keeps the data until it has given up its vote.
+    DIFFERING,
+    /// It was removed from the cluster. Its data must not be used again.
+    REMOVED
+  }
+
+  Membership in(Phase next) {
+    return new Membership(next, cluster, node, roster, logType);
+  }
+
+  Membership with(Roster newer) {
+    Roster.Seat before = roster.seats().get(node);
+    Roster.Seat after = newer.seats().get(node);
+    boolean stays = before != null && after != null && before.since() == after.since();
+    return new Membership(stays ? phase : Phase.REMOVED, cluster, node, newer, logType);
+  }
+
+  static boolean isIn(Path logFolder) {
+    return Files.exists(logFolder.resolve(FILE));
+  }
+
+  /// @return null if there is none
+  /// @throws IOException if the file is damaged
+  static @Nullable Membership read(Path logFolder) throws IOException {
+    Path file = logFolder.resolve(FILE);
+    if (!Files.exists(file)) {
+      return null;
+    }
+    List<String> lines = Files.readAllLines(file);
+    try {
+      if (!lines.getFirst().matches(FORMAT + "( \\w+)?")) {
+        throw new IllegalArgumentException("the first line is not '" + FORMAT + "'");
+      }
+      Roster roster = Roster.decode(String.join("\n", lines.subList(4, lines.size())));
+      String logType = lines.getFirst().substring(FORMAT.length()).strip();
+      return new Membership(
+          Phase.valueOf(lines.get(1)),
+          UUID.fromString(lines.get(2)),
+          lines.get(3),
+          roster,
+          logType.isEmpty() ? Presence.OWN_LOG : logType);
+    } catch (RuntimeException e) {
+      throw new IOException(
+          "The file %s is damaged: %s. If the other nodes work, move the data directory away, and this node copies their data"
+              .formatted(file.toAbsolutePath().normalize(), e.getMessage()),
+          e);
+    }
+  }
+
+  void write(Path logFolder) throws IOException {
+    String first = logType.equals(Presence.OWN_LOG) ? FORMAT : FORMAT + " " + logType;
+    List<String> lines = List.of(first, phase.name(), cluster.toString(), node, roster.encode());
+    PrivateFiles.createFolder(logFolder);
+    PrivateFiles.write(logFolder.resolve(FILE), String.join("\n", lines) + "\n");
+  }
+
+  /// Checks the configuration against this membership.
+  ///
+  /// @throws IOException if the data belongs to another node, or this node was removed, has another
+  ///   type of log, or has another address and no data
+  void check(ClusterSettings settings) throws IOException {
+    Path data = settings.data();
+    String nodeNow = settings.node();
+    if (!node.equals(nodeNow)) {
+      throw new IOException(
+          "The data directory %s belongs to the node '%s', but this node is '%s' (node.id). Give each node its own data directory"
+              .formatted(data.toAbsolutePath().normalize(), node, nodeNow));
+    }
+    Roster.Seat seat = roster.seats().get(node);
+    if (seat == null || phase == Phase.REMOVED) {
+      throw new NodeRemoved(data);
+    }
+    if (!logType.equals(settings.logType())) {
+      throw new IOException(
+          "The cluster was created with %s, but this node has %s. Configure it like the cluster. To move a cluster to another log, see docs/external-log.md"
+              .formatted(
+                  ClusterSettings.settingFor(logType),
+                  ClusterSettings.settingFor(settings.logType())));
+    }
+    // Without data, it may be a second machine with the same name, which would take the vote away.
+    if (phase == Phase.JOINING && !seat.isAt(settings.address())) {
+      throw new IOException(
+          "The configuration has %s=%s, but the cluster knows this node at %s. Write it as before. To move a node without its data, remove it from the cluster and add it again"
+              .formatted(node, Roster.written(settings.address()), Roster.written(seat.address())));
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.relais.cluster;
+
+import io.relais.cluster.peer.Peers;
+import io.relais.storage.StoreLimits;
+import org.jspecify.annotations.Nullable;
+
+/// Decides in which order commands are applied, and applies them. A single node does this alone,
+/// the nodes of a cluster do it together.
+interface Order {
+  /// Called before the applier starts, on the thread that starts the store.
+  ///
+  /// @param limits those that hold from now on. A node that brings its own log keeps those of its
+  ///   cluster
+  void begin(StoreLimits limits);
+
+  /// Runs on the applier's thread, until the [Store] is closing and everything that was submitted
+  /// is applied.
+  void run(Closing closing);
+
+  /// Releases everything except the state. [#run] may not have been called.
+  void close();
+
+  /// Says whether the store is closing.
+  interface Closing {
+    boolean isUnderWay();
+  }
+
+  /// See [Store#isDiskFull]. Any thread.
+  boolean isDiskFull();
+
+  /// The disk of this node. Any thread.
+  DiskSpace space();
+
+  /// See [Store#silentMillis]. Any thread.
+  long silentMillis();
+
+  /// See [Store#isShared].
+  boolean isShared();
+
+  /// See [Store#isReplicated].
+  default boolean isReplicated() {
+    return false;
+  }
+
+  /// See [Store#cluster].
+  @Nullable ClusterView cluster();
+
+  /// The connections to the other nodes. Null on a single node.
+  @Nullable Peers peers();
+
+  /// See [Store#incarnation].
+  long incarnation();
+}

@@ -1,0 +1,217 @@
+package io.relais.cluster;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Roster;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.PrivateFiles;
+import io.relais.storage.State;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the data of one stopped member the beginning of a new cluster, or of a single node. It
+/// applies all entries that the node has, also those that it does not know to be committed: another
+/// node may have acknowledged them.
+///
+/// It works on a copy, and keeps what was there. If it is interrupted, the directory is as before,
+/// or the next start finishes it.
+///
+/// Owner: the caller, who holds the data directory.
+public final class Recovery {
+  private static final String UNFINISHED = "recovery.new";
+  private static final String FINISHED = "recovery";
+  private static final String KEPT = "before-recovery";
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /// Who continues with the data.
+  ///
+  /// @param members null: a single node
+  public record Target(String node, @Nullable Roster members) {}
+
+  /// @param entries how many it has applied
+  /// @param lastEntry the index of the last one that the data contains; -1: unknown
+  /// @param notes what was left out
+  /// @param kept the folder with the files from before
+  public record Result(
+      Target target, long entries, long lastEntry, List<String> notes, Path kept) {}
+
+  private final Path data;
+  private final Path work;
+  private final Membership own;
+  private final NodeFiles old;
+  private final Engines engines;
+  private final Set<Long> toSkip;
+  private final List<String> notes = new ArrayList<>();
+  private long entries;
+
+  private Recovery(Path data, Membership own, Set<Long> skipped, Engines engines)
+      throws IOException {
+    this.data = data;
+    this.work = data.resolve(UNFINISHED);
+    this.own = own;
+    this.old = new NodeFiles(data, engines);
+    this.engines = engines;
+    this.toSkip = new TreeSet<>(skipped);
+  }
+
+  /// @param target null: the same node with the same members
+  /// @param skipped the indexes of entries to leave out
+  /// @throws IOException with the reason. Nothing has changed then
+  public static Result run(Path data, @Nullable Target target, Set<Long> skipped, Engines engines)
+      throws IOException {
+    finish(data);
+    Membership own = Membership.read(data.resolve(NodeFiles.LOG_FOLDER));
+    if (own == null) {
+      throw new IOException(
+          "The data directory %s does not belong to a cluster, so there is nothing to recover. A node can start with it as it is"
+              .formatted(data.toAbsolutePath().normalize()));
+    }
+    var recovery = new Recovery(data, own, skipped, engines);
+    try {
+      return recovery.run(target == null ? new Target(own.node(), own.roster()) : target);
+    } finally {
+      DataDirectory.delete(recovery.work);
+    }
+  }
+
+  private Result run(Target target) throws IOException {
+    Path tables = work.resolve(NodeFiles.TABLES);
+    long lastEntry = replayInto(tables);
+    if (!toSkip.isEmpty()) {
+      throw new IOException(
+          "The log of this node does not have the entries %s, or the node has applied them already. Nothing was changed"
+              .formatted(toSkip));
+    }
+    if (notes.isEmpty() && commandsIn(old.tables) > commandsIn(tables)) {
+      copyOldTables(tables); // the log is damaged, or another server has it
+      lastEntry = -1;
+      entries = 0;
+    }
+    if (commandsIn(tables) == 0) {
+      throw new IOException(
+          "The node '%s' has no data of its cluster. Run this on a node that still has its disk"
+              .formatted(own.node()));
+    }
+    if (own.phase() != Membership.Phase.MEMBER && own.phase() != Membership.Phase.CREATING) {
+      notes.add("This node was not a full member of its cluster, so another one may have more");
+    }
+    if (target.members != null && !target.node.equals(own.node())) {
+      notes.add(
+          "This was the data of %s, and is now that of %s (node.id). If that is a mistake, run this again with the right configuration"
+              .formatted(own.node(), target.node));
+    }
+    var next = new NodeFiles(work, engines);
+    PrivateFiles.createFolder(next.logFolder);
+    Roster members = target.members;
+    // With an external log, the start creates the cluster, because that needs the server.
+    if (members != null && own.logType().equals(Presence.OWN_LOG)) {
+      next.makeFirstCheckpoint(new Position(0, 0));
+      var first = Roster.ofFounders(members.addresses()).seats();
+      var roster = new Roster(0, ClusterFormats.OWN.newest(), first);
+      new Membership(
+              Membership.Phase.CREATING, UUID.randomUUID(), target.node, roster, Presence.OWN_LOG)
+          .write(next.logFolder);
+    }
+    PrivateFiles.syncAll(tables);
+    DataDirectory.raiseFormat(data);
+    Path kept = Files.createTempDirectory(data, KEPT + "-" + TIME.format(Instant.now()) + "-");
+    PrivateFiles.write(work.resolve(KEPT), kept.getFileName().toString());
+    Files.move(work, data.resolve(FINISHED), ATOMIC_MOVE);
+    PrivateFiles.sync(data);
+    finish(data);
+    return new Result(target, entries, lastEntry, List.copyOf(notes), kept);
+  }
+
+  /// @return the index of the last entry
+  private long replayInto(Path tables) throws IOException {
+    DataDirectory.delete(work);
+    PrivateFiles.createFolder(work);
+    copyOldTables(tables);
+    NodeFiles.Opened opened = old.openIfCurrent(tables, AppliedMark.read(old.logFolder));
+    if (opened == null) {
+      opened = old.openCheckpoint(tables);
+    }
+    try (Tables recovered = opened.tables()) {
+      var applier = new EntryApplier(new NodeState(recovered), opened.at(), null, -1);
+      var files = engines.consensus().stored(old.logFolder, own.cluster());
+      long after = opened.at().index();
+      long last =
+          old.checkpoints.isNewestDownloaded() // the log is older
+              ? after
+              : files.read(after, Long.MAX_VALUE, (at, entry) -> apply(at, entry, applier));
+      if (last < files.committed()
+          && last >= 0
+          && State.positionIn(recovered) >= commandsIn(old.tables)) {
+        notes.add(
+            "The log is damaged after entry %d, but had entries up to %d"
+                .formatted(last, files.committed()));
+      }
+      applier.own.state.commit(applier.own.state.wallMillis());
+      return last;
+    }
+  }
+
+  private void apply(Position at, byte[] entry, EntryApplier applier) {
+    LogEntry read = LogEntry.read(entry);
+    boolean isSkipped = toSkip.remove(at.index());
+    if (isSkipped) {
+      notes.add("Left out " + EntryApplier.name(at, read));
+    } else {
+      entries++;
+    }
+    // Its beginning counts, so that a copy of it later in the log is ignored.
+    var _ = applier.apply(at, isSkipped ? read.withoutCommands() : read, false, (_, _) -> {});
+  }
+
+  private void copyOldTables(Path into) throws IOException {
+    DataDirectory.delete(into);
+    PrivateFiles.createFolder(into);
+    if (old.hasTables()) {
+      engines.tables().copy(old.tables, into);
+    }
+  }
+
+  /// @return 0 if there are no tables that can be read
+  private long commandsIn(Path folder) {
+    try (Tables tables = engines.tables().openToRead(folder, 1 << 20)) {
+      return State.positionIn(tables);
+    } catch (StoreFailure _) {
+      return 0;
+    }
+  }
+
+  /// Moves the result of a recovery into its place, if there is one.
+  static void finish(Path data) throws IOException {
+    Path result = data.resolve(FINISHED);
+    for (String name : List.of(NodeFiles.TABLES, NodeFiles.CHECKPOINTS, NodeFiles.LOG_FOLDER)) {
+      if (Files.exists(result.resolve(name))) {
+        Path kept = data.resolve(Files.readString(result.resolve(KEPT))).resolve(name);
+        if (Files.exists(data.resolve(name)) && !Files.exists(kept)) {
+          Files.move(data.resolve(name), kept, ATOMIC_MOVE);
+          PrivateFiles.sync(kept.resolveSibling("."));
+        }
+        DataDirectory.delete(data.resolve(name)); // a start has created it again, empty
+        Files.move(result.resolve(name), data.resolve(name), ATOMIC_MOVE);
+        PrivateFiles.sync(data);
+      }
+    }
+    DataDirectory.delete(result);
+  }
+}

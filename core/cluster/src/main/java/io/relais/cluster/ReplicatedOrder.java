@@ -1,0 +1,750 @@
+package io.relais.cluster;
+
+import io.relais.cluster.Requests.Read;
+import io.relais.cluster.Requests.Request;
+import io.relais.cluster.Requests.Submission;
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.Presence;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.Command;
+import io.relais.storage.Command.Served;
+import io.relais.storage.CommandCodec;
+import io.relais.storage.DropReason;
+import io.relais.storage.Outcome;
+import io.relais.storage.State;
+import io.relais.storage.StoreLimits;
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.StoreFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies commands in the order that all nodes of a cluster share. The commands of this node's
+/// loops go into the log, one entry at a time. Every node applies all entries of the log, including
+/// its own. After that, the node that sent the entry answers its loops.
+///
+/// Owner: the applier. The thread of the log delivers entries, and another one sends them.
+final class ReplicatedOrder implements Order {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedOrder.class);
+  private static final int ENTRIES_WAITING_MAX = 64;
+  private static final int BYTES_WAITING_MAX = 32 << 20; // more than the largest entry
+
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration LEADER_SILENCE_MAX = Duration.ofSeconds(2);
+
+  /// While an entry of this node is on its way, which may have to be sent again.
+  private static final long SENT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /// How long a command may wait for others if no client is waiting for it.
+  private static final long COMPANY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /// How long the node tries to send its last entries when it stops. Without a majority, this
+  /// cannot succeed.
+  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /// An external log also grows by heartbeats, and only a checkpoint at a later entry lets the
+  /// server delete them. So the leader sends an entry after this time without one.
+  private static final long QUIET_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
+
+  /// Added to the clock, see [#nextIncarnation].
+  private static final int INCARNATION_STEP_MAX = 1_000_000;
+
+  private static final Outcome TOO_LARGE =
+      new Outcome.Refused(
+          ReasonCode.QUOTA_EXCEEDED,
+          DropReason.TOO_LARGE,
+          "It does not fit in an entry of the log that the nodes share");
+
+  private static final Outcome NOT_FINALIZED =
+      new Outcome.Refused(
+          ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, DropReason.NOT_RECORDED, Store.NOT_FINALIZED);
+
+  private record Arrived(Position at, byte[] bytes) {}
+
+  private final String node;
+  private final EntryApplier entries;
+  private final NodeState own;
+  private final State state;
+  private final Requests requests;
+  private final ReplicatedLog log;
+  private final boolean isExternal;
+  private final boolean isReplicated;
+  private final LinkedBlockingQueue<Arrived> arrived =
+      new LinkedBlockingQueue<>(ENTRIES_WAITING_MAX);
+  private final Semaphore room = new Semaphore(BYTES_WAITING_MAX); // in `arrived`
+  private final ExecutorService sender =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("relais-log").factory());
+  private volatile long incarnation;
+  private volatile boolean closed;
+  private final @Nullable CheckpointKeeper checkpoints; // null: entries are never forgotten
+  private final @Nullable Peers peers;
+  private final @Nullable KnownMembers members;
+  private final AbsentNodes absent;
+  private final ReplicaCheck check;
+  private final SlowNodes slow;
+  private final Lag lag = new Lag();
+  private final DiskSpace space;
+
+  // Used only by the applier.
+  private final List<Request> fresh = new ArrayList<>();
+  private final ArrayDeque<Request> gathered = new ArrayDeque<>();
+  private long gatheredNanos; // since when there are some
+  private volatile @Nullable Proposal sent; // others ask for its time
+  private boolean joined;
+  private long madeNanos = System.nanoTime(); // the last entry of this node
+  private long sequence;
+  private @Nullable String leader; // as it was last told
+
+  /// Starts to read the log.
+  ReplicatedOrder(
+      String node,
+      EntryApplier entries,
+      Requests requests,
+      ReplicatedLog.Source log,
+      @Nullable CheckpointKeeper checkpoints,
+      @Nullable Peers peers,
+      @Nullable KnownMembers members,
+      long reserveBytes) {
+    this.node = node;
+    this.entries = entries;
+    this.own = entries.own;
+    this.state = own.state;
+    this.requests = requests;
+    this.checkpoints = checkpoints;
+    this.peers = peers;
+    this.members = members;
+    this.space = new DiskSpace(own.tables, reserveBytes);
+    this.check = new ReplicaCheck(node, this::voters);
+    this.slow = new SlowNodes(() -> peers == null ? List.of() : peers.present().values());
+    this.log = log.open(new LogReader());
+    this.isExternal = this.log.external() != null;
+    this.isReplicated = !isExternal || Objects.requireNonNull(this.log.external()).isReplicated();
+    this.absent = new AbsentNodes(node, state, this.log, members);
+  }
+
+  /// Passes entries from the thread of the log to the applier.
+  private final class LogReader implements ReplicatedLog.Replica {
+    @Override
+    public Position newestCheckpoint() {
+      return checkpoints == null ? Position.NONE : checkpoints.newest();
+    }
+
+    @Override
+    public void apply(Position at, byte[] entry) {
+      if (closed) {
+        return;
+      }
+      try {
+        room.acquire(entry.length);
+        arrived.put(new Arrived(at, entry));
+        requests.wake();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        if (!closed) {
+          throw new IllegalStateException("An entry of the log would be left out", e);
+        }
+      }
+    }
+
+    @Override
+    public Position makeCheckpoint() {
+      return checkpoints == null ? Position.NONE : checkpoints.begin(space.isFull());
+    }
+
+    /// The checkpoint is opened when the state starts again, see [#join].
+    @Override
+    public void fetchCheckpoint(String from) throws IOException {
+      if (checkpoints != null) {
+        checkpoints.fetch(from);
+      }
+    }
+  }
+
+  /// Applies entries until this node has caught up, and releases the sessions of its earlier runs.
+  /// Called on the thread that starts the node.
+  ///
+  /// @return false if a checkpoint of another node has arrived, or the log has closed itself
+  boolean join() throws InterruptedException {
+    incarnation = nextIncarnation();
+    // When an entry of this node appears in the log, all entries before it have been applied.
+    if (!applyOwn(() -> new Command.NodeUp(node, incarnation))) {
+      return false;
+    }
+    List<String> clients = state.ownedBefore(node, incarnation);
+    for (Command.Disown some : AbsentNodes.disown(node, incarnation, clients)) {
+      if (!applyOwn(() -> new Command.Disown(node, incarnation, some.clientIds()))) {
+        return false;
+      }
+    }
+    while (members != null && members.hasMoved()) { // again if another change came first
+      if (!applyOwn(members::storeAddress)) {
+        return false;
+      }
+    }
+    if (!clients.isEmpty()) {
+      LOG.info("{} clients were connected when this node last ended", clients.size());
+    }
+    joined = true;
+    check.onStarted();
+    return true;
+  }
+
+  @Override
+  public void begin(StoreLimits limits) {
+    if (!state.hasLimits() || members != null && !state.limits().equals(limits)) {
+      send(List.of(new Command.SetLimits(limits)));
+    }
+  }
+
+  /// Sends a command, and applies entries until the command was among them.
+  ///
+  /// This node may not know its last incarnation yet. If the new number is lower, all nodes ignore
+  /// the entry, and the command is sent again with a higher number.
+  ///
+  /// @return as for [#join]
+  private boolean applyOwn(Supplier<Command> command) throws InterruptedException {
+    do {
+      send(List.of(command.get()));
+      while (sent != null) {
+        if (hasFetched() || log.hasClosed()) {
+          return false;
+        }
+        Arrived next = arrived.poll(SENT_NANOS, TimeUnit.NANOSECONDS);
+        if (next != null) {
+          apply(next);
+        }
+        sendAgainIfLost();
+        cancelEntryToFormerLeader();
+        if (checkpoints != null) {
+          checkpoints.look(entries.last());
+        }
+      }
+    } while (state.incarnation(node) != incarnation); // see #beginAgain
+    return true;
+  }
+
+  /// Stops reading the log, so that the state can be opened again.
+  void abandon() {
+    closed = true;
+    arrived.clear(); // the log's thread may wait for room
+    room.release(BYTES_WAITING_MAX);
+    if (checkpoints != null) {
+      checkpoints.close();
+    }
+    sender.shutdownNow();
+    log.close();
+    entries.close();
+  }
+
+  @Override
+  public void run(Closing closing) {
+    long closesAt = Long.MAX_VALUE;
+    while (System.nanoTime() < closesAt) {
+      boolean isClosing = closing.isUnderWay();
+      if (isClosing && closesAt == Long.MAX_VALUE) {
+        closesAt = System.nanoTime() + CLOSE_NANOS;
+      }
+      Arrived next = arrived.poll();
+      if (next != null) {
+        apply(next);
+      }
+      // Also while entries of others come without end.
+      lookAround();
+      // Absent nodes come first, because there may always be commands of this node.
+      boolean isBusy =
+          !isClosing && giveUpAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
+      if (next == null && !isBusy) {
+        if (isClosing && (sent == null || isLeftAlone())) {
+          break;
+        }
+        requests.await(
+            !gathered.isEmpty() ? COMPANY_NANOS : sent != null ? SENT_NANOS : IDLE_NANOS);
+      }
+    }
+  }
+
+  /// Whether it is useless to wait for the log, for example because all nodes stop together.
+  private boolean isLeftAlone() {
+    return members != null
+        && peers != null
+        && (members.isRemoved()
+            || silentMillis() > TimeUnit.NANOSECONDS.toMillis(SECOND_NANOS)
+                && !isExternal
+                && !reachesMajority(peers.present().keySet()));
+  }
+
+  private boolean reachesMajority(Set<String> present) {
+    Set<String> voters = log.status().voters();
+    return 2 * voters.stream().filter(one -> one.equals(node) || present.contains(one)).count()
+        > voters.size();
+  }
+
+  @Override
+  public void close() {
+    abandon();
+    if (peers != null) {
+      peers.close();
+    }
+  }
+
+  /// Tasks that are done from time to time.
+  private void lookAround() {
+    space.look(own.logTimeMillis());
+    slow.look(System.nanoTime());
+    tellWhoLeads();
+    cancelEntryToFormerLeader();
+    if (hasFetched()) {
+      throw new StoreFailure(
+          "This node fell so far behind the others that it must start again from their state");
+    }
+    if (silentMillis() > AbsentNodes.SILENCE_MAX.toMillis() && log.hasClosed()) {
+      throw new StoreFailure(
+          "This node has lost its vote. If it was being removed, run `relais ctl cluster remove` again");
+    }
+    keepCheckpoints();
+  }
+
+  /// The sender may be waiting for a leader that has fallen silent.
+  private void cancelEntryToFormerLeader() {
+    Proposal waiting = sent;
+    String former = waiting == null ? null : waiting.formerLeader(log);
+    if (former != null && peers != null) {
+      peers.cancelEntry(former);
+    }
+  }
+
+  private void tellWhoLeads() {
+    String now = log.leader();
+    if (!Objects.equals(now, leader)) {
+      leader = now;
+      if (now != null) {
+        own.replication.onLeader(now);
+        LOG.info("{} leads the cluster", now.equals(node) ? "This node" : now);
+      } else if (isExternal) {
+        LOG.warn("The cluster's log does not answer: nothing is acknowledged until it does");
+      } else {
+        LOG.warn(
+            "No node leads the cluster: nothing is acknowledged until a majority agrees on one");
+      }
+    }
+  }
+
+  private boolean hasFetched() {
+    return checkpoints != null && checkpoints.hasFetched();
+  }
+
+  private void keepCheckpoints() {
+    if (checkpoints != null) {
+      checkpoints.look(entries.last());
+      if (checkpoints.takeDue()) {
+        log.requestCheckpoint();
+      }
+    }
+  }
+
+  private boolean giveUpAbsentNodes() {
+    List<Command> commands = sent == null ? absent.look() : List.of();
+    if (!commands.isEmpty()) {
+      send(commands);
+    }
+    return !commands.isEmpty();
+  }
+
+  // ---- sending
+
+  /// Sends the commands that the loops have submitted, if no other entry is on the way.
+  ///
+  /// @param now do not wait for more commands
+  /// @return whether anything was done
+  private boolean sendGathered(boolean now) {
+    boolean wasEmpty = gathered.isEmpty();
+    boolean hasRead = gather();
+    if (sent != null) {
+      return hasRead;
+    }
+    if (gathered.isEmpty()) {
+      return hasRead || sendBecauseOfTime() || sendOwedReport();
+    }
+    if (wasEmpty) {
+      gatheredNanos = System.nanoTime();
+    }
+    boolean isAwaited = now || System.nanoTime() - gatheredNanos >= COMPANY_NANOS;
+    boolean needsEntry = false;
+    for (Request request : gathered) {
+      needsEntry |= request instanceof Submission || request.isAwaited();
+      isAwaited |= request.isAwaited();
+    }
+    if (!needsEntry) { // questions only
+      List<Request> questions = new ArrayList<>(gathered);
+      gathered.clear();
+      answer(questions);
+      return true;
+    }
+    if (isAwaited && (now || !holdsBack())) {
+      sendSome();
+      return true;
+    }
+    return hasRead;
+  }
+
+  /// Whether messages wait for a slow node. The lanes then fill up, and the loops stop reading from
+  /// publishers.
+  private boolean holdsBack() {
+    return slow.holdsBack(System.nanoTime() - madeNanos)
+        && gathered.stream()
+            .anyMatch(
+                one ->
+                    one instanceof Submission submission
+                        && submission.bytes() > 0
+                        && !(submission.command instanceof Command.Claim));
+  }
+
+  /// Takes the requests that have arrived. Some questions are answered at once, even if an entry is
+  /// on its way.
+  ///
+  /// @return whether any were
+  private boolean gather() {
+    requests.gather(fresh, Long.MAX_VALUE); // lanes are congested before it is too much
+    if (fresh.isEmpty()) {
+      return false;
+    }
+    List<Request> pages = new ArrayList<>();
+    for (Request request : fresh) {
+      if (request instanceof Read<?> read && read.isImmediate) {
+        pages.add(request);
+      } else {
+        gathered.add(request);
+      }
+    }
+    fresh.clear();
+    if (pages.isEmpty()) {
+      return false;
+    }
+    answer(pages);
+    return true;
+  }
+
+  private void answer(List<Request> questions) {
+    own.ask(questions);
+    requests.onApplied(questions);
+    requests.answer(questions);
+  }
+
+  /// Sends one entry of a reasonable size. The other commands wait for the next one.
+  private void sendSome() {
+    ByteWriter entry = beginEntry();
+    List<Request> some = new ArrayList<>(gathered.size());
+    boolean isFullElsewhere = isDiskFullElsewhere();
+    while (!gathered.isEmpty() && entry.length() < NodeState.BATCH_BYTES) {
+      Request next = gathered.remove();
+      if (next instanceof Submission submission) {
+        submission.refused = !add(submission, entry, isFullElsewhere);
+      }
+      some.add(next);
+    }
+    send(entry, some);
+  }
+
+  /// This is the last moment to refuse a command: what is in the log, all nodes must apply.
+  private boolean add(Submission submission, ByteWriter entry, boolean isFullElsewhere) {
+    if (!space.hasRoomFor(submission, isFullElsewhere)) {
+      submission.outcome = DiskSpace.FULL;
+      return false;
+    }
+    int before = entry.length();
+    CommandCodec.write(entry, submission.command);
+    boolean isTooNew = CommandCodec.formatOf(entry.array()[before]) > entry.array()[0];
+    if (isTooNew || entry.length() > log.entryBytesMax()) {
+      entry.cut(before);
+      submission.outcome = isTooNew ? NOT_FINALIZED : TOO_LARGE;
+      return false;
+    }
+    return true;
+  }
+
+  /// If something is due and no node sends an entry, the leader sends one without commands. Its
+  /// time tells all nodes to do what is due.
+  private boolean sendBecauseOfTime() {
+    boolean isTime =
+        state.hasGarbage()
+            || state.nextDueMillis() <= own.logTimeMillis()
+            || isExternal && own.logTimeMillis() - state.logTimeMillis() > QUIET_MILLIS_MAX;
+    if (!isTime || !node.equals(log.leader())) {
+      return false;
+    }
+    send(List.of());
+    return true;
+  }
+
+  /// Even a node without clients must say which of two different replicas it agrees with.
+  private boolean sendOwedReport() {
+    boolean isDue = check.owesReport() && System.nanoTime() - madeNanos > SECOND_NANOS;
+    if (isDue) {
+      send(List.of());
+    }
+    return isDue;
+  }
+
+  private void send(List<Command> commands) {
+    ByteWriter entry = beginEntry();
+    commands.forEach(command -> CommandCodec.write(entry, command));
+    send(entry, List.of());
+  }
+
+  private ByteWriter beginEntry() {
+    sequence++;
+    madeNanos = System.nanoTime();
+    return LogEntry.begin(
+        members == null ? ClusterFormats.OWN.newest() : members.roster().format(),
+        new Command.BeginBatch(node, incarnation, sequence),
+        own.logTimeMillis(),
+        System.currentTimeMillis(),
+        check.nextReport());
+  }
+
+  private void send(ByteWriter entry, List<Request> from) {
+    var proposal = new Proposal(sequence, entry.copy(), from);
+    sent = proposal;
+    proposal.send(log, sender);
+  }
+
+  private boolean sendAgainIfLost() {
+    Proposal waiting = sent;
+    boolean isLost = waiting != null && waiting.isLost(log);
+    if (waiting != null && isLost) {
+      waiting.send(log, sender);
+    }
+    return isLost;
+  }
+
+  // ---- applying
+
+  private void apply(Arrived next) {
+    room.release(next.bytes.length);
+    LogEntry entry = LogEntry.read(next.bytes);
+    compare(entry);
+    Proposal waiting = sent;
+    boolean isOwn =
+        waiting != null
+            && entry.begin().node().equals(node)
+            && entry.begin().incarnation() == incarnation
+            && entry.begin().sequence() == waiting.sequence;
+    Iterator<Request> submitted = waiting != null && isOwn ? waiting.requests.iterator() : null;
+    boolean isRepeated =
+        !entries.apply(
+            next.at, entry, isOwn, (command, outcome) -> onApplied(command, outcome, submitted));
+    check.onApplied(next.at.index(), state.digest());
+    slow.onApplied(next.at.index(), next.bytes.length, System.nanoTime());
+    if (checkpoints != null) {
+      checkpoints.onApplied(next.bytes.length);
+    }
+    own.effects.flush();
+    own.effects.applied(state.position());
+    if (waiting == null || !isOwn) {
+      return;
+    }
+    if (isRepeated) {
+      beginAgain(waiting);
+    } else {
+      own.replication.onApplied(System.nanoTime() - waiting.madeNanos);
+      own.ask(waiting.requests);
+      sent = null;
+      requests.onApplied(waiting.requests);
+      requests.answer(new ArrayList<>(waiting.requests));
+    }
+  }
+
+  private Set<String> voters() {
+    return members == null ? log.status().voters() : members.roster().voters();
+  }
+
+  /// Stops this node if a majority has another state. Its next start copies their data.
+  private void compare(LogEntry entry) {
+    List<String> majority = check.onReport(entry.begin().node(), entry.report(), joined);
+    if (majority.isEmpty()) {
+      return;
+    }
+    try {
+      if (members != null) {
+        members.enter(Membership.Phase.DIFFERING);
+      }
+    } catch (IOException e) {
+      LOG.error(
+          "This node could not mark its data as wrong. Move its data directory away before it starts again",
+          e);
+    }
+    throw new StoreFailure(
+        "After entry %d of the log, the data of this node differs from that of %s. Check its disk and memory. At its next start, it deletes its data and copies theirs"
+            .formatted(entry.report().index(), String.join(" and ", majority)));
+  }
+
+  /// The other nodes have taken away this node's sessions, and ignored its entry. It is sent again
+  /// under a new incarnation. If a client has connected to another node since, its commands are
+  /// refused one by one.
+  private void beginAgain(Proposal refused) {
+    if (joined) {
+      LOG.warn("The other nodes had given this one up: its clients must connect again");
+    }
+    incarnation = nextIncarnation();
+    sent = null;
+    refused.requests.reversed().forEach(gathered::addFirst);
+  }
+
+  /// Includes a random number. Otherwise, a clock that was set back could give the same incarnation
+  /// twice, and this node would mistake entries of its earlier run for its own.
+  private long nextIncarnation() {
+    return Math.max(state.incarnation(node), System.currentTimeMillis())
+        + 1
+        + ThreadLocalRandom.current().nextInt(INCARNATION_STEP_MAX);
+  }
+
+  /// @param submitted the remaining requests of the entry, if this node has sent it
+  private void onApplied(Command command, Outcome outcome, @Nullable Iterator<Request> submitted) {
+    publish(command, outcome, submitted != null);
+    if (members != null && checkpoints != null && KnownMembers.isChange(command)) {
+      members.learn(state.documents());
+      checkpoints.makeDue(); // so that a new member has little to replay
+    }
+    while (submitted != null && submitted.hasNext()) {
+      if (submitted.next() instanceof Submission submission && !submission.refused) {
+        submission.outcome = outcome;
+        submission.applied.accept(outcome);
+        break;
+      }
+    }
+  }
+
+  /// Sends a message of another node to the transient sessions on this one. A message of this node
+  /// is sent by whoever submitted it. But if another node was chosen for one, it may die before it
+  /// has the message.
+  private void publish(Command command, Outcome outcome, boolean isOwn) {
+    if (!(command instanceof Command.Append append)
+        || !(outcome
+            instanceof Outcome.Appended(int _, boolean duplicate, List<SubscriptionFilter> queued))
+        || duplicate) {
+      return;
+    }
+    List<Served> served = append.served();
+    if (!isOwn) {
+      own.effects.publishedElsewhere(
+          state.position(),
+          append.message(),
+          served.stream().filter(one -> one.node().equals(node)).map(Served::group).toList(),
+          group ->
+              !queued.contains(group)
+                  && served.stream().noneMatch(one -> one.group().equals(group)));
+    } else if (!served.isEmpty()) {
+      own.effects.entrusted(state.position(), append.message(), served);
+    }
+  }
+
+  @Override
+  public boolean isDiskFull() {
+    return space.isFull() || isDiskFullElsewhere();
+  }
+
+  @Override
+  public DiskSpace space() {
+    return space;
+  }
+
+  private boolean isDiskFullElsewhere() {
+    return peers != null && peers.present().values().stream().anyMatch(Presence::isDiskFull);
+  }
+
+  @Override
+  public long silentMillis() {
+    Proposal waiting = sent;
+    return waiting == null ? 0 : waiting.waitedMillis();
+  }
+
+  @Override
+  public boolean isShared() {
+    return true;
+  }
+
+  @Override
+  public boolean isReplicated() {
+    return isReplicated;
+  }
+
+  @Override
+  public ClusterView cluster() {
+    ReplicatedLog.Status status = log.status();
+    Arrived next = arrived.peek();
+    long applied = next == null ? status.given() : Math.min(status.given(), next.at.index() - 1);
+    // A node whose disk hangs does not learn of commits.
+    long newest = Math.max(status.committed(), peers == null ? -1 : peers.appliedByOthers());
+    return new ClusterView(
+        status.leader(),
+        status.voters(),
+        log.silent(AbsentNodes.SILENCE_MAX),
+        peers == null ? Map.of() : peers.addresses(),
+        status.committed(),
+        applied,
+        log.external(),
+        slow.names(),
+        check.differing(),
+        obstacle(status.leader()),
+        lag.isBehind(applied, newest, System.nanoTime()),
+        log.diskWait());
+  }
+
+  /// See [ClusterView#obstacle].
+  private @Nullable String obstacle(@Nullable String leading) {
+    if (leading == null) {
+      boolean isLost =
+          peers != null
+              && members != null
+              && !isExternal
+              && members.roster().isLostWith(Presence.empty(peers.present().values()));
+      return isLost ? "a majority. " + StartWatch.ONLY_COPY : null;
+    }
+    if (peers != null && !isExternal && peers.isSilentFor(leading, LEADER_SILENCE_MAX)) {
+      return "the leader %s at %s; check the network and its firewall"
+          .formatted(leading, peers.addresses().get(leading));
+    }
+    long waited = silentMillis();
+    return waited < Store.SILENCE_MILLIS_MAX
+        ? null
+        : "the cluster's log, for which a change has waited %d s; check the disks and the network"
+            .formatted(waited / 1_000);
+  }
+
+  /// The index of the last entry that this node has applied. Any thread.
+  long applied() {
+    return entries.last().index();
+  }
+
+  @Override
+  public @Nullable Peers peers() {
+    return peers;
+  }
+
+  @Override
+  public long incarnation() {
+    return incarnation;
+  }
+}

@@ -1,0 +1,363 @@
+package io.relais.cluster;
+
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.peer.Bus;
+import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.Transfers;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.Documents;
+import io.relais.storage.DurableSubscriptions;
+import io.relais.storage.Effects;
+import io.relais.storage.StateSizes;
+import io.relais.storage.StoreLimits;
+import io.relais.storage.Streams;
+import io.relais.storage.Users;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Everything that survives a restart, as the broker sees it. The broker submits commands and asks
+/// questions. One thread, the applier, changes the state. An [Order] decides in which order it
+/// applies the commands.
+///
+/// Owner: the caller that opened it, who must close it.
+public final class Store implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Store.class);
+
+  /// Why a feature is refused, see [#isFinalized].
+  public static final String NOT_FINALIZED =
+      "this is new in this version of Relais; upgrade all nodes, then run `relais ctl cluster finalize`";
+
+  /// A node whose commands have waited this long for the cluster refuses new clients.
+  public static final long SILENCE_MILLIS_MAX = 5_000;
+
+  private final String node;
+  private final NodeState own;
+  private final Order order;
+  private final Requests requests;
+  private final Bus bus;
+  private final @Nullable ClusterControl control;
+  private final Thread applier;
+  private final boolean durable;
+  private volatile boolean closing;
+
+  Store(
+      String node,
+      NodeState own,
+      Requests requests,
+      Order order,
+      Bus bus,
+      @Nullable ClusterControl control,
+      Consumer<Throwable> failed) {
+    this.node = node;
+    this.bus = bus;
+    this.control = control;
+    this.own = own;
+    this.order = order;
+    this.requests = requests;
+    this.durable = own.tables.isDurable();
+    this.applier =
+        Thread.ofPlatform()
+            .name("relais-applier")
+            .unstarted(
+                () -> {
+                  try {
+                    order.run(() -> closing);
+                  } catch (StoreFailure e) {
+                    failed.accept(e);
+                  } catch (RuntimeException | Error e) {
+                    LOG.error("The applier failed", e);
+                    failed.accept(e);
+                  }
+                });
+  }
+
+  /// Opens the store of a single node. It restores the state, and releases the sessions that had a
+  /// connection when the node last stopped. Commands wait until [#start].
+  ///
+  /// @param tables are closed with the store
+  /// @param reserveBytes how much of the disk must stay free. If less is free, messages are refused
+  /// @param failed called if the applier has failed. The node must then stop
+  /// @throws StoreFailure if the tables cannot be read or written
+  public static Store ofSingleNode(
+      String node, Tables tables, long reserveBytes, Consumer<Throwable> failed) {
+    var own = new NodeState(tables);
+    var requests = new Requests();
+    return new Store(
+        node,
+        own,
+        requests,
+        new LocalOrder(node, own, requests, reserveBytes),
+        Bus.NONE,
+        null,
+        failed);
+  }
+
+  /// Opens the store of an embedded node that brings its own log, as tests do. It has neither
+  /// checkpoints nor peers. To start a node of a real cluster, call [ClusterNode#open]. Returns
+  /// when the node has caught up with the others, which needs a majority.
+  ///
+  /// @param tables are closed with the store
+  /// @param log opens the log
+  /// @param failed called if the applier has failed. The node must then stop
+  public static Store ofCluster(
+      String node, Tables tables, ReplicatedLog.Source log, Consumer<Throwable> failed)
+      throws InterruptedException {
+    var own = new NodeState(tables);
+    var requests = new Requests();
+    var order =
+        new ReplicatedOrder(
+            node,
+            new EntryApplier(own, ReplicatedLog.Position.NONE, null, -1),
+            requests,
+            log,
+            null,
+            null,
+            null,
+            0);
+    order.join();
+    return new Store(node, own, requests, order, log.bus(), null, failed);
+  }
+
+  /// Starts to apply commands.
+  ///
+  /// @param limits the limits in the configuration
+  /// @param effects called by this method, and later on the applier's thread
+  public void start(StoreLimits limits, Effects effects) {
+    own.effects.begin(effects);
+    order.begin(control == null ? limits : control.limits().begin(limits));
+    requests.arriveAt(applier);
+    applier.start();
+  }
+
+  /// The limits that hold. In a cluster, the configuration of this node may have others. Any
+  /// thread.
+  public StoreLimits limits() {
+    return own.state.limits();
+  }
+
+  /// Tells the other nodes of a cluster that the configuration of this one has changed. Any thread.
+  public void wantLimits(StoreLimits limits) {
+    if (control != null) {
+      control.limits().want(limits);
+    }
+  }
+
+  /// Creates the lane of a loop.
+  ///
+  /// @param loop runs the answers
+  public Lane lane(Executor loop) {
+    return requests.lane(loop);
+  }
+
+  /// Whether the store has a session or a will for this client ID. Any thread.
+  public boolean hasSession(String clientId) {
+    return own.state.hasSession(clientId);
+  }
+
+  /// Whether the client has a session that outlives its connection. Any thread.
+  public boolean isPersistent(String clientId) {
+    return own.state.isPersistent(clientId);
+  }
+
+  /// The node that has claimed the session of a client; null: none. Any thread.
+  public @Nullable String ownerOf(String clientId) {
+    return own.state.ownerOf(clientId);
+  }
+
+  /// The subscriptions of persistent sessions. Any thread.
+  public DurableSubscriptions durable() {
+    return own.state.durable();
+  }
+
+  /// Whether data is synced to the disk of this node before an outcome is returned. Any thread.
+  public boolean isDurable() {
+    return durable;
+  }
+
+  /// How long a command has been waiting for a majority of the cluster. 0 if none waits, and on a
+  /// single node. Any thread.
+  public long silentMillis() {
+    return order.silentMillis();
+  }
+
+  /// Whether this node is part of a cluster. Any thread.
+  public boolean isShared() {
+    return order.isShared();
+  }
+
+  /// Whether data is synced to the disks of several machines before an outcome is returned. In a
+  /// cluster with an external log, that depends on its server. Any thread.
+  public boolean isReplicated() {
+    return order.isReplicated();
+  }
+
+  /// The cluster, as this node sees it. Null on a single node. Any thread.
+  public @Nullable ClusterView cluster() {
+    return order.cluster();
+  }
+
+  /// Whether this node does what only one node of a cluster does. Any thread.
+  public boolean leads() {
+    ClusterView cluster = cluster();
+    return cluster == null || node.equals(cluster.leader());
+  }
+
+  /// Whether commands can be applied now. In a cluster, this needs a majority of the nodes, or the
+  /// server of an external log. Any thread.
+  public boolean hasQuorum() {
+    ClusterView cluster = cluster();
+    return cluster == null || cluster.hasQuorum();
+  }
+
+  /// Asks another node about itself. Any thread that may wait for a second.
+  ///
+  /// @return empty if the node has not joined the cluster yet
+  /// @throws IOException if it does not answer
+  public String about(String other) throws IOException {
+    Peers peers = order.peers();
+    if (peers == null) {
+      throw new IOException("There is no connection to other nodes");
+    }
+    return peers.about(other);
+  }
+
+  /// Sets the answer to [#about] for the other nodes.
+  public void tellAbout(Supplier<String> about) {
+    Peers peers = order.peers();
+    if (peers != null) {
+      peers.tellAbout(about);
+    }
+  }
+
+  /// Copies files between the nodes. Null on a single node, and on a node that brings its own log.
+  public @Nullable Transfers transfers() {
+    Peers peers = order.peers();
+    return peers == null ? null : peers.transfers();
+  }
+
+  /// Changes the cluster. Null on a single node, and on a node that brings its own log.
+  public @Nullable ClusterControl control() {
+    return control;
+  }
+
+  /// Whether the features of this version are switched on. After an upgrade of a cluster, an
+  /// operator does that. Any thread.
+  public boolean isFinalized() {
+    return control == null || control.format() == ClusterFormats.OWN.newest();
+  }
+
+  /// Whether this node sends its clients to the other nodes. Any thread.
+  public boolean isDraining() {
+    return control != null && control.isDraining();
+  }
+
+  /// The links to the other nodes. A single node has none.
+  public Bus bus() {
+    return bus;
+  }
+
+  /// Any thread.
+  public Users users() {
+    return own.state.users();
+  }
+
+  /// What the API stores, for example accounts and bans. Any thread.
+  public Documents documents() {
+    return own.state.documents();
+  }
+
+  /// The client IDs for which the store has a session or a will, in no particular order. Any
+  /// thread.
+  public Set<String> clientIds() {
+    return own.state.clientIds();
+  }
+
+  /// Any thread.
+  public Streams streams() {
+    return own.state.streams();
+  }
+
+  /// The streams that clients can replay. Any thread.
+  public Streams replayStreams() {
+    return own.state.replayStreams();
+  }
+
+  public StateSizes sizes() {
+    return own.state.sizes();
+  }
+
+  /// Any thread.
+  public SyncTimes syncs() {
+    return own.syncs;
+  }
+
+  /// Any thread.
+  public Replication replication() {
+    return own.replication;
+  }
+
+  /// Copies the store while it is in use. Any thread. This takes as long as the disk needs.
+  ///
+  /// @param into a folder that does not exist yet, on the same disk
+  public void checkpoint(Path into) {
+    own.tables.checkpoint(into);
+  }
+
+  /// Whether messages are refused because the disk is nearly full. Any thread.
+  public boolean isDiskFull() {
+    return order.isDiskFull();
+  }
+
+  /// Whether that is only because of another node. Any thread.
+  public boolean isDiskFullElsewhere() {
+    return order.isDiskFull() && !order.space().isFull();
+  }
+
+  /// How much more the disk of this node can take before messages are refused. Any thread.
+  public long spareBytes() {
+    return order.space().spareBytes();
+  }
+
+  /// The clock for all expiries, in milliseconds. It starts with the system time, but does not
+  /// change if the system clock is set. Any thread.
+  public long logTimeMillis() {
+    return own.logTimeMillis();
+  }
+
+  /// The name of this node.
+  public String node() {
+    return node;
+  }
+
+  public long incarnation() {
+    return order.incarnation();
+  }
+
+  /// Applies everything that was submitted, then stops. After this call, nothing may be submitted.
+  @Override
+  public void close() {
+    if (control != null) {
+      control.limits().close();
+    }
+    closing = true;
+    LockSupport.unpark(applier);
+    try {
+      applier.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    bus.close();
+    order.close();
+    own.state.close();
+  }
+}

@@ -1,0 +1,291 @@
+package io.relais.cluster.log;
+
+import io.relais.cluster.log.LogCursor.Finding;
+import io.relais.cluster.log.LogRecord.Kind;
+import io.relais.cluster.log.LogServer.Stored;
+import io.relais.cluster.peer.Receipt;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The log of a cluster, kept by a [LogServer]. Every node writes to the server and reads from it,
+/// so a node needs no majority.
+///
+/// The server can lose records that this node has applied. So each connection begins with a check:
+/// the last applied entry must still be there, with the same stamp. If it is not, the node stops.
+/// Until then, the node writes nothing that another node would act on.
+///
+/// Owner: the reading thread, which also connects. Any thread may call the public methods.
+public final class ExternalLog implements ReplicatedLog {
+  private static final Logger LOG = LoggerFactory.getLogger(ExternalLog.class);
+  private static final long RETRY_MILLIS = 500;
+  private static final long WARNS_EACH_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long TELLS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
+
+  /// @param members the names of all nodes, including this one
+  /// @param applied gets the position of the replica's last entry, a few times a second
+  /// @param loss see [External#loss]
+  public record Settings(
+      UUID cluster,
+      String node,
+      LogServer server,
+      Supplier<Set<String>> members,
+      Consumer<Position> applied,
+      @Nullable String loss) {}
+
+  private final Settings settings;
+  private final LogServer server;
+  private final Replica replica;
+  private final Consumer<Throwable> failed;
+  private final Leadership leadership;
+  private final Thread reader;
+  private final long firstStamp = LogCursor.newStamp();
+  private final AtomicLong nextStamp = new AtomicLong(firstStamp);
+  private final AtomicBoolean wantsCheckpoint = new AtomicBoolean();
+  private volatile @Nullable LogWriter writer; // null: not connected
+  private volatile @Nullable String problem;
+  private volatile long keepFrom;
+  private volatile long readIndex;
+  private volatile boolean closed;
+
+  // Used only by the reader.
+  private Position given; // the last entry, or the checkpoint
+  private final Map<Long, Long> gaps = new HashMap<>(); // after `given`: the indexes around each
+  private long warnedNanos;
+  private Position told = Position.NONE;
+  private long toldNanos = System.nanoTime();
+
+  /// Starts to pass the entries after the newest checkpoint to the replica. There must be one.
+  ///
+  /// @param failed called if the server no longer has what this node has applied or needs next
+  public ExternalLog(Settings settings, Replica replica, Consumer<Throwable> failed) {
+    this.settings = settings;
+    this.server = settings.server();
+    this.replica = replica;
+    this.failed = failed;
+    this.leadership = new Leadership(settings.node(), settings.members());
+    this.given = replica.newestCheckpoint();
+    this.keepFrom = given.index();
+    this.readIndex = given.index();
+    this.reader = Thread.ofPlatform().daemon().name("relais-log-reader").start(this::run);
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        try {
+          follow();
+        } catch (IOException e) {
+          onProblem(String.valueOf(e.getMessage()));
+          TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+      }
+    } catch (InterruptedException | RuntimeException | Error e) {
+      if (!closed) {
+        failed.accept(
+            e instanceof LogFailure ? e : new LogFailure("The log cannot be read: " + e, e));
+      }
+    }
+  }
+
+  /// Reads on one connection. Returns if the last entry must be checked again.
+  private void follow() throws IOException, InterruptedException {
+    try (var cursor = new LogCursor(server, given.index())) {
+      require(cursor.find(settings.cluster(), given));
+      readIndex = given.index();
+      try (var own =
+          new LogWriter(
+              cursor.connection(), this::record, () -> leadership.neededFrom(System.nanoTime()))) {
+        writer = own;
+        while (!closed) {
+          own.requireWorking();
+          if (wantsCheckpoint.getAndSet(false)) {
+            keepFrom = Math.max(keepFrom, replica.makeCheckpoint().index());
+          }
+          Stored next = cursor.next();
+          if (next != null) {
+            if (isAfterNewGap(next)) {
+              return;
+            }
+            onRecord(next, own);
+            readIndex = next.index();
+          }
+          if (System.nanoTime() - toldNanos >= TELLS_EACH_NANOS) {
+            tellApplied();
+          }
+        }
+      } finally {
+        writer = null;
+        tellApplied();
+      }
+    }
+  }
+
+  private void tellApplied() {
+    if (!closed && !given.equals(told)) {
+      told = given;
+      toldNanos = System.nanoTime();
+      settings.applied().accept(given);
+    }
+  }
+
+  private void require(Finding finding) {
+    switch (finding) {
+      case PRESENT -> {}
+      case DELETED ->
+          throw new LogFailure(
+              "This node fell so far behind that %s no longer has record %d. Start the node again: it copies the data of another one"
+                  .formatted(server, given.index()),
+              null);
+      case LOST ->
+          throw new LogFailure(
+              "This node has applied record %d, but %s has lost it. Acknowledged messages may be lost. Start the node again: it continues with what the log has"
+                  .formatted(given.index(), server),
+              null);
+    }
+  }
+
+  /// The server may have used these indexes for itself, or it has deleted records that this node
+  /// needs. It deletes the oldest first. So nothing is missing if the last entry is still there.
+  private boolean isAfterNewGap(Stored next) {
+    return next.index() != readIndex + 1
+        && !Long.valueOf(next.index()).equals(gaps.put(readIndex, next.index()));
+  }
+
+  private void onRecord(Stored stored, LogWriter own) throws IOException, InterruptedException {
+    LogRecord record = LogRecord.decode(stored);
+    if (record == null
+        || record.kind() == Kind.PROBE
+        || !record.cluster().equals(settings.cluster())) {
+      return;
+    }
+    boolean isOwn = record.stamp() >= firstStamp && record.stamp() < nextStamp.get();
+    if (isOwn && record.kind() == Kind.ENTRY) {
+      own.awaitConfirmed(record.stamp(), server.timeout()); // the clients get their acks next
+    }
+    if (isOwn) {
+      own.onCameBack(record.stamp());
+    }
+    Leadership.Claim known = leadership.claim();
+    leadership.onRecord(record, isOwn, System.nanoTime());
+    if (!leadership.claim().equals(known)) {
+      own.beat();
+    }
+    if (isOwn && problem != null) {
+      problem = null;
+      LOG.info("This node reaches {} again", server);
+    }
+    if (record.kind() == Kind.ENTRY) {
+      given = new Position(record.stamp(), stored.index());
+      gaps.keySet().removeIf(before -> before < stored.index());
+      replica.apply(given, record.entry());
+    }
+  }
+
+  private void onProblem(String why) {
+    if (!closed && (problem == null || System.nanoTime() - warnedNanos > WARNS_EACH_NANOS)) {
+      warnedNanos = System.nanoTime();
+      LOG.warn("This node cannot use the cluster's log, so it acknowledges nothing: {}", why);
+    }
+    problem = why;
+  }
+
+  private LogRecord record(Kind kind, byte[] entry) {
+    return new LogRecord(
+        settings.cluster(),
+        kind,
+        nextStamp.getAndIncrement(),
+        settings.node(),
+        System.nanoTime(),
+        keepFrom,
+        leadership.claim(),
+        entry);
+  }
+
+  @Override
+  public Status status() {
+    return new Status(
+        leader(), leadership.claim().term(), settings.members().get(), readIndex, readIndex);
+  }
+
+  @Override
+  public External external() {
+    return new External(server.toString(), server.isReplicated(), problem, settings.loss());
+  }
+
+  @Override
+  public int entryBytesMax() {
+    return LogServer.RECORD_BYTES_MAX - LogRecord.HEAD_BYTES_MAX;
+  }
+
+  @Override
+  public @Nullable String leader() {
+    return leadership.leader(System.nanoTime());
+  }
+
+  @Override
+  public Receipt propose(byte[] entry) {
+    LogWriter own = writer;
+    if (own != null) {
+      own.offer(entry);
+    }
+    return Receipt.UNKNOWN;
+  }
+
+  @Override
+  public Set<String> silent(Duration since) {
+    return leadership.silent(since, System.nanoTime());
+  }
+
+  @Override
+  public void requestCheckpoint() {
+    wantsCheckpoint.set(true);
+  }
+
+  /// Nobody votes, so there is nothing to change.
+  @Override
+  public void setMembers(List<String> members) {}
+
+  /// Waits for the next leader, because this node may stop right after the call.
+  @Override
+  public void transferLeadership(String to) {
+    LogWriter own = writer;
+    if (own == null || leader() == null) {
+      throw new LogFailure("This node cannot reach " + server, null);
+    }
+    leadership.handTo(to);
+    own.beat();
+    try {
+      if (!leadership.awaitLeading(to)) {
+        throw new LogFailure("The node '" + to + "' has not confirmed that it leads", null);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LogFailure("The transfer was interrupted", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    reader.interrupt();
+    try {
+      var _ = reader.join(CLOSE_WAIT); // it may be waiting for the server
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

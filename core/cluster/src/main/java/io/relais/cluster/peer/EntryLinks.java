@@ -1,0 +1,106 @@
+package io.relais.cluster.peer;
+
+import io.relais.cluster.peer.Peers.Request;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings entries for the log to the leader. An entry may take any time, as long as it moves. The
+/// leader answers whether it has taken it, unless one of the two nodes has an older version.
+///
+/// Owner: one thread sends. Any thread may close. Limits: [#ENTRY_BYTES_MAX] for an entry.
+final class EntryLinks {
+  private static final Logger LOG = LoggerFactory.getLogger(EntryLinks.class);
+  private static final int ENTRY_BYTES_MAX = 32 << 20;
+  private static final int PART_BYTES = 256 * 1024;
+
+  // The answers.
+  private static final int READING = 0;
+  private static final int TAKEN = 1;
+  private static final int REFUSED = 2;
+
+  private record Open(Link link, boolean isAnswered) {}
+
+  private final Peers peers;
+  private final Map<String, Open> links = new ConcurrentHashMap<>();
+
+  EntryLinks(Peers peers) {
+    this.peers = peers;
+  }
+
+  Receipt send(String leader, byte[] entry) {
+    try {
+      boolean answers = peers.knows(leader, Request.ANSWERED_ENTRY);
+      Open open = links.get(leader);
+      if (open == null || answers && !open.isAnswered) {
+        close(leader);
+        open =
+            new Open(
+                peers.openWatched(leader, answers ? Request.ANSWERED_ENTRY : Request.ENTRY),
+                answers);
+        links.put(leader, open);
+      }
+      Peers.write(entry, open.link.out);
+      return open.isAnswered ? receipt(open.link) : Receipt.UNKNOWN;
+    } catch (IOException e) {
+      LOG.debug("An entry did not reach {}: {}", leader, e.toString());
+      close(leader);
+      return Receipt.REFUSED;
+    }
+  }
+
+  private static Receipt receipt(Link link) throws IOException {
+    int answer;
+    do {
+      answer = link.in.readUnsignedByte();
+    } while (answer == READING);
+    return answer == TAKEN ? Receipt.TAKEN : Receipt.REFUSED;
+  }
+
+  /// The other end. It runs until the connection ends.
+  static void receive(Link link, boolean isAnswered, Predicate<byte[]> log) throws IOException {
+    link.socket.setSoTimeout(0); // entries come when there are some
+    while (true) {
+      if (isAnswered) {
+        answer(link, log.test(readInParts(link)) ? TAKEN : REFUSED);
+      } else {
+        var _ = log.test(link.read(ENTRY_BYTES_MAX));
+      }
+    }
+  }
+
+  /// Gives signs of life, because much of the entry can still be on its way when the other node has
+  /// written all of it.
+  private static byte[] readInParts(Link link) throws IOException {
+    int left = link.readLength(ENTRY_BYTES_MAX);
+    if (left <= PART_BYTES) {
+      return link.readFully(left);
+    }
+    var entry = new ByteArrayOutputStream(PART_BYTES);
+    for (; left > 0; left -= PART_BYTES) {
+      entry.writeBytes(link.readFully(Math.min(left, PART_BYTES)));
+      answer(link, READING);
+    }
+    return entry.toByteArray();
+  }
+
+  private static void answer(Link link, int answer) throws IOException {
+    link.out.writeByte(answer);
+    link.out.flush();
+  }
+
+  void close(String leader) {
+    Open open = links.remove(leader);
+    if (open != null) {
+      Peers.close(open.link);
+    }
+  }
+
+  void close() {
+    links.keySet().forEach(this::close);
+  }
+}

@@ -1,0 +1,95 @@
+package io.relais.cluster.peer;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A connection to another node.
+///
+/// Owner: one thread reads, and one writes. Any thread may call [#isStuck]. Limits: a read waits
+/// for [#PATIENCE_MILLIS] unless its owner sets another time.
+final class Link {
+  static final int BUFFER_BYTES = 64 * 1024;
+  private static final int PATIENCE_MILLIS = 10_000;
+  private static final int NAME_BYTES_MAX = 1_000;
+
+  final Socket socket;
+  final Socket plain; // without TLS. Closing it never waits
+  final DataInputStream in;
+  final DataOutputStream out;
+  private volatile long writesSinceNanos; // 0: it does not
+
+  Link(Socket plain, @Nullable NodeTls tls, boolean isClient) throws IOException {
+    this.plain = plain;
+    plain.setTcpNoDelay(true);
+    plain.setSoTimeout(PATIENCE_MILLIS);
+    socket = tls == null ? plain : tls.secure(plain, isClient);
+    in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
+    out =
+        new DataOutputStream(
+            new BufferedOutputStream(new Parts(socket.getOutputStream()), BUFFER_BYTES));
+  }
+
+  /// Writes in parts, to tell a slow network from one that takes nothing.
+  private final class Parts extends FilterOutputStream {
+    Parts(OutputStream to) {
+      super(to);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int count) throws IOException {
+      for (int done = 0; done < count; done += BUFFER_BYTES) {
+        writesSinceNanos = System.nanoTime() | 1;
+        out.write(bytes, from + done, Math.min(BUFFER_BYTES, count - done));
+      }
+      writesSinceNanos = 0;
+    }
+  }
+
+  /// Whether a write has made no progress for a long time. Sockets have no limit for that.
+  boolean isStuck() {
+    long since = writesSinceNanos;
+    return since != 0 && System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+  }
+
+  /// Reads a length, and as many bytes. They take memory only as they arrive.
+  byte[] read(int most) throws IOException {
+    return readFully(readLength(most));
+  }
+
+  int readLength(int most) throws IOException {
+    int length = in.readInt();
+    if (length < 0 || length > most) {
+      throw new IOException("Got " + length + " bytes, but the limit is " + most);
+    }
+    return length;
+  }
+
+  byte[] readFully(int length) throws IOException {
+    byte[] bytes = in.readNBytes(length);
+    if (bytes.length < length) {
+      throw new EOFException("%d of %d bytes arrived".formatted(bytes.length, length));
+    }
+    return bytes;
+  }
+
+  /// Reads a name. Checks its length first, because `readUTF` takes seven times as much memory
+  /// before anything has arrived.
+  String readName() throws IOException {
+    in.mark(Short.BYTES);
+    int length = in.readUnsignedShort();
+    if (length > NAME_BYTES_MAX) {
+      throw new IOException("A name has " + length + " bytes");
+    }
+    in.reset();
+    return in.readUTF();
+  }
+}

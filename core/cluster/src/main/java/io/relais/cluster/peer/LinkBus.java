@@ -1,0 +1,262 @@
+package io.relais.cluster.peer;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The [Bus] over TCP. Of each two nodes, the one whose name comes first opens the connection.
+///
+/// Owner: any thread. Each link has two virtual threads: one reads, one writes. Limits:
+/// [#WAITING_BYTES_MAX] wait for a slow node. Frames that must not be dropped can exceed that. If
+/// [#BEHIND_BYTES_MAX] of them wait, the link is closed, and both nodes start again.
+final class LinkBus implements Bus {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkBus.class);
+  private static final long WAITING_BYTES_MAX = 16 << 20;
+  private static final long BEHIND_BYTES_MAX = 64 << 20;
+  private static final int FRAME_BYTES_MAX = 64 << 20;
+  private static final long SIGN_OF_LIFE_MILLIS = 1_000;
+  private static final int SILENCE_MILLIS = 5_000;
+  private static final long DIALS_EACH_MILLIS = 250;
+  private static final byte[] SIGN_OF_LIFE = {};
+
+  /// The place of another node. It has one link at a time.
+  private static final class Other {
+    final ReentrantLock inUse = new ReentrantLock();
+    volatile @Nullable Waiting open;
+    boolean isDialed; // guarded by the bus
+  }
+
+  /// What waits to be written to a link.
+  private static final class Waiting {
+    final Link link;
+    final LinkedBlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
+    final AtomicLong bytes = new AtomicLong();
+    volatile boolean greeted; // what the other node sends first has arrived
+
+    /// There is no limit while the receiver sends what the other node must know first. Otherwise, a
+    /// node with more than that could never open a link.
+    volatile long bytesMax = Long.MAX_VALUE;
+
+    Waiting(Link link) {
+      this.link = link;
+    }
+  }
+
+  /// Opens connections to other nodes.
+  interface Dialer {
+    /// For a link.
+    Link dial(String node) throws IOException;
+
+    /// A link has ended, perhaps with the process of the other node.
+    default void onBroken(String node) {}
+
+    /// For one question.
+    byte[] ask(String node, byte[] question) throws IOException;
+  }
+
+  private final String own;
+  private final Dialer dialer;
+  // Former members stay, so that the links of one name never overlap.
+  private final Map<String, Other> others = new ConcurrentHashMap<>();
+  private volatile Set<String> nodes = Set.of();
+  private volatile @Nullable Receiver receiver;
+  private volatile UnaryOperator<byte[]> answers = question -> new byte[0];
+  private volatile boolean closed;
+
+  LinkBus(String own, Dialer dialer) {
+    this.own = own;
+    this.dialer = dialer;
+  }
+
+  /// Opens links to new members, and closes those of former ones.
+  synchronized void setNodes(Set<String> all) {
+    Set<String> now = new TreeSet<>(all);
+    now.remove(own);
+    now.forEach(node -> others.putIfAbsent(node, new Other()));
+    nodes = Collections.unmodifiableSet(now);
+    others.forEach(
+        (node, other) -> {
+          Waiting open = other.open;
+          if (!now.contains(node)) {
+            if (open != null) {
+              close(open.link);
+            }
+          } else if (receiver != null && own.compareTo(node) < 0 && !other.isDialed) {
+            other.isDialed = true;
+            Thread.ofVirtual().name("relais-bus-" + node).start(() -> dial(node, other));
+          }
+        });
+  }
+
+  @Override
+  public Set<String> nodes() {
+    return nodes;
+  }
+
+  @Override
+  public synchronized void start(Receiver to) {
+    receiver = to;
+    setNodes(nodes);
+  }
+
+  boolean isGreetedBy(String node) {
+    Other other = others.get(node);
+    Waiting open = other == null ? null : other.open;
+    return open != null && open.greeted;
+  }
+
+  private synchronized boolean keepsDialing(String node, Other other) {
+    other.isDialed = !closed && nodes.contains(node);
+    return other.isDialed;
+  }
+
+  private void dial(String node, Other other) {
+    while (keepsDialing(node, other)) {
+      try {
+        serve(node, dialer.dial(node));
+      } catch (IOException e) {
+        LOG.debug("No link to {}: {}", node, e.toString());
+      }
+      try {
+        TimeUnit.MILLISECONDS.sleep(DIALS_EACH_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+    }
+  }
+
+  /// Uses a connection until it breaks.
+  void serve(String node, Link link) throws IOException {
+    Receiver to = receiver;
+    Other other = others.get(node);
+    if (to == null || other == null) {
+      link.socket.close();
+      return;
+    }
+    other.inUse.lock();
+    try (link.socket) {
+      link.socket.setSoTimeout(SILENCE_MILLIS);
+      var waiting = new Waiting(link);
+      other.open = waiting;
+      if (closed || !nodes.contains(node)) {
+        other.open = null;
+        return;
+      }
+      Thread writer = Thread.ofVirtual().name("relais-bus-to-" + node).start(() -> write(waiting));
+      LOG.debug("The link to {} is open", node);
+      try {
+        to.opened(node);
+        waiting.frames.add(SIGN_OF_LIFE); // the first one ends the greeting
+        waiting.bytesMax = waiting.bytes.get() + BEHIND_BYTES_MAX;
+        read(node, waiting, to);
+      } catch (IOException e) {
+        LOG.debug("The link to {} has broken: {}", node, e.toString());
+      } catch (RuntimeException e) { // must not keep the nodes apart for good
+        LOG.error("The link to {} is opened again because of an internal error", node, e);
+      } finally {
+        other.open = null;
+        writer.interrupt();
+        dialer.onBroken(node);
+        to.closed(node);
+      }
+    } finally {
+      other.inUse.unlock();
+    }
+  }
+
+  private static void read(String node, Waiting waiting, Receiver to) throws IOException {
+    while (true) {
+      byte[] frame = waiting.link.read(FRAME_BYTES_MAX);
+      if (frame.length > 0) {
+        to.received(node, frame);
+      } else { // a sign of life
+        waiting.greeted = true;
+      }
+    }
+  }
+
+  private static void write(Waiting waiting) {
+    Link link = waiting.link;
+    try (link.socket) {
+      while (true) {
+        byte[] frame = waiting.frames.poll();
+        if (frame == null) {
+          link.out.flush();
+          frame = waiting.frames.poll(SIGN_OF_LIFE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        byte[] next = frame == null ? SIGN_OF_LIFE : frame;
+        link.out.writeInt(next.length);
+        link.out.write(next);
+        waiting.bytes.addAndGet(-next.length);
+      }
+    } catch (IOException e) {
+      LOG.debug("A link has broken: {}", e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // the link is closed
+    }
+  }
+
+  @Override
+  public boolean send(String node, byte[] frame, boolean mayDrop) {
+    Other other = others.get(node);
+    Waiting waiting = other == null ? null : other.open;
+    if (waiting == null || mayDrop && waiting.bytes.get() > WAITING_BYTES_MAX) {
+      return false;
+    }
+    if (waiting.bytes.get() > waiting.bytesMax) {
+      if (!waiting.link.plain.isClosed()) {
+        LOG.warn("{} does not keep up, so the link to it is opened again", node);
+        close(waiting.link);
+      }
+      return false;
+    }
+    waiting.bytes.addAndGet(frame.length);
+    waiting.frames.add(frame);
+    return true;
+  }
+
+  private static void close(Link link) {
+    try {
+      link.plain.close();
+    } catch (IOException e) {
+      LOG.debug("A link did not close well: {}", e.toString());
+    }
+  }
+
+  @Override
+  public byte[] ask(String node, byte[] question) throws IOException {
+    return dialer.ask(node, question);
+  }
+
+  @Override
+  public void answerBy(UnaryOperator<byte[]> by) {
+    answers = by;
+  }
+
+  byte[] answer(byte[] question) {
+    return answers.apply(question);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    for (Other other : others.values()) {
+      Waiting open = other.open;
+      if (open != null) {
+        close(open.link);
+      }
+    }
+  }
+}

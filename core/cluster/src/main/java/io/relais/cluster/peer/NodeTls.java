@@ -1,0 +1,64 @@
+package io.relais.cluster.peer;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
+
+/// The certificate of a node, and the authority of its cluster. Nodes talk by TLS 1.3, and both
+/// sides show a certificate. Each certificate of the authority belongs to a node, so its name does
+/// not matter.
+///
+/// @param keys can change its certificate at any time, as `trust` can change the authority
+public record NodeTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
+  private static final String[] VERSIONS = {"TLSv1.3"};
+  private static final Comparator<X509Certificate> BY_END =
+      Comparator.comparing(one -> one.getNotAfter().toInstant());
+
+  /// Of the certificates that this node shows and the authority behind them, the one that ends
+  /// first.
+  public X509Certificate firstToExpire() {
+    List<X509Certificate> chain = new ArrayList<>(List.of(keys.getCertificateChain("")));
+    X500Principal issuer = chain.getLast().getIssuerX500Principal();
+    // While the authority changes, two of them can have the same name.
+    Stream.of(trust.getAcceptedIssuers())
+        .filter(one -> one.getSubjectX500Principal().equals(issuer))
+        .max(BY_END)
+        .ifPresent(chain::add);
+    return Collections.min(chain, BY_END);
+  }
+
+  /// Encrypts an open connection. The handshake takes place when it is first used.
+  Socket secure(Socket plain, boolean isClient) throws IOException {
+    SSLContext context;
+    try {
+      context = SSLContext.getInstance("TLS");
+      context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+    } catch (GeneralSecurityException e) {
+      throw new IOException("This JDK does not support TLS: " + e.getMessage(), e);
+    }
+    var secure =
+        (SSLSocket)
+            context
+                .getSocketFactory()
+                .createSocket(plain, plain.getInetAddress().getHostAddress(), 0, true);
+    secure.setUseClientMode(isClient);
+    secure.setEnabledProtocols(VERSIONS);
+    if (!isClient) {
+      secure.setNeedClientAuth(true);
+    }
+    return secure;
+  }
+}

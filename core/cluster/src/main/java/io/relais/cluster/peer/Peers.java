@@ -1,0 +1,713 @@
+package io.relais.cluster.peer;
+
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.table.StoreFailure;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The connections between the nodes of a cluster, for everything except the log. A node opens a
+/// connection to send requests to another one, or to begin a link of the [Bus].
+///
+/// Owner: any thread. Each incoming connection has a virtual thread, and so has each other node, to
+/// check on it. Limits: [#STRANGERS_MAX] connections that have not said what they want, and a few
+/// of each node for each [Request]. A node that stops sending or reading in the middle of a request
+/// is disconnected, see [Link].
+public final class Peers implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
+
+  /// The number of kinds of requests that this version knows.
+  public static final int REQUESTS = Request.values().length;
+
+  /// A node that has not answered for this time is not merely busy.
+  public static final Duration UNREACHABLE = Duration.ofSeconds(5);
+
+  private static final int MAGIC = 0x52_4C_43_33; // RLC3. It stays the same in all formats
+  private static final int STRANGERS_MAX = 64;
+  private static final int BACKLOG = 1_000; // so that a flood does not keep nodes out
+  private static final int CONNECT_MILLIS = 1_000;
+  private static final int ABOUT_MILLIS = 1_000; // an operator waits
+  private static final int ANSWER_MILLIS = 3_000;
+  private static final int QUESTION_BYTES_MAX = 2 << 20;
+  private static final int ANSWER_BYTES_MAX = 16 << 20;
+  private static final int CHANGE_MILLIS = 45_000; // a majority must agree
+  private static final int CHECKS_EACH_MILLIS = 500;
+  private static final int CHECKS_APART_MILLIS = 20; // at least
+  private static final int CHECK_MILLIS = 1_000; // after that, the node counts as silent
+  private static final long WARNS_EACH_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /// What a node can ask another one to do. Each change concerns one member.
+  public enum Change {
+    /// To the leader: the member has no data, so it must not vote.
+    RESIGN,
+    /// To the leader: the member has resigned, and wants to copy the log and vote.
+    JOIN,
+    /// To the leader.
+    REMOVE,
+    /// To the leader: the member should lead instead.
+    TRANSFER,
+    /// To the member itself.
+    DRAIN,
+    /// To the member itself: it should accept clients again.
+    RESUME
+  }
+
+  /// Answers the requests of other nodes.
+  public interface Duties {
+    Presence presence();
+
+    /// Another node sends an entry for the log, because it thinks that this node is the leader.
+    ///
+    /// @return whether the log has taken it
+    /// @throws StoreFailure if it cannot be read
+    boolean onEntry(byte[] entry);
+
+    /// @return why the change is refused, or an empty string if it is done
+    String onChange(Change change, String member);
+
+    /// Another node of this cluster knows these members.
+    default void onRoster(Roster roster) {}
+
+    /// The host name of a member now stands for another IP address.
+    default void onMoved(String member) {}
+
+    /// A member answers again, or for the first time.
+    default void onBack(String member) {}
+
+    /// The process of a member seems to have just ended, or the member has been silent for
+    /// [#UNREACHABLE]. Called again and again in that case.
+    default void onUnreachable(String member) {}
+  }
+
+  /// Sent as its position in this list, so add new ones at the end.
+  enum Request {
+    PRESENCE(STRANGERS_MAX),
+    ENTRY(1),
+    CHANGE(8),
+    CHECKPOINT(1),
+    ABOUT(64),
+    BUS(1),
+    QUESTION(64),
+    ROSTER(STRANGERS_MAX),
+    WATCH(1),
+    ANSWERED_ENTRY(1),
+    TRANSFER(2),
+    ADDRESS(8);
+
+    /// How many connections each node can have for this.
+    final int connectionsMax;
+
+    Request(int connectionsMax) {
+      this.connectionsMax = connectionsMax;
+    }
+  }
+
+  private final String node;
+  private volatile Map<String, InetSocketAddress> addresses = Map.of();
+  private final Set<String> checked = new TreeSet<>(); // guarded by this
+  private final @Nullable NodeTls tls;
+  private final Duties duties;
+  private final ServerSocket server;
+  private final LinkBus bus;
+  private final EntryLinks entryLinks = new EntryLinks(this);
+  private final Transfers transfers = new Transfers(this);
+  private final Set<Link> watched = ConcurrentHashMap.newKeySet(); // closed if they are stuck
+  private final Map<String, InetSocketAddress> otherAddresses = new ConcurrentHashMap<>();
+  private final Map<String, Semaphore> wakes = new ConcurrentHashMap<>(); // for the checks
+  private final Map<String, Long> silentSinceNanos = new ConcurrentHashMap<>();
+  private final Guests guests = new Guests();
+  private volatile Supplier<String> about = () -> "";
+  private volatile BiConsumer<String, InetSocketAddress> found = (_, _) -> {};
+  private final Map<String, Presence> present = new ConcurrentHashMap<>();
+  private final Map<String, String> incompatible = new ConcurrentHashMap<>();
+  private volatile boolean closed;
+  private volatile long warnedNanos = System.nanoTime() - WARNS_EACH_NANOS;
+
+  /// Starts to answer other nodes, and to check on them.
+  ///
+  /// @param addresses of all nodes, including this one
+  /// @param tls null: the connections are not encrypted
+  /// @throws IOException with the address and the problem
+  public Peers(
+      String node,
+      InetSocketAddress bind,
+      Map<String, InetSocketAddress> addresses,
+      @Nullable NodeTls tls,
+      Duties duties)
+      throws IOException {
+    this.tls = tls;
+    this.node = node;
+    this.duties = duties;
+    this.bus = new LinkBus(node, new Dialer());
+    this.server = new ServerSocket();
+    server.setReuseAddress(true);
+    try {
+      server.bind(new InetSocketAddress(bind.getHostString(), bind.getPort()), BACKLOG);
+    } catch (IOException e) {
+      server.close();
+      throw new IOException(
+          "Cannot listen on %s:%d for the other nodes (cluster.bind): %s"
+              .formatted(bind.getHostString(), bind.getPort(), e.getMessage()),
+          e);
+    }
+    setMembers(addresses);
+    Thread.ofVirtual().name("relais-peers").start(this::accept);
+  }
+
+  /// Starts to talk to new members, and disconnects those that were removed. Does not wait.
+  public synchronized void setMembers(Map<String, InetSocketAddress> members) {
+    addresses = Map.copyOf(members);
+    bus.setNodes(members.keySet());
+    for (String other : checked) {
+      if (!members.containsKey(other)) {
+        present.remove(other);
+        silentSinceNanos.remove(other);
+        otherAddresses.remove(other);
+        entryLinks.close(other);
+        guests.leaveAll(kind(other, Request.ENTRY));
+        guests.leaveAll(kind(other, Request.ANSWERED_ENTRY));
+      }
+    }
+    for (String other : members.keySet()) {
+      if (!other.equals(node) && checked.add(other)) {
+        Thread.ofVirtual().name("relais-peer-" + other).start(() -> checkOn(other));
+      }
+    }
+  }
+
+  /// Looks for a member at this address too, whenever it does not answer at the known one.
+  public void lookAlsoAt(String member, InetSocketAddress address) {
+    otherAddresses.put(member, address);
+    checkSoon(member);
+  }
+
+  /// Where the nodes reach each other, as `HOST:PORT`.
+  public Map<String, String> addresses() {
+    Map<String, String> written = new TreeMap<>();
+    addresses.forEach((name, at) -> written.put(name, Roster.written(at)));
+    return written;
+  }
+
+  /// The links to the other nodes.
+  public Bus bus() {
+    return bus;
+  }
+
+  public Transfers transfers() {
+    return transfers;
+  }
+
+  /// Whether the link to a node is open, and what the node sends first on it has arrived.
+  public boolean isLinked(String other) {
+    return bus.isGreetedBy(other);
+  }
+
+  // ---- which nodes are there
+
+  /// What the nodes say that answered last time, by name.
+  public Map<String, Presence> present() {
+    return Map.copyOf(present);
+  }
+
+  /// The last entry that another node of this cluster has applied, as far as this one knows.
+  public long appliedByOthers() {
+    String cluster = duties.presence().cluster();
+    return present.values().stream()
+        .filter(other -> other.cluster().equals(cluster))
+        .mapToLong(Presence::applied)
+        .max()
+        .orElse(Presence.UNKNOWN);
+  }
+
+  /// Whether a member has not answered for this time.
+  public boolean isSilentFor(String other, Duration time) {
+    Long since = silentSinceNanos.get(other);
+    return since != null && System.nanoTime() - since >= time.toNanos();
+  }
+
+  /// Whether a node is present, and its version knows a request.
+  boolean knows(String other, Request request) {
+    Presence presence = present.get(other);
+    return presence != null && request.ordinal() < presence.requests();
+  }
+
+  /// The members that answered last time with a format that does not fit, each with a message. They
+  /// are not [#present].
+  public Map<String, String> incompatible() {
+    Map<String, String> members = new TreeMap<>(incompatible);
+    members.keySet().retainAll(addresses.keySet());
+    return members;
+  }
+
+  /// Like [#present], but asks all nodes now. This takes a second or two if one is silent.
+  public Map<String, Presence> presentNow() {
+    Map<String, Presence> now = new ConcurrentHashMap<>(); // older answers cannot overwrite these
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      bus.nodes()
+          .forEach(
+              other ->
+                  threads.execute(() -> check(other, null).ifPresent(one -> now.put(other, one))));
+    }
+    return now;
+  }
+
+  private void checkOn(String other) {
+    InetAddress before = null;
+    Semaphore wake = wakes.computeIfAbsent(other, _ -> new Semaphore(0));
+    try (var watch = new Watch()) {
+      while (keepsChecking(other)) {
+        if (check(other, watch).isEmpty()) {
+          lookElsewhere(other);
+        }
+        InetSocketAddress address = addresses.get(other);
+        InetAddress now = address == null ? null : resolve(address).getAddress();
+        if (now != null) {
+          if (before != null && !now.equals(before)) {
+            LOG.info("{} has moved to {}", other, now.getHostAddress());
+            entryLinks.close(other);
+            duties.onMoved(other);
+          }
+          before = now;
+        }
+        watched.removeIf(link -> link.plain.isClosed());
+        watched.stream().filter(Link::isStuck).forEach(Peers::close);
+        TimeUnit.MILLISECONDS.sleep(CHECKS_APART_MILLIS);
+        var _ = wake.tryAcquire(CHECKS_EACH_MILLIS, TimeUnit.MILLISECONDS);
+        wake.drainPermits();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void checkSoon(String other) {
+    Semaphore wake = wakes.get(other);
+    if (wake != null) {
+      wake.release();
+    }
+  }
+
+  /// @param listener gets each member that answers at another address than the known one
+  public void whenFound(BiConsumer<String, InetSocketAddress> listener) {
+    found = listener;
+  }
+
+  private void lookElsewhere(String other) {
+    InetSocketAddress at = otherAddresses.get(other);
+    if (at == null || at.equals(addresses.get(other))) {
+      return;
+    }
+    try {
+      Presence there = presenceAt(at);
+      if (there.node().equals(other) && isSameCluster(there)) {
+        found.accept(other, at);
+        entryLinks.close(other);
+        checkSoon(other);
+      }
+    } catch (IOException e) {
+      LOG.trace("{} does not answer at {}: {}", other, at, e.toString());
+    }
+  }
+
+  private boolean isSameCluster(Presence other) {
+    return !other.cluster().isEmpty() && other.cluster().equals(duties.presence().cluster());
+  }
+
+  private synchronized boolean keepsChecking(String other) {
+    if (closed || !addresses.containsKey(other)) {
+      checked.remove(other);
+    }
+    return checked.contains(other);
+  }
+
+  /// @param watch null: asks only once
+  private Optional<Presence> check(String other, @Nullable Watch watch) {
+    try {
+      Presence presence = watch == null ? presenceAt(address(other)) : presenceOf(other, watch);
+      incompatible.remove(other);
+      if (!presence.node().equals(other)) {
+        warn("The node at the address of '{}' is named '{}' (node.id)", other, presence.node());
+        onSilent(other, false);
+        return Optional.empty();
+      }
+      onPresent(presence);
+      if (isSameCluster(presence)) {
+        exchangeRosters(presence);
+        tellOwnAddress(presence);
+      }
+      return Optional.of(presence);
+    } catch (IOException e) {
+      LOG.trace("{} does not answer: {}", other, e.toString());
+      incompatible.compute(other, (_, _) -> e instanceof IncompatibleNode ? e.getMessage() : null);
+      onSilent(other, e instanceof SocketException || e instanceof EOFException);
+      return Optional.empty();
+    }
+  }
+
+  private void onPresent(Presence other) {
+    boolean isBack;
+    synchronized (this) {
+      isBack = addresses.containsKey(other.node()) && present.put(other.node(), other) == null;
+    }
+    silentSinceNanos.remove(other.node());
+    if (isBack) {
+      duties.onBack(other.node());
+    }
+  }
+
+  /// @param isRefused whether its machine has said that nobody listens
+  private void onSilent(String other, boolean isRefused) {
+    boolean wasPresent = present.remove(other) != null;
+    silentSinceNanos.putIfAbsent(other, System.nanoTime());
+    if (!closed && (wasPresent && isRefused || isSilentFor(other, UNREACHABLE))) {
+      duties.onUnreachable(other);
+    }
+  }
+
+  private Presence presenceOf(String other, Watch watch) throws IOException {
+    Presence presence = watch.ask();
+    if (presence != null) {
+      return presence;
+    }
+    presence = presenceAt(address(other));
+    // Any other node would turn the watch away.
+    if (presence.node().equals(other) && presence.roster().has(node) && isSameCluster(presence)) {
+      watch.begin(open(other, Request.WATCH), CHECK_MILLIS);
+    }
+    return presence;
+  }
+
+  /// The log cannot tell every node about a change. A removed node gets no more entries, and one
+  /// that was away may need a checkpoint from a leader that it does not know.
+  private void exchangeRosters(Presence other) throws IOException {
+    Presence own = duties.presence();
+    if (other.roster().version() > own.roster().version()) {
+      duties.onRoster(other.roster());
+    } else if (other.roster().version() < own.roster().version()) {
+      Link link = open(other.node(), Request.ROSTER);
+      try (link.socket) {
+        link.out.writeUTF(own.roster().encode());
+        link.out.flush();
+      }
+    }
+  }
+
+  /// A node that has moved can store its new address only after the leader has reached it there.
+  private void tellOwnAddress(Presence other) throws IOException {
+    InetSocketAddress own = address(node);
+    Roster.Seat known = other.roster().seats().get(node);
+    if (known != null && !known.isAt(own) && knows(other.node(), Request.ADDRESS)) {
+      Link link = open(other.node(), Request.ADDRESS);
+      try (link.socket) {
+        link.out.writeUTF(own.getHostString());
+        link.out.writeShort(own.getPort());
+        link.out.flush();
+      }
+    }
+  }
+
+  /// Asks whichever node has this address.
+  public Presence presenceAt(InetSocketAddress address) throws IOException {
+    Link link = open(address, Request.PRESENCE);
+    try (link.socket) {
+      link.socket.setSoTimeout(CHECK_MILLIS);
+      link.out.flush();
+      IncompatibleNode.check(Roster.written(address), ClusterFormats.read(link.in), formats());
+      return Presence.read(link.in);
+    } catch (IncompatibleNode e) {
+      warn("{}", e.getMessage());
+      throw e;
+    }
+  }
+
+  // ---- sending requests
+
+  /// Asks another node about itself.
+  ///
+  /// @return empty if the node has not joined the cluster yet
+  /// @throws IOException if the other node does not answer
+  public String about(String other) throws IOException {
+    Link link = open(other, Request.ABOUT);
+    try (link.socket) {
+      link.socket.setSoTimeout(ABOUT_MILLIS);
+      link.out.flush();
+      return link.in.readUTF();
+    }
+  }
+
+  /// Sends an entry to the leader. Only one thread at a time may do so.
+  public Receipt sendEntry(String leader, byte[] entry) {
+    return entryLinks.send(leader, entry);
+  }
+
+  /// Makes [#sendEntry] return, because that node does not lead any more.
+  public void cancelEntry(String formerLeader) {
+    entryLinks.close(formerLeader);
+  }
+
+  /// Asks another node for a change, and waits until it is done.
+  ///
+  /// @return why it is refused, or an empty string
+  public String ask(String other, Change change, String member) throws IOException {
+    Link link = open(other, Request.CHANGE);
+    try (link.socket) {
+      link.socket.setSoTimeout(CHANGE_MILLIS);
+      link.out.writeUTF(change.name());
+      link.out.writeUTF(member);
+      link.out.flush();
+      return link.in.readUTF();
+    }
+  }
+
+  private final class Dialer implements LinkBus.Dialer {
+    @Override
+    public Link dial(String other) throws IOException {
+      Link link = open(other, Request.BUS);
+      link.out.flush();
+      return link;
+    }
+
+    @Override
+    public void onBroken(String other) {
+      checkSoon(other);
+    }
+
+    @Override
+    public byte[] ask(String other, byte[] question) throws IOException {
+      Link link = open(other, Request.QUESTION);
+      try (link.socket) {
+        link.socket.setSoTimeout(ANSWER_MILLIS);
+        write(question, link.out);
+        return link.read(ANSWER_BYTES_MAX);
+      }
+    }
+  }
+
+  static void write(byte[] bytes, DataOutputStream out) throws IOException {
+    out.writeInt(bytes.length);
+    out.write(bytes);
+    out.flush();
+  }
+
+  private InetSocketAddress address(String other) throws IOException {
+    InetSocketAddress address = addresses.get(other);
+    if (address == null) {
+      throw new IOException("The node '" + other + "' is not a member of the cluster");
+    }
+    return address;
+  }
+
+  /// Looks up the name each time, because its address may have changed.
+  private static InetSocketAddress resolve(InetSocketAddress address) {
+    return new InetSocketAddress(address.getHostString(), address.getPort());
+  }
+
+  /// Opens a connection that is closed if the other node stops reading.
+  Link openWatched(String other, Request request) throws IOException {
+    Link link = open(other, request);
+    watched.add(link);
+    return link;
+  }
+
+  private Link open(String other, Request request) throws IOException {
+    Link link = open(address(other), request);
+    link.out.writeUTF(other); // another node may have its IP address by now
+    return link;
+  }
+
+  private Link open(InetSocketAddress address, Request request) throws IOException {
+    var socket = new Socket();
+    try {
+      socket.connect(resolve(address), CONNECT_MILLIS);
+      var link = new Link(socket, tls, true);
+      link.out.writeInt(MAGIC);
+      formats().write(link.out);
+      link.out.writeUTF(node);
+      link.out.writeUTF(duties.presence().cluster());
+      link.out.writeByte(request.ordinal());
+      return link;
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  private ClusterFormats formats() {
+    return ClusterFormats.OWN.writing(duties.presence().roster().format());
+  }
+
+  // ---- answering requests
+
+  /// Sets the answer to [#about] for the other nodes.
+  public void tellAbout(Supplier<String> own) {
+    about = own;
+  }
+
+  private void accept() {
+    while (!closed) {
+      try {
+        Socket socket = server.accept();
+        guests.enter(socket, "strangers", STRANGERS_MAX);
+        Thread.ofVirtual().name("relais-peer").start(() -> serve(socket));
+      } catch (IOException e) {
+        if (!closed) {
+          warn("A node could not connect: {}", e.toString());
+        }
+      }
+    }
+  }
+
+  private void serve(Socket socket) {
+    try (socket) {
+      var link = new Link(socket, tls, false);
+      if (link.in.readInt() != MAGIC) {
+        warn("{} is no node of this version of Relais", socket.getRemoteSocketAddress());
+        return;
+      }
+      ClusterFormats formats = ClusterFormats.read(link.in);
+      String other = link.readName();
+      String cluster = link.readName();
+      int kind = link.in.readUnsignedByte();
+      if (kind == Request.PRESENCE.ordinal()) { // also for nodes that are configured wrongly
+        formats().write(link.out);
+        duties.presence().write(link.out);
+        link.out.flush();
+        IncompatibleNode.check(other, formats, formats());
+        if (!present.containsKey(other)) {
+          checkSoon(other); // it has just started
+        }
+        return;
+      }
+      IncompatibleNode.check(other, formats, formats());
+      if (kind >= Request.values().length) {
+        LOG.debug("The node '{}' sent a request of a later version: {}", other, kind);
+      } else if (!link.readName().equals(node)) {
+        warn("A request of the node '{}' is not meant for this node", other);
+      } else if (!cluster.equals(duties.presence().cluster())) {
+        if (!duties.presence().cluster().isEmpty()) { // else this node is about to join
+          warn("The node '{}' belongs to another cluster and is turned away", other);
+        }
+      } else if (kind == Request.ROSTER.ordinal()) { // also from members that are new to this node
+        duties.onRoster(Roster.decode(link.in.readUTF()));
+      } else if (!addresses.containsKey(other)) {
+        warn("The node '{}' is not a member of the cluster and is turned away", other);
+      } else {
+        Request request = Request.values()[kind];
+        guests.enter(socket, kind(other, request), request.connectionsMax);
+        answer(other, request, link);
+      }
+    } catch (IncompatibleNode e) {
+      warn("{}", e.getMessage());
+    } catch (SSLException e) {
+      warn(
+          "A node at {} cannot talk to this one. Unless it has just stopped, their certificates (cluster.tls) are of different authorities or have expired, a clock is wrong, or one of them does not use TLS: {}",
+          socket.getInetAddress().getHostAddress(),
+          e.getMessage());
+    } catch (IllegalArgumentException e) {
+      warn("A request from {} cannot be read: {}", socket.getInetAddress(), e.getMessage());
+    } catch (EOFException e) {
+      LOG.debug("A node has closed its connection");
+    } catch (IOException e) {
+      LOG.debug("The connection of a node broke off: {}", e.toString());
+    } finally {
+      guests.leave(socket);
+    }
+  }
+
+  private static String kind(String other, Request request) {
+    return other + " " + request;
+  }
+
+  /// Warns from time to time only, because others try again and again.
+  private void warn(String text, @Nullable Object... details) {
+    long now = System.nanoTime();
+    if (now - warnedNanos > WARNS_EACH_NANOS) {
+      warnedNanos = now;
+      LOG.warn(text, details);
+    }
+  }
+
+  private void answer(String other, Request request, Link link) throws IOException {
+    switch (request) {
+      case PRESENCE, ROSTER -> throw new IllegalStateException("That was answered before");
+      case CHANGE ->
+          link.out.writeUTF(duties.onChange(Change.valueOf(link.readName()), link.readName()));
+      case CHECKPOINT, TRANSFER -> {
+        watched.add(link);
+        transfers.answer(
+            other,
+            request == Request.TRANSFER ? link.readName() : Transfers.WHOLE_CHECKPOINT,
+            link);
+      }
+      case ADDRESS ->
+          lookAlsoAt(
+              other,
+              InetSocketAddress.createUnresolved(link.readName(), link.in.readUnsignedShort()));
+      case ABOUT -> link.out.writeUTF(about.get());
+      case QUESTION -> write(bus.answer(link.read(QUESTION_BYTES_MAX)), link.out);
+      case WATCH -> Watch.answer(link, duties::presence);
+      case BUS -> {
+        bus.serve(other, link);
+        return;
+      }
+      case ENTRY, ANSWERED_ENTRY -> {
+        try {
+          EntryLinks.receive(link, request == Request.ANSWERED_ENTRY, duties::onEntry);
+        } catch (StoreFailure e) {
+          warn("An entry of the node '{}' is refused: {}", other, e.getMessage());
+        }
+      }
+    }
+    link.out.flush();
+  }
+
+  static void close(@Nullable Link link) {
+    if (link != null) {
+      close(link.plain);
+    }
+  }
+
+  private static void close(Socket socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      LOG.debug("A connection could not be closed properly: {}", e.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    try {
+      server.close();
+    } catch (IOException e) {
+      LOG.debug("The listener for other nodes did not close well: {}", e.toString());
+    }
+    bus.close();
+    entryLinks.close();
+    watched.forEach(Peers::close);
+    guests.close();
+  }
+}

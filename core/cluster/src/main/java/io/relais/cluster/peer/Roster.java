@@ -1,0 +1,143 @@
+package io.relais.cluster.peer;
+
+import io.relais.storage.ClusterFormats;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// The members of a cluster. Each change goes through the log and gets the next version. So of two
+/// rosters of a cluster, the one with the higher version is right, no matter which node sent it.
+///
+/// @param version 0 for the nodes that created the cluster
+/// @param format the cluster format that all members write, see [ClusterFormats]
+public record Roster(long version, int format, Map<String, Seat> seats) {
+  /// @param address where the other nodes reach the member. It is resolved for each connection
+  /// @param since the version that added it. It tells a member from an earlier one of the same name
+  /// @param votes false: it has the data and serves clients, but never counts for the majority
+  public record Seat(InetSocketAddress address, long since, boolean votes) {
+    public boolean isAt(InetSocketAddress other) {
+      return written(address).equals(written(other));
+    }
+  }
+
+  private static final String NON_VOTING = "non-voting";
+
+  public Roster {
+    seats = Collections.unmodifiableMap(new TreeMap<>(seats));
+  }
+
+  /// Whether the voters that may have data are no majority.
+  ///
+  /// @param empty the members that have none
+  public boolean isLostWith(Collection<String> empty) {
+    return 2 * voters().stream().filter(one -> !empty.contains(one)).count() <= voters().size();
+  }
+
+  /// It has the oldest format, so that a node without data can talk to any cluster.
+  public static Roster ofFounders(Map<String, InetSocketAddress> addresses) {
+    Map<String, Seat> seats = new TreeMap<>();
+    addresses.forEach((name, at) -> seats.put(name, new Seat(at, 0, true)));
+    return new Roster(0, ClusterFormats.OWN.oldest(), seats);
+  }
+
+  public Set<String> names() {
+    return seats.keySet();
+  }
+
+  /// The members that vote when they have copied the data.
+  public Set<String> voters() {
+    return names().stream().filter(this::votes).collect(Collectors.toUnmodifiableSet());
+  }
+
+  public boolean votes(String node) {
+    Seat seat = seats.get(node);
+    return seat != null && seat.votes;
+  }
+
+  public boolean has(String node) {
+    return seats.containsKey(node);
+  }
+
+  public Map<String, InetSocketAddress> addresses() {
+    Map<String, InetSocketAddress> addresses = new TreeMap<>();
+    seats.forEach((name, seat) -> addresses.put(name, seat.address));
+    return addresses;
+  }
+
+  public Roster with(String node, InetSocketAddress address, boolean votes) {
+    Map<String, Seat> next = new TreeMap<>(seats);
+    next.put(node, new Seat(address, version + 1, votes));
+    return new Roster(version + 1, format, next);
+  }
+
+  /// With another address for a member.
+  public Roster withMoved(String node, InetSocketAddress address) {
+    Map<String, Seat> next = new TreeMap<>(seats);
+    next.computeIfPresent(node, (_, seat) -> new Seat(address, seat.since, seat.votes));
+    return new Roster(version + 1, format, next);
+  }
+
+  public Roster without(String node) {
+    Map<String, Seat> next = new TreeMap<>(seats);
+    next.remove(node);
+    return new Roster(version + 1, format, next);
+  }
+
+  public Roster withFormat(int newer) {
+    return new Roster(version + 1, newer, seats);
+  }
+
+  /// For files, the log and other nodes: the version and the format, then a line for each member.
+  public String encode() {
+    var text = new StringBuilder().append(version).append(format == 1 ? "" : " " + format);
+    seats.forEach(
+        (name, seat) ->
+            text.append(
+                "\n%s %s %s %s%s"
+                    .formatted(
+                        name,
+                        seat.address.getHostString(),
+                        seat.address.getPort(),
+                        seat.since,
+                        seat.votes ? "" : " " + NON_VOTING)));
+    return text.toString();
+  }
+
+  /// @throws IllegalArgumentException if [#encode] has not written this
+  public static Roster decode(String text) {
+    String[] lines = text.split("\n", -1);
+    Map<String, Seat> seats = new TreeMap<>();
+    for (int i = 1; i < lines.length; i++) {
+      String[] words = lines[i].split(" ", -1);
+      boolean votes = words.length == 4;
+      if (!votes && (words.length != 5 || !words[4].equals(NON_VOTING))) {
+        throw new IllegalArgumentException("'" + lines[i] + "' does not describe a member");
+      }
+      var address = InetSocketAddress.createUnresolved(words[1], Integer.parseInt(words[2]));
+      seats.put(words[0], new Seat(address, Long.parseLong(words[3]), votes));
+    }
+    String[] head = lines[0].split(" ", 2);
+    return new Roster(
+        Long.parseLong(head[0]), head.length == 1 ? 1 : Integer.parseInt(head[1]), seats);
+  }
+
+  /// `HOST:PORT`, or `[IPV6]:PORT`.
+  public static String written(InetSocketAddress at) {
+    String host = at.getHostString();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + at.getPort();
+  }
+
+  /// As in `cluster.members`.
+  @Override
+  public String toString() {
+    List<String> all = new ArrayList<>();
+    seats.forEach((name, seat) -> all.add(name + "=" + written(seat.address)));
+    return String.join(", ", all);
+  }
+}

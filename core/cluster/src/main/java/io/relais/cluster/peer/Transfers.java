@@ -1,0 +1,117 @@
+package io.relais.cluster.peer;
+
+import io.relais.cluster.peer.Peers.Request;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Lets the nodes copy files from each other. Each kind of transfer has a name. It may take any
+/// time, and fails if nothing moves for ten seconds.
+///
+/// Owner: any thread.
+public final class Transfers {
+  /// The only kind that nodes of older versions know.
+  public static final String WHOLE_CHECKPOINT = "whole checkpoint";
+
+  /// The side that has the files. It runs on a thread of its own.
+  public interface Source {
+    void answer(String to, DataInputStream in, DataOutputStream out) throws IOException;
+  }
+
+  /// The side that asks for them.
+  public interface Download<T> {
+    T run(DataInputStream in, DataOutputStream out) throws IOException;
+  }
+
+  private final Peers peers;
+  private final Map<String, Source> sources = new ConcurrentHashMap<>();
+
+  Transfers(Peers peers) {
+    this.peers = peers;
+  }
+
+  public void offer(String kind, Source source) {
+    sources.put(kind, source);
+  }
+
+  /// Whether a node runs, and knows other kinds than [#WHOLE_CHECKPOINT].
+  public boolean isKnownBy(String other) {
+    return peers.knows(other, Request.TRANSFER);
+  }
+
+  /// @throws IOException also if the other node does not offer this kind yet
+  public <T> T ask(String other, String kind, Download<T> download) throws IOException {
+    boolean isOld = kind.equals(WHOLE_CHECKPOINT);
+    Link link = peers.openWatched(other, isOld ? Request.CHECKPOINT : Request.TRANSFER);
+    try (link.socket) {
+      if (!isOld) {
+        link.out.writeUTF(kind);
+      }
+      link.out.flush();
+      return download.run(link.in, link.out);
+    }
+  }
+
+  void answer(String other, String kind, Link link) throws IOException {
+    Source source = sources.get(kind);
+    if (source != null) {
+      source.answer(other, link.in, link.out);
+    }
+  }
+
+  /// Sends files that do not change meanwhile.
+  ///
+  /// @param present how much of each file the other node has already, by its name
+  public static void send(List<Path> files, Map<String, Long> present, DataOutputStream out)
+      throws IOException {
+    out.writeInt(files.size());
+    for (Path file : files) {
+      String name = file.getFileName().toString();
+      long from = present.getOrDefault(name, 0L);
+      out.writeUTF(name);
+      out.writeLong(Files.size(file) - from);
+      try (InputStream bytes = Files.newInputStream(file)) {
+        bytes.skipNBytes(from);
+        bytes.transferTo(out);
+      }
+    }
+    out.flush();
+  }
+
+  /// Adds what [#send] has sent to the files in a folder. Does not sync them.
+  public static void receive(DataInputStream in, Path into) throws IOException {
+    byte[] buffer = new byte[Link.BUFFER_BYTES];
+    for (int files = in.readInt(); files > 0; files--) {
+      Path file = into.resolve(plain(in.readUTF()));
+      long left = in.readLong();
+      try (OutputStream out =
+          Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+        while (left > 0) {
+          int read = in.read(buffer, 0, (int) Math.min(left, buffer.length));
+          if (read < 0) {
+            throw new EOFException("The connection ended in the middle of " + file.getFileName());
+          }
+          out.write(buffer, 0, read);
+          left -= read;
+        }
+      }
+    }
+  }
+
+  /// Accepts only the name of a file, without a path.
+  private static String plain(String name) throws IOException {
+    if (!name.matches("[A-Za-z0-9_.-]+") || name.startsWith(".")) {
+      throw new IOException("The other node sends a file named '" + name + "'");
+    }
+    return name;
+  }
+}

@@ -1,0 +1,67 @@
+package io.relais.cluster.peer;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks another node for its [Presence] again and again on one connection, because a new connection
+/// with its TLS handshake costs far more than the answer.
+///
+/// Owner: the thread that checks on that node. Limits: [#ANSWERS_MAX] on a connection, so that a
+/// certificate that has expired and a name that has moved are noticed.
+final class Watch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
+  private static final int ANSWERS_MAX = 40;
+  private static final int ANSWER_BYTES_MAX = 1 << 20;
+
+  private @Nullable Link link;
+
+  void begin(Link opened, int patienceMillis) throws IOException {
+    link = opened;
+    opened.socket.setSoTimeout(patienceMillis);
+  }
+
+  /// @return null if there is no connection, or the other node has closed it. A node of an older
+  ///   version does that at once
+  /// @throws SocketTimeoutException if the other node is silent
+  @Nullable Presence ask() throws SocketTimeoutException {
+    if (link == null) {
+      return null;
+    }
+    try {
+      link.out.writeByte(0);
+      link.out.flush();
+      byte[] answer = link.read(ANSWER_BYTES_MAX);
+      return Presence.read(new DataInputStream(new ByteArrayInputStream(answer)));
+    } catch (SocketTimeoutException e) {
+      close();
+      throw e;
+    } catch (IOException e) {
+      LOG.trace("The connection that watches a node has ended: {}", e.toString());
+      close();
+      return null;
+    }
+  }
+
+  /// The other end. An answer has a length, because later versions may add fields.
+  static void answer(Link link, Supplier<Presence> own) throws IOException {
+    for (int i = 0; i < ANSWERS_MAX && link.in.read() >= 0; i++) {
+      var answer = new ByteArrayOutputStream();
+      own.get().write(new DataOutputStream(answer));
+      Peers.write(answer.toByteArray(), link.out);
+    }
+  }
+
+  @Override
+  public void close() {
+    Peers.close(link);
+    link = null;
+  }
+}

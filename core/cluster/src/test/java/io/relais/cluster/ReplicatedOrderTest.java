@@ -1,0 +1,121 @@
+package io.relais.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.peer.Receipt;
+import io.relais.storage.Command;
+import io.relais.storage.CommandCodec;
+import io.relais.storage.Outcome;
+import io.relais.storage.StoreLimits;
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.HeapTables;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class ReplicatedOrderTest {
+  /// A log that contains one entry, and takes others at once. The node n2 is silent.
+  private record ShortLog(Replica replica) implements ReplicatedLog {
+    static ReplicatedLog open(byte[] first, Replica replica) {
+      replica.apply(new Position(0, 0), first);
+      return new ShortLog(replica);
+    }
+
+    @Override
+    public Receipt propose(byte[] entry) {
+      replica.apply(new Position(0, 1), entry);
+      return Receipt.TAKEN;
+    }
+
+    @Override
+    public String leader() {
+      return "n1";
+    }
+
+    @Override
+    public Status status() {
+      return new Status("n1", 0, Set.of("n1"), 0, 0);
+    }
+
+    @Override
+    public Set<String> silent(Duration since) {
+      return Set.of("n2");
+    }
+
+    @Override
+    public void requestCheckpoint() {}
+
+    @Override
+    public void setMembers(List<String> voters) {
+      throw new UnsupportedOperationException("There is one member");
+    }
+
+    @Override
+    public void transferLeadership(String to) {
+      throw new UnsupportedOperationException("There is one member");
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void a_leader_that_always_has_commands_of_its_own_gives_up_a_silent_node() throws Exception {
+    ByteWriter first =
+        LogEntry.begin(2, new Command.BeginBatch("n2", 1, 1), 1, 1, ReplicaCheck.Report.NONE);
+    for (int i = 0; i < 2_500; i++) {
+      CommandCodec.write(first, new Command.Claim("c" + i, "n2", 1, true, false, 0, 10, null));
+    }
+    try (Store store =
+        Store.ofCluster(
+            "n1", new HeapTables(), replica -> ShortLog.open(first.copy(), replica), _ -> {})) {
+      store.start(StoreLimits.defaults(), new LateEffects());
+
+      submitWithoutEnd(store.lane(Runnable::run), store);
+
+      await().atMost(Duration.ofSeconds(60)).until(() -> store.clientIds().isEmpty());
+    }
+  }
+
+  /// The applier submits the next command, so one is waiting whenever it could send an entry.
+  private static void submitWithoutEnd(Lane lane, Store store) {
+    if (!store.clientIds().isEmpty()) {
+      lane.submit(new Command.EndSession("nobody"), _ -> submitWithoutEnd(lane, store));
+      lane.flush();
+    }
+  }
+
+  /// The random part of an incarnation can make it lower than the last one, which the node learns
+  /// only from the log.
+  @Test
+  void a_restarted_node_frees_exclusive_filters_even_if_its_last_incarnation_was_higher()
+      throws InterruptedException {
+    long last = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(1);
+    ByteWriter first =
+        LogEntry.begin(2, new Command.BeginBatch("n1", last, 1), 1, 1, ReplicaCheck.Report.NONE);
+    CommandCodec.write(first, new Command.Claim("old", "n1", last, true, false, 0, 10, null));
+    CommandCodec.write(first, new Command.TakeExclusive("old", "n1", last, "t"));
+    var own = new NodeState(new HeapTables());
+    var order =
+        new ReplicatedOrder(
+            "n1",
+            new EntryApplier(own, ReplicatedLog.Position.NONE, null, -1),
+            new Requests(),
+            replica -> ShortLog.open(first.copy(), replica),
+            null,
+            null,
+            null,
+            0);
+
+    assertThat(order.join()).isTrue();
+
+    assertThat(own.state.ownedBefore("n1", Long.MAX_VALUE)).isEmpty();
+    var take = new Command.TakeExclusive("new", "n1", order.incarnation(), "t");
+    assertThat(own.state.apply(take, 2)).isEqualTo(Outcome.DONE);
+    order.close();
+  }
+}

@@ -1,0 +1,111 @@
+package io.relais.cluster.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class LinkBusTest {
+  /// Writes down what happened to the links.
+  private static final class Noted implements Bus.Receiver {
+    final BlockingQueue<String> notes = new LinkedBlockingQueue<>();
+
+    @Override
+    public void opened(String node) {
+      notes.add("opened");
+    }
+
+    @Override
+    public void received(String node, byte[] frame) {
+      notes.add("received");
+    }
+
+    @Override
+    public void closed(String node) {
+      notes.add("closed");
+    }
+
+    String next() throws InterruptedException {
+      return String.valueOf(notes.poll(10, TimeUnit.SECONDS));
+    }
+  }
+
+  private static LinkBus dialing(ServerSocket server) {
+    return new LinkBus(
+        "a",
+        new LinkBus.Dialer() {
+          @Override
+          public Link dial(String node) throws IOException {
+            return new Link(new Socket(server.getInetAddress(), server.getLocalPort()), null, true);
+          }
+
+          @Override
+          public byte[] ask(String node, byte[] question) throws IOException {
+            throw new IOException("Nobody answers");
+          }
+        });
+  }
+
+  @Test
+  void links_come_and_go_with_the_members() throws Exception {
+    try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      LinkBus bus = dialing(server);
+      var noted = new Noted();
+      bus.start(noted);
+      Set<String> before = bus.nodes();
+
+      bus.setNodes(Set.of("a", "b"));
+      var other = new DataOutputStream(server.accept().getOutputStream());
+      assertThat(noted.next()).isEqualTo("opened");
+      assertThat(before).isEmpty();
+      assertThat(bus.nodes()).containsExactly("b");
+
+      assertThat(bus.isGreetedBy("b")).isFalse();
+      other.writeInt(0);
+      other.writeInt(1);
+      other.writeByte(1);
+      assertThat(noted.next()).isEqualTo("received");
+      assertThat(bus.isGreetedBy("b")).isTrue();
+
+      bus.setNodes(Set.of("a"));
+      assertThat(noted.next()).isEqualTo("closed");
+      assertThat(bus.nodes()).isEmpty();
+      assertThat(bus.send("b", new byte[1], false)).isFalse();
+      bus.close();
+    }
+  }
+
+  @Test
+  void a_node_that_does_not_read_gets_a_new_link_before_too_much_waits_for_it() throws Exception {
+    try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      LinkBus bus = dialing(server);
+      bus.setNodes(Set.of("a", "b"));
+      var noted = new Noted();
+      bus.start(noted);
+      var other = new DataOutputStream(server.accept().getOutputStream());
+      other.writeInt(1);
+      other.writeByte(1);
+      assertThat(noted.next()).isEqualTo("opened");
+      assertThat(noted.next()).isEqualTo("received");
+      byte[] frame = new byte[1 << 20];
+
+      int sent = 0;
+      while (sent < 1_000 && bus.send("b", frame, false)) {
+        sent++;
+      }
+
+      assertThat(sent).isBetween(64, 999);
+      assertThat(noted.next()).isEqualTo("closed");
+      assertThat(noted.next()).isEqualTo("opened");
+      bus.close();
+    }
+  }
+}

@@ -1,0 +1,364 @@
+package io.relais.cluster.peer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.management.ThreadMXBean;
+import io.relais.storage.ClusterFormats;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// What strangers can do at the port of a node.
+class PeersTest {
+  private static final int MAGIC = 0x52_4C_43_33;
+  private static final int ENTRY = 1;
+
+  private final BlockingQueue<byte[]> entries = new LinkedBlockingQueue<>();
+  private volatile String cluster = "";
+
+  private final class Duties implements Peers.Duties {
+    private String name = "n1";
+
+    @Override
+    public Presence presence() {
+      return new Presence(
+          name,
+          Presence.Standing.EMPTY,
+          cluster,
+          false,
+          false,
+          new Roster(0, 2, Roster.ofFounders(members).seats()),
+          false,
+          "",
+          0,
+          "raft",
+          2,
+          -1,
+          Peers.REQUESTS,
+          null);
+    }
+
+    @Override
+    public boolean onEntry(byte[] entry) {
+      return entries.add(entry) && entry.length > 1;
+    }
+
+    @Override
+    public String onChange(Peers.Change change, String member) {
+      return "there is no cluster";
+    }
+  }
+
+  private final InetSocketAddress own = free();
+  private final InetSocketAddress others = free();
+  private final Map<String, InetSocketAddress> members = Map.of("n1", own, "n2", others);
+  private final Peers node = new Peers("n1", own, members, null, new Duties());
+  private final List<Socket> strangers = new ArrayList<>();
+
+  PeersTest() throws IOException {}
+
+  private static InetSocketAddress free() throws IOException {
+    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return new InetSocketAddress(free.getInetAddress(), free.getLocalPort());
+    }
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    node.close();
+    for (Socket stranger : strangers) {
+      stranger.close();
+    }
+  }
+
+  private DataOutputStream connect() throws IOException {
+    return connect(ClusterFormats.OWN);
+  }
+
+  private DataOutputStream connect(ClusterFormats formats) throws IOException {
+    var socket = new Socket(own.getAddress(), own.getPort());
+    strangers.add(socket);
+    var out = new DataOutputStream(socket.getOutputStream());
+    out.writeInt(MAGIC);
+    formats.write(out);
+    return out;
+  }
+
+  /// Waits until the node has closed this connection.
+  private static boolean isClosed(Socket stranger, int millis) throws IOException {
+    stranger.setSoTimeout(millis);
+    try {
+      return stranger.getInputStream().read() < 0;
+    } catch (SocketTimeoutException _) {
+      return false;
+    }
+  }
+
+  @Test
+  void connections_that_say_nothing_do_not_keep_nodes_out() throws IOException {
+    for (int i = 0; i < 100; i++) {
+      connect();
+    }
+
+    assertThat(isClosed(strangers.getFirst(), 5_000)).isTrue();
+    node.tellAbout(() -> "I am n1");
+    try (var second = new Peers("n2", others, members, null, new Duties())) {
+      assertThat(second.about("n1")).isEqualTo("I am n1");
+    }
+    assertThat(isClosed(strangers.getLast(), 1)).isFalse();
+  }
+
+  @Test
+  void a_node_sends_entries_on_one_connection() throws Exception {
+    for (int i = 0; i < 2; i++) {
+      DataOutputStream out = connect();
+      out.writeUTF("n2");
+      out.writeUTF("");
+      out.writeByte(ENTRY);
+      out.writeUTF("n1");
+      out.writeInt(0);
+      assertThat(entries.poll(10, TimeUnit.SECONDS)).isEmpty();
+      out.writeInt(30 << 20);
+    }
+
+    assertThat(isClosed(strangers.getFirst(), 5_000)).isTrue();
+    assertThat(isClosed(strangers.getLast(), 1)).isFalse();
+  }
+
+  @Test
+  void a_node_does_not_answer_for_one_that_had_its_address() throws IOException {
+    try (var second = new Peers("n2", others, Map.of("n3", own), null, new Duties())) {
+      assertThatThrownBy(() -> second.about("n3")).isInstanceOf(IOException.class);
+      assertThat(second.presentNow()).isEmpty();
+    }
+  }
+
+  @Test
+  void a_node_asks_another_one_again_on_the_same_connection() throws IOException {
+    try (var n2 = listenAsN2();
+        Socket watch = awaitWatch(n2).socket) {
+      for (int i = 0; i < 3; i++) {
+        assertThat(watch.getInputStream().read()).isZero();
+        var answer = new ByteArrayOutputStream();
+        presenceOfN2().write(new DataOutputStream(answer));
+        answer.writeBytes("a later field".getBytes(ISO_8859_1));
+        Peers.write(answer.toByteArray(), new DataOutputStream(watch.getOutputStream()));
+      }
+
+      assertThat(node.present()).containsKey("n2");
+      await().atMost(Duration.ofSeconds(60)).until(() -> node.present().isEmpty());
+    }
+  }
+
+  @Test
+  void a_node_that_knows_no_watch_is_asked_on_new_connections() throws IOException {
+    try (var n2 = listenAsN2()) {
+      for (int i = 0; i < 3; i++) {
+        Link watch = awaitWatch(n2);
+        assertThat(node.present()).containsKey("n2");
+        watch.socket.close();
+      }
+    }
+  }
+
+  @Test
+  void the_leader_says_whether_it_has_taken_an_entry() throws IOException {
+    cluster = "c";
+    var duties = new Duties();
+    duties.name = "n2";
+    try (var second = new Peers("n2", others, members, null, duties)) {
+      await().atMost(Duration.ofSeconds(60)).until(() -> second.present().containsKey("n1"));
+
+      assertThat(second.sendEntry("n1", new byte[3 << 20])).isEqualTo(Receipt.TAKEN);
+      assertThat(second.sendEntry("n1", new byte[1])).isEqualTo(Receipt.REFUSED);
+      assertThat(entries).extracting(entry -> entry.length).containsExactly(3 << 20, 1);
+    }
+  }
+
+  @Test
+  void a_node_answers_a_watch_again_and_again() throws IOException {
+    var link = new Link(new Socket(own.getAddress(), own.getPort()), null, true);
+    link.out.writeInt(MAGIC);
+    ClusterFormats.OWN.write(link.out);
+    link.out.writeUTF("n2");
+    link.out.writeUTF(cluster);
+    link.out.writeByte(Peers.Request.WATCH.ordinal());
+    link.out.writeUTF("n1");
+    try (var watch = new Watch()) {
+      watch.begin(link, 60_000);
+
+      for (int i = 0; i < 3; i++) {
+        assertThat(watch.ask()).extracting(Presence::node).isEqualTo("n1");
+      }
+    }
+  }
+
+  private ServerSocket listenAsN2() throws IOException {
+    cluster = "c";
+    var server = new ServerSocket(others.getPort(), 50, others.getAddress());
+    server.setSoTimeout(60_000);
+    return server;
+  }
+
+  private Presence presenceOfN2() {
+    var duties = new Duties();
+    duties.name = "n2";
+    return duties.presence();
+  }
+
+  /// Says that n2 is there, until the node opens a watch.
+  private Link awaitWatch(ServerSocket n2) throws IOException {
+    while (true) {
+      var link = new Link(n2.accept(), null, false);
+      // Without the buffer of the link, which would also take what follows the greeting.
+      var greeting = new DataInputStream(link.socket.getInputStream());
+      greeting.skipNBytes(Integer.BYTES + 3);
+      assertThat(greeting.readUTF()).isEqualTo("n1");
+      var _ = greeting.readUTF(); // its cluster
+      int kind = greeting.read();
+      if (kind == Peers.Request.WATCH.ordinal()) {
+        assertThat(greeting.readUTF()).isEqualTo("n2");
+        return link;
+      }
+      try (link.socket) {
+        ClusterFormats.OWN.write(link.out);
+        presenceOfN2().write(link.out);
+        link.out.flush();
+      }
+    }
+  }
+
+  @Test
+  void a_long_name_is_refused_before_it_arrives() throws IOException {
+    connect().writeShort(65_535);
+
+    assertThat(isClosed(strangers.getFirst(), 5_000)).isTrue();
+  }
+
+  @Test
+  void an_announced_length_takes_no_memory() throws IOException {
+    var thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var sender = new Socket(server.getInetAddress(), server.getLocalPort())) {
+      var link = new Link(server.accept(), null, false);
+      new DataOutputStream(sender.getOutputStream()).writeInt(30 << 20);
+      sender.shutdownOutput();
+      long before = thread.getCurrentThreadAllocatedBytes();
+
+      assertThatThrownBy(() -> link.read(32 << 20)).isInstanceOf(EOFException.class);
+
+      assertThat(thread.getCurrentThreadAllocatedBytes() - before).isLessThan(10 << 20);
+      link.socket.close();
+    }
+  }
+
+  /// If this fails, read "Rolling upgrades" in CONTRIBUTING.md before you change it.
+  @Test
+  void the_greeting_of_format_2_never_changes() throws IOException {
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      server.setSoTimeout(60_000);
+      node.setMembers(Map.of("n3", (InetSocketAddress) server.getLocalSocketAddress()));
+
+      try (Socket asking = server.accept()) {
+        assertThat(HexFormat.of().formatHex(asking.getInputStream().readAllBytes()))
+            .isEqualTo("524c4333" + "020102" + "00026e31" + "0000" + "00");
+      }
+    }
+    assertThat(Peers.Request.values())
+        .extracting(Enum::name)
+        .startsWith(
+            "PRESENCE",
+            "ENTRY",
+            "CHANGE",
+            "CHECKPOINT",
+            "ABOUT",
+            "BUS",
+            "QUESTION",
+            "ROSTER",
+            "WATCH");
+    assertThat(Peers.Change.values())
+        .extracting(Enum::name)
+        .contains("RESIGN", "JOIN", "REMOVE", "TRANSFER", "DRAIN", "RESUME");
+  }
+
+  /// If this fails, read "Rolling upgrades" in CONTRIBUTING.md before you change it.
+  @Test
+  void the_presence_of_format_1_never_changes_but_may_grow() throws IOException {
+    Roster roster =
+        new Roster(6, 1, Map.of()).with("n1", InetSocketAddress.createUnresolved("h", 9), true);
+    var presence =
+        new Presence(
+            "n1",
+            Presence.Standing.MEMBER,
+            "c",
+            true,
+            false,
+            roster,
+            true,
+            "h:1",
+            0,
+            "raft",
+            1,
+            -1,
+            0,
+            null);
+    String recorded = "\0\2n1\0\6MEMBER\0\1c\1\0\0\n7\nn1 h 9 7\1\0\3h:1";
+    String added = "\0\4raft\1" + "\377".repeat(Long.BYTES);
+    String later = "\0\0"; // no requests, no limits
+    var bytes = new ByteArrayOutputStream();
+
+    presence.write(new DataOutputStream(bytes));
+
+    assertThat(bytes.toString(ISO_8859_1)).startsWith(recorded).endsWith(added + later);
+    for (String rest : List.of("", added, added + later + "a later field")) {
+      byte[] sent = (recorded + "\0".repeat(Long.BYTES) + rest).getBytes(ISO_8859_1);
+      assertThat(Presence.read(new DataInputStream(new ByteArrayInputStream(sent))))
+          .usingRecursiveComparison()
+          .ignoringFields("clockAheadMillis")
+          .isEqualTo(presence);
+    }
+  }
+
+  @Test
+  void only_a_node_whose_format_fits_can_send_entries() throws Exception {
+    sendEntry(new ClusterFormats(99, 1, 99), 1);
+    assertThat(isClosed(strangers.getFirst(), 60_000)).isTrue();
+    sendEntry(new ClusterFormats(ClusterFormats.OWN.written(), 1, 99), 2);
+
+    assertThat(entries.poll(60, TimeUnit.SECONDS)).containsExactly(2);
+  }
+
+  private void sendEntry(ClusterFormats formats, int content) throws IOException {
+    var out = new DataOutputStream(new BufferedOutputStream(connect(formats)));
+    out.writeUTF("n2");
+    out.writeUTF("");
+    out.writeByte(ENTRY);
+    out.writeUTF("n1");
+    out.writeInt(1);
+    out.writeByte(content);
+    out.flush();
+  }
+}

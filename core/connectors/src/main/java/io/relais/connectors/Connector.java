@@ -1,0 +1,44 @@
+package io.relais.connectors;
+
+import java.io.IOException;
+import java.util.Locale;
+
+/// The settings of a bridge or a source. Implementations are values: if two are equal, a running
+/// one continues.
+public interface Connector {
+  /// The keys of an entry in `bridges`.
+  interface Settings {
+    Connector connector();
+  }
+
+  enum Kind {
+    BRIDGE,
+    SOURCE;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// Bridges and sources have separate names.
+  record Id(Kind kind, String name) {
+    @Override
+    public String toString() {
+      return kind.word() + " " + name;
+    }
+  }
+
+  /// As in the configuration, like `kafka`.
+  String type();
+
+  /// The other server, without secrets.
+  String address();
+
+  /// Does what must be done before clients publish. It must not wait for the other server.
+  default void prepare(ConnectorThread thread) throws IOException, InterruptedException {}
+
+  /// Connects, and moves messages as long as [ConnectorThread#isActive].
+  ///
+  /// @throws IOException with a message for operators. It is called again after a pause
+  void run(ConnectorThread thread) throws IOException, InterruptedException;
+}

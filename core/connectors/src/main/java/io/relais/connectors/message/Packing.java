@@ -1,0 +1,125 @@
+package io.relais.connectors.message;
+
+import io.relais.spi.Batch;
+import io.relais.spi.Message;
+import io.relais.spi.Message.UserProperty;
+import io.relais.spi.Point;
+import io.relais.telemetry.sink.PointJson;
+import java.io.ByteArrayOutputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Consumer;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.json.JsonMapper;
+
+/// What a sink sends.
+public enum Packing {
+  /// JSON with the topic, the payload and the properties.
+  MESSAGE,
+  /// JSON for each point that the rule has read.
+  POINT,
+  /// The payload as it is.
+  PAYLOAD;
+
+  /// Describes the key that chooses one.
+  public static final String MEANING =
+      "What the server gets: the `message` as JSON, each `point` as JSON, or only the `payload`.";
+
+  private static final String JSON = "application/json";
+  private static final int HEADERS_MAX = 64;
+
+  public List<Envelope> pack(Batch batch) {
+    List<Envelope> all = new ArrayList<>();
+    String rule = batch.measurement();
+    for (Batch.Entry one : batch.entries()) {
+      Message message = one.message();
+      String id = Envelope.idPrefix(batch.stream()) + one.offset();
+      switch (this) {
+        case PAYLOAD ->
+            all.add(
+                new Envelope(
+                    rule,
+                    one,
+                    message.topic(),
+                    id,
+                    headers(id, message.topic(), message.userProperties()),
+                    message.contentType(),
+                    message.payload()));
+        case MESSAGE ->
+            all.add(asJson(rule, one, message.topic(), id, json -> write(json, one, message)));
+        case POINT -> {
+          for (int i = 0; i < one.points().size(); i++) {
+            Point point = one.points().get(i);
+            all.add(
+                asJson(
+                    rule,
+                    one,
+                    message.topic(),
+                    id + "-" + i,
+                    json -> PointJson.write(point, json.writeStringProperty("measurement", rule))));
+          }
+        }
+      }
+    }
+    return all;
+  }
+
+  /// A publisher cannot set the headers that consumers trust.
+  private List<UserProperty> headers(String id, String topic, List<UserProperty> own) {
+    List<UserProperty> all = new ArrayList<>();
+    all.add(new UserProperty(Envelope.ID, id));
+    if (this != POINT) { // one message can have thousands of points
+      all.add(new UserProperty(Envelope.TOPIC, topic));
+    }
+    own.stream()
+        .filter(one -> !one.name().startsWith("relais-") && !one.name().equals(Envelope.TOPIC))
+        .limit(HEADERS_MAX)
+        .forEach(all::add);
+    return all;
+  }
+
+  private Envelope asJson(
+      String rule, Batch.Entry origin, String topic, String id, Consumer<JsonGenerator> content) {
+    var body = new ByteArrayOutputStream();
+    try (JsonGenerator json = JsonMapper.shared().createGenerator(body)) {
+      content.accept(json.writeStartObject().writeStringProperty("id", id));
+      json.writeEndObject();
+    }
+    return new Envelope(
+        rule, origin, topic, id, headers(id, topic, List.of()), JSON, body.toByteArray());
+  }
+
+  private static void write(JsonGenerator json, Batch.Entry entry, Message message) {
+    byte[] payload = message.payload();
+    String text = SourceRecords.text(payload);
+    json.writeStringProperty("topic", message.topic());
+    json.writeStringProperty(
+        "payload", text == null ? Base64.getEncoder().encodeToString(payload) : text);
+    json.writeStringProperty("encoding", text == null ? "base64" : "text");
+    json.writeNumberProperty("qos", message.qos()).writeBooleanProperty("retain", message.retain());
+    json.writeStringProperty("time", Instant.ofEpochMilli(entry.arrivalMillis()).toString());
+    json.writeStringProperty("clientId", entry.clientId());
+    if (message.contentType() == null
+        && message.responseTopic() == null
+        && message.correlationData() == null
+        && message.userProperties().isEmpty()) {
+      return;
+    }
+    json.writeObjectPropertyStart("properties");
+    json.writeStringProperty("contentType", message.contentType());
+    json.writeStringProperty("responseTopic", message.responseTopic());
+    json.writePOJOProperty("correlationData", message.correlationData());
+    json.writeArrayPropertyStart("user");
+    message
+        .userProperties()
+        .forEach(
+            one ->
+                json.writeStartArray()
+                    .writeString(one.name())
+                    .writeString(one.value())
+                    .writeEndArray());
+    json.writeEndArray().writeEndObject();
+  }
+}

@@ -1,0 +1,109 @@
+package io.relais.embedded;
+
+import io.relais.api.ExplainPublish;
+import io.relais.api.Explanation;
+import io.relais.broker.Administration;
+import io.relais.broker.control.Audience;
+import io.relais.broker.control.Explainer;
+import io.relais.broker.device.DeviceFacts;
+import io.relais.protocol.Topics;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Says why messages may not have reached a topic filter, from what the node remembers of its
+/// clients.
+record Diagnosis(Administration broker, Explainer explainer, String filter) {
+  private static final int LINES_MAX = 20;
+
+  String text(List<String> connected) {
+    List<DeviceFacts> facts = Relais.await(broker.devices().remembered());
+    // The likeliest reasons come first.
+    List<String> lines =
+        Stream.of(
+                facts.stream().flatMap(this::refusedMessage),
+                facts.stream().flatMap(Diagnosis::refusedLogin),
+                facts.stream().flatMap(this::published),
+                facts.stream()
+                    .filter(one -> !connected.contains(one.clientId()))
+                    .flatMap(Diagnosis::left))
+            .flatMap(Function.identity())
+            .distinct()
+            .limit(LINES_MAX)
+            .collect(Collectors.toCollection(ArrayList::new));
+    lines.add(
+        connected.isEmpty()
+            ? "No client is connected."
+            : "Connected: "
+                + String.join(", ", connected.stream().limit(LINES_MAX).toList())
+                + (connected.size() > LINES_MAX ? " and others." : "."));
+    return String.join("\n", lines);
+  }
+
+  private Stream<String> refusedMessage(DeviceFacts client) {
+    DeviceFacts.Refusal refusal = client.refusedMessage();
+    if (refusal == null || refusal.topic() == null) {
+      return Stream.empty();
+    }
+    String topic = refusal.topic();
+    if (refusal.reason().startsWith("subscription")) {
+      return Stream.of(
+          "'%s' was not allowed to subscribe to '%s'.".formatted(client.clientId(), topic));
+    }
+    return Stream.of(
+        "A message of '%s' to '%s' was refused: %s."
+            .formatted(
+                client.clientId(),
+                topic,
+                denial(client.clientId(), topic).orElse(String.valueOf(refusal.detail()))));
+  }
+
+  /// What *explain* says about the same message now. It knows only connected clients.
+  private Optional<String> denial(String clientId, String topic) {
+    if (Topics.problemWithName(topic) != null || broker.clients().nodeOf(clientId) == null) {
+      return Optional.empty();
+    }
+    var asked = new ExplainPublish(clientId, null, null, topic, null, null);
+    return explainer
+        .publish(asked, name -> Audience.onThisNode(broker, name, _ -> true))
+        .steps()
+        .stream()
+        .filter(step -> step.outcome().equals("denied") && !step.step().equals("deliver"))
+        .map(Explanation.Step::detail)
+        .findFirst();
+  }
+
+  private static Stream<String> refusedLogin(DeviceFacts client) {
+    return Stream.ofNullable(client.refusedLogin())
+        .map(
+            refusal ->
+                "'%s' was not allowed to connect: %s."
+                    .formatted(
+                        client.clientId(),
+                        Objects.requireNonNullElse(refusal.detail(), refusal.reason())));
+  }
+
+  private Stream<String> published(DeviceFacts client) {
+    return client.values().stream()
+        .map(
+            value ->
+                "'%s' has published to '%s', which %s."
+                    .formatted(
+                        client.clientId(),
+                        value.topic(),
+                        Topics.matches(filter, value.topic()) ? "matches" : "does not match"));
+  }
+
+  private static Stream<String> left(DeviceFacts client) {
+    return client.visits().stream()
+        .limit(1)
+        .map(
+            visit ->
+                "'%s' was connected, and has left (%s)."
+                    .formatted(client.clientId(), visit.reason()));
+  }
+}

@@ -1,0 +1,84 @@
+package io.relais.formats;
+
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.util.function.Predicate;
+
+/// Decodes a text file as editors and spreadsheets save it: UTF-8 or UTF-16, with or without a byte
+/// order mark. It guesses no other encoding, because a wrong guess changes names and passwords.
+public final class SavedText {
+  private static final char BYTE_ORDER_MARK = '\uFEFF';
+  private static final char UNKNOWN = '\uFFFD';
+
+  /// The message continues a sentence that begins with the file.
+  public static final class Undecodable extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private Undecodable(int line) {
+      super("is not UTF-8 text in line " + line + "; save it as UTF-8");
+    }
+  }
+
+  private SavedText() {}
+
+  /// Bytes of another encoding become U+FFFD.
+  public static String lenient(byte[] bytes) {
+    String text = new String(bytes, charset(bytes));
+    return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
+  }
+
+  public static String strict(byte[] bytes) throws Undecodable {
+    return checked(bytes, _ -> false);
+  }
+
+  /// Tolerates bytes of another encoding in comments, which begin with `#`.
+  public static String withComments(byte[] bytes) throws Undecodable {
+    return checked(
+        bytes, before -> before.startsWith("#") || before.contains(" #") || before.contains("\t#"));
+  }
+
+  /// @param isHarmless gets the part of a line before its first wrong byte
+  private static String checked(byte[] bytes, Predicate<String> isHarmless) throws Undecodable {
+    String text = lenient(bytes);
+    if (text.indexOf(UNKNOWN) < 0 || isWhole(bytes)) {
+      return text;
+    }
+    int number = 0;
+    for (String line : text.lines().toList()) {
+      number++;
+      int wrong = line.indexOf(UNKNOWN);
+      if (wrong >= 0 && !isHarmless.test(line.substring(0, wrong))) {
+        throw new Undecodable(number);
+      }
+    }
+    return text;
+  }
+
+  private static boolean isWhole(byte[] bytes) {
+    try {
+      var _ = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes));
+      return true;
+    } catch (CharacterCodingException _) {
+      return false;
+    }
+  }
+
+  /// Without a mark, UTF-16 shows in the first character: all of our formats begin with ASCII.
+  private static Charset charset(byte[] bytes) {
+    if (bytes.length < 2) {
+      return UTF_8;
+    }
+    int first = bytes[0] & 0xFF;
+    int second = bytes[1] & 0xFF;
+    if (first == 0xFF && second == 0xFE || first != 0 && second == 0) {
+      return UTF_16LE;
+    }
+    return first == 0xFE && second == 0xFF || first == 0 && second != 0 ? UTF_16BE : UTF_8;
+  }
+}

@@ -1,0 +1,69 @@
+package io.relais.formats;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of a URL, also if its host has a name that [URI] does not accept, like Docker's
+/// `mqtt_broker`. For such a name, the JDK knows neither host nor port.
+public final class Urls {
+  private static final Pattern AUTHORITY =
+      Pattern.compile("(?:(?<user>.*)@)?(?<host>[\\w.-]+)(?::(?<port>\\d{1,5}))?");
+
+  private Urls() {}
+
+  /// @return null if there is none. An IPv6 address has brackets
+  public static @Nullable String host(URI url) {
+    return url.getHost() != null ? url.getHost() : part(url, "host");
+  }
+
+  /// @return -1 if there is none
+  public static int port(URI url) {
+    String port = url.getHost() == null ? part(url, "port") : null;
+    return port == null ? url.getPort() : Integer.parseInt(port);
+  }
+
+  /// User name and password, decoded.
+  public static @Nullable String userInfo(URI url) {
+    return url.getHost() != null ? url.getUserInfo() : part(url, "user");
+  }
+
+  /// `HOST` or `HOST:PORT`.
+  public static String hostAndPort(URI url) {
+    return host(url) + (port(url) < 0 ? "" : ":" + port(url));
+  }
+
+  private static @Nullable String part(URI url, String name) {
+    Matcher parts = AUTHORITY.matcher(Objects.requireNonNullElse(url.getAuthority(), ""));
+    return parts.matches() ? parts.group(name) : null;
+  }
+
+  /// Why [#forHttpClient] cannot help, as the end of a sentence, or null.
+  public static @Nullable String problemWithHttps(URI url) {
+    return url.getHost() == null && "https".equals(url.getScheme())
+        ? "has a host name that Java does not accept for https; use a name without _, or the address"
+        : null;
+  }
+
+  /// A URL that the JDK's HTTP client accepts. If it would refuse the name, the URL has the address
+  /// instead. Then this waits for DNS.
+  public static URI forHttpClient(URI url) throws UnknownHostException {
+    if (url.getHost() != null) {
+      return url;
+    }
+    InetAddress address = InetAddress.getByName(Objects.requireNonNull(host(url)));
+    String literal = address.getHostAddress();
+    return URI.create(
+        url.getScheme()
+            + "://"
+            + (address instanceof Inet6Address ? "[" + literal + "]" : literal)
+            + (port(url) < 0 ? "" : ":" + port(url))
+            + url.getRawPath()
+            + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()));
+  }
+}

@@ -1,0 +1,71 @@
+package io.relais.formats.tls;
+
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+/// The cipher suites that a server offers: those of the JDK that have forward secrecy.
+public final class CipherSuites {
+  private CipherSuites() {}
+
+  /// Those of some names of OpenSSL or IANA that stand for a suite that is offered.
+  public static List<String> known(List<String> names) {
+    return names.isEmpty() ? names : names.stream().filter(byName()::containsKey).toList();
+  }
+
+  private static Map<String, String> byName() {
+    Map<String, String> suites = new HashMap<>();
+    for (String suite : all()) {
+      suites.put(suite, suite);
+      suites.put(openSslName(suite), suite);
+    }
+    return suites;
+  }
+
+  /// Suites of TLS 1.2 and 1.3 have nothing in common. So a list that names none of a version
+  /// leaves that version as it is.
+  ///
+  /// @param names all are [#known]
+  /// @return IANA names
+  public static List<String> chosen(List<String> names) {
+    List<String> named = names.stream().map(byName()::get).distinct().toList();
+    List<String> chosen = new ArrayList<>(named);
+    for (String suite : all()) {
+      if (named.stream().noneMatch(one -> isOfTls13(one) == isOfTls13(suite))) {
+        chosen.add(suite);
+      }
+    }
+    return chosen;
+  }
+
+  private static List<String> all() {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, new TrustManager[0], null); // the default would read all authorities
+      return Stream.of(context.getDefaultSSLParameters().getCipherSuites())
+          .filter(suite -> isOfTls13(suite) || suite.matches("TLS_(ECDHE|DHE_RSA)_.*"))
+          .toList();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has TLS", e);
+    }
+  }
+
+  private static boolean isOfTls13(String suite) {
+    return suite.startsWith("TLS_AES_") || suite.startsWith("TLS_CHACHA20_");
+  }
+
+  private static String openSslName(String suite) {
+    return isOfTls13(suite)
+        ? suite
+        : suite
+            .replaceAll("^TLS_|_WITH|_CBC", "")
+            .replace("AES_", "AES")
+            .replace("POLY1305_SHA256", "POLY1305")
+            .replace('_', '-');
+  }
+}

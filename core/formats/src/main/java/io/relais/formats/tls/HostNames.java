@@ -1,0 +1,47 @@
+package io.relais.formats.tls;
+
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+
+/// Host names that OpenSSL accepts in TLS and the JDK does not, like Docker's `mqtt_broker`.
+public final class HostNames {
+  private static final Integer DNS_NAME = 2; // GeneralName of RFC 5280
+
+  private HostNames() {}
+
+  /// Whether the JDK refuses to look for this name in a certificate.
+  public static boolean isUnusual(String host) {
+    return host.indexOf('_') >= 0;
+  }
+
+  /// Whether a certificate has exactly this name: among its DNS names, or if it has none, as its
+  /// common name.
+  public static boolean isFor(X509Certificate certificate, String host) {
+    String bare = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+    try {
+      List<String> names =
+          Stream.ofNullable(certificate.getSubjectAlternativeNames())
+              .flatMap(Collection::stream)
+              .filter(entry -> DNS_NAME.equals(entry.get(0)))
+              .map(entry -> Objects.toString(entry.get(1)))
+              .toList();
+      if (names.isEmpty()) {
+        names =
+            new LdapName(certificate.getSubjectX500Principal().getName())
+                .getRdns().stream()
+                    .filter(part -> part.getType().equalsIgnoreCase("CN"))
+                    .map(part -> part.getValue().toString())
+                    .toList();
+      }
+      return names.stream().anyMatch(bare::equalsIgnoreCase);
+    } catch (CertificateParsingException | InvalidNameException _) {
+      return false; // nothing in it is to be trusted then
+    }
+  }
+}

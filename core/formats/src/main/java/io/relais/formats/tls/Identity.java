@@ -1,0 +1,195 @@
+package io.relais.formats.tls;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.SignatureException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/// A private key with the certificates that prove whose it is.
+///
+/// Owner: immutable.
+///
+/// @param chain the key's own certificate first, then the issuer of each
+public record Identity(PrivateKey key, List<X509Certificate> chain) {
+  public Identity {
+    chain = List.copyOf(chain);
+  }
+
+  /// Reads PEM, DER or PKCS#12. The certificates may be in any order.
+  ///
+  /// @param key may be the same file
+  /// @param password of the key; null: it has none
+  /// @throws IOException with the file and the problem
+  public static Identity of(TlsFile certificates, TlsFile key, @Nullable String password)
+      throws IOException {
+    if (Der.PKCS_12.equals(Der.label(certificates.bytes()))) {
+      return ofPkcs12(certificates, password);
+    }
+    List<X509Certificate> all = Pem.certificates(certificates);
+    Pem.Block block = Pem.key(key, password);
+    IOException first = null;
+    for (X509Certificate one : all) {
+      try {
+        return new Identity(keyOf(one, certificates, block, key), List.of(one)).extended(all);
+      } catch (IOException other) {
+        first = first == null ? other : first;
+      }
+    }
+    throw all.size() == 1
+        ? Objects.requireNonNull(first)
+        : new IOException(
+            "%s: the key is damaged, or matches none of the %d certificates in %s"
+                .formatted(key, all.size(), certificates),
+            first);
+  }
+
+  private static Identity ofPkcs12(TlsFile file, @Nullable String password) throws IOException {
+    char[] secret = Objects.requireNonNullElse(password, "").toCharArray();
+    try {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(new ByteArrayInputStream(file.bytes()), secret);
+      for (String alias : Collections.list(store.aliases())) {
+        if (store.getKey(alias, secret) instanceof PrivateKey key
+            && store.getCertificateChain(alias) != null) {
+          return new Identity(
+              key,
+              Stream.of(store.getCertificateChain(alias))
+                  .map(X509Certificate.class::cast)
+                  .toList());
+        }
+      }
+    } catch (IOException | GeneralSecurityException | RuntimeException e) {
+      throw new IOException(
+          file
+              + (password == null
+                  ? ": this PKCS#12 file needs a password, or is damaged; for a listener, set tls.key-password-file"
+                  : ": the password is wrong, or this PKCS#12 file is damaged"),
+          e);
+    }
+    throw new IOException(file + ": contains no private key with its certificate");
+  }
+
+  private static PrivateKey keyOf(
+      X509Certificate certificate, TlsFile certificateFile, Pem.Block block, TlsFile file)
+      throws IOException {
+    PublicKey publicKey = certificate.getPublicKey();
+    String algorithm = publicKey.getAlgorithm();
+    boolean isOld = !block.label().equals("PRIVATE KEY");
+    if (isOld && !block.label().startsWith(algorithm + " ")) {
+      throw new IOException(
+          file + ": the key does not match the certificate, which is for " + algorithm);
+    }
+    PrivateKey key;
+    try {
+      byte[] encoded = isOld ? Der.pkcs8(publicKey, block.der()) : block.der();
+      key = KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
+    } catch (GeneralSecurityException | RuntimeException _) { // its text may quote the key
+      throw new IOException(
+          "%s: the private key is damaged, or does not match the certificate, which is for %s"
+              .formatted(file, algorithm));
+    }
+    if (!areOnePair(key, publicKey, certificateFile)) {
+      throw new IOException(
+          "%s: the key does not match the first certificate in %s, which is for %s"
+              .formatted(file, certificateFile, certificate.getSubjectX500Principal()));
+    }
+    return key;
+  }
+
+  private static boolean areOnePair(PrivateKey key, PublicKey publicKey, TlsFile file)
+      throws IOException {
+    if (key instanceof RSAKey own && publicKey instanceof RSAKey other) {
+      return own.getModulus().equals(other.getModulus());
+    }
+    String algorithm =
+        publicKey.getAlgorithm().equals("EC") ? "SHA256withECDSA" : publicKey.getAlgorithm();
+    byte[] text = {1, 2, 3, 4};
+    try {
+      Signature signer = Signature.getInstance(algorithm);
+      signer.initSign(key);
+      signer.update(text);
+      byte[] signature = signer.sign();
+      Signature verifier = Signature.getInstance(algorithm);
+      verifier.initVerify(publicKey);
+      verifier.update(text);
+      return verifier.verify(signature);
+    } catch (InvalidKeyException | SignatureException | RuntimeException _) {
+      return false; // another curve or another length
+    } catch (GeneralSecurityException e) {
+      throw new IOException(
+          file + ": certificates with keys of the kind " + algorithm + " cannot be used", e);
+    }
+  }
+
+  /// Adds the intermediate certificates that the chain lacks, as OpenSSL does. Clients have the
+  /// root already.
+  public Identity completedFrom(List<X509Certificate> authorities) {
+    return extended(authorities.stream().filter(one -> !isIssuedBy(one, one)).toList());
+  }
+
+  private Identity extended(List<X509Certificate> candidates) {
+    List<X509Certificate> longer = new ArrayList<>(chain);
+    while (true) {
+      X509Certificate last = longer.getLast();
+      X509Certificate issuer =
+          candidates.stream()
+              .filter(one -> !longer.contains(one) && isIssuedBy(last, one))
+              .findFirst()
+              .orElse(null);
+      if (issuer == null || isIssuedBy(last, last)) {
+        return new Identity(key, longer);
+      }
+      longer.add(issuer);
+    }
+  }
+
+  /// The name is not enough, because an authority often keeps it when it gets a new key.
+  private static boolean isIssuedBy(X509Certificate certificate, X509Certificate issuer) {
+    if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
+      return false;
+    }
+    try {
+      certificate.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException | RuntimeException _) {
+      return false;
+    }
+  }
+
+  /// @param alias the name that its key managers give it
+  public KeyManagerFactory keyManagers(String alias) throws IOException {
+    try {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(null, null);
+      store.setKeyEntry(alias, key, new char[0], chain.toArray(X509Certificate[]::new));
+      var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+      keys.init(store, new char[0]);
+      return keys;
+    } catch (GeneralSecurityException e) {
+      throw new IOException(
+          "Cannot use the certificate of %s: %s".formatted(this, e.getMessage()), e);
+    }
+  }
+
+  /// Without the key.
+  @Override
+  public String toString() {
+    return chain.getFirst().getSubjectX500Principal().toString();
+  }
+}

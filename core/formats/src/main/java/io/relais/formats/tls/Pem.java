@@ -1,0 +1,110 @@
+package io.relais.formats.tls;
+
+import io.relais.formats.SavedText;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Finds certificates and keys in a PEM or DER file. Error messages contain the file name, but
+/// nothing from key files.
+public final class Pem {
+  private static final Pattern BLOCK =
+      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
+
+  /// Three times the largest RSA key. The JDK's time for a key can grow with the square of its
+  /// size.
+  private static final int KEY_BYTES_MAX = 32 << 10;
+
+  record Block(String label, byte[] der) {}
+
+  private Pem() {}
+
+  /// @return at least one
+  public static List<X509Certificate> certificates(TlsFile file) throws IOException {
+    List<X509Certificate> certificates = new ArrayList<>();
+    for (Block block : blocks(file)) {
+      if (block.label.equals("CERTIFICATE") || block.label.equals("X509 CERTIFICATE")) {
+        String damaged = file + ": certificate " + (certificates.size() + 1) + " is damaged";
+        if (Der.hasIndefiniteLength(block.der)) {
+          throw new IOException(damaged + ": a part of it has no length, which DER requires");
+        }
+        try {
+          certificates.add(
+              (X509Certificate)
+                  CertificateFactory.getInstance("X.509")
+                      .generateCertificate(new ByteArrayInputStream(block.der)));
+        } catch (CertificateException | RuntimeException e) { // the JDK has both for bad input
+          throw new IOException(damaged, e);
+        }
+      }
+    }
+    if (certificates.isEmpty()) {
+      throw new IOException(
+          file + ": contains no certificate (expected -----BEGIN CERTIFICATE-----, or DER)");
+    }
+    return certificates;
+  }
+
+  /// The first private key, decrypted.
+  static Block key(TlsFile file, @Nullable String password) throws IOException {
+    for (Block block : blocks(file)) {
+      if (!block.label.matches("(RSA |EC |ENCRYPTED )?PRIVATE KEY")) {
+        continue; // EC PARAMETERS, or certificates in the same file
+      }
+      if (block.der.length > KEY_BYTES_MAX) {
+        throw new IOException(
+            "%s: the private key is damaged: it has %d bytes, but a key has at most %d"
+                .formatted(file, block.der.length, KEY_BYTES_MAX));
+      }
+      return block.label.startsWith("ENCRYPTED")
+          ? EncryptedKey.ofPkcs8(file, block.der, required(file, password))
+          : block;
+    }
+    // An encrypted key of an old format has headers, so it is no block.
+    if (SavedText.lenient(file.bytes()).contains("Proc-Type: 4,ENCRYPTED")) {
+      return EncryptedKey.ofOldFormat(file, required(file, password));
+    }
+    throw new IOException(
+        file + ": contains no private key (expected -----BEGIN PRIVATE KEY-----, or DER)");
+  }
+
+  private static String required(TlsFile file, @Nullable String password) throws IOException {
+    if (Pem.class.getResource("/org/bouncycastle/openssl/PEMParser.class") == null) {
+      throw new IOException(
+          file
+              + ": the private key is encrypted; to read it, add org.bouncycastle:bcpkix-jdk18on to the class path");
+    }
+    if (password == null) {
+      throw new IOException(
+          "%s: the private key is encrypted; remove the password with `openssl pkey -in %s`, or for a listener set tls.key-password-file"
+              .formatted(file, file.path().getFileName()));
+    }
+    return password;
+  }
+
+  private static List<Block> blocks(TlsFile file) throws IOException {
+    String label = Der.label(file.bytes());
+    if (label != null) {
+      return List.of(new Block(label, file.bytes()));
+    }
+    List<Block> blocks = new ArrayList<>();
+    Matcher matcher = BLOCK.matcher(SavedText.lenient(file.bytes()));
+    while (matcher.find()) {
+      try {
+        blocks.add(new Block(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2))));
+      } catch (IllegalArgumentException _) {
+        throw new IOException(
+            file + ": what stands after BEGIN " + matcher.group(1) + " is no Base64");
+      }
+    }
+    return blocks;
+  }
+}

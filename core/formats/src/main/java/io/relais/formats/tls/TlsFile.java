@@ -1,0 +1,93 @@
+package io.relais.formats.tls;
+
+import io.relais.formats.SavedText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a file with certificates, a key or its password contained at one time. Two are equal if
+/// nothing has changed.
+///
+/// Owner: immutable. Limits: [#BYTES_MAX], unless the caller says otherwise.
+public record TlsFile(Path path, byte[] bytes) {
+  private static final int BYTES_MAX = 4 << 20;
+
+  /// @throws IOException with the file and the problem
+  public static TlsFile read(Path path) throws IOException {
+    return read(path, BYTES_MAX);
+  }
+
+  public static TlsFile read(Path path, int bytesMax) throws IOException {
+    if (Files.isDirectory(path)) {
+      throw new IOException(path + ": is a directory, not a PEM file");
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      byte[] bytes = in.readNBytes(bytesMax + 1);
+      if (bytes.length > bytesMax) {
+        throw new IOException(path + ": has more than " + bytesMax + " bytes, which is the limit");
+      }
+      return new TlsFile(path, bytes);
+    } catch (NoSuchFileException | AccessDeniedException e) {
+      throw unreadable(path, e);
+    }
+  }
+
+  /// The certificates that OpenSSL finds in a directory: those that `openssl rehash` has named.
+  public static List<TlsFile> readHashed(Path directory) throws IOException {
+    List<TlsFile> all = new ArrayList<>();
+    if (Files.isRegularFile(directory)) {
+      throw new IOException(directory + ": is a file, not a directory");
+    }
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(directory)) {
+      for (Path file : found) {
+        if (String.valueOf(file.getFileName()).matches("[0-9a-f]{8}\\.\\d+")
+            && Files.isRegularFile(file)) {
+          all.add(read(file));
+        }
+      }
+    } catch (NoSuchFileException | AccessDeniedException e) {
+      throw unreadable(directory, e);
+    }
+    all.sort(Comparator.comparing(TlsFile::path));
+    return all;
+  }
+
+  private static IOException unreadable(Path path, IOException cause) {
+    return new IOException(
+        cause instanceof NoSuchFileException
+            ? path + ": not found"
+            : path + ": is not readable for the user '" + System.getProperty("user.name") + "'",
+        cause);
+  }
+
+  /// The first line, as OpenSSL reads a password.
+  public String firstLine() {
+    return SavedText.lenient(bytes).lines().findFirst().orElse("");
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof TlsFile that
+        && path.equals(that.path)
+        && Arrays.equals(bytes, that.bytes);
+  }
+
+  @Override
+  public int hashCode() {
+    return path.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return path.toString();
+  }
+}

@@ -1,0 +1,124 @@
+package io.relais.formats.tls;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the certificate of the other side against authorities. The JDK also checks the host name
+/// of a server, if the connection asks for that. The names that it refuses to compare are left to
+/// [HostNames].
+///
+/// Owner: immutable.
+public final class Trust extends X509ExtendedTrustManager {
+  private final X509ExtendedTrustManager checking;
+  private final boolean anyHost;
+
+  private Trust(X509ExtendedTrustManager checking, boolean anyHost) {
+    this.checking = checking;
+    this.anyHost = anyHost;
+  }
+
+  /// @param authorities null: those of the JDK
+  public static Trust of(@Nullable List<X509Certificate> authorities) throws IOException {
+    return new Trust((X509ExtendedTrustManager) factory(authorities).getTrustManagers()[0], false);
+  }
+
+  /// For libraries that take nothing else. It knows only the host names of the JDK.
+  ///
+  /// @param authorities null: those of the JDK
+  public static TrustManagerFactory factory(@Nullable List<X509Certificate> authorities)
+      throws IOException {
+    try {
+      KeyStore store = null;
+      if (authorities != null) {
+        store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        for (X509Certificate one : authorities) {
+          store.setCertificateEntry("authority-" + store.size(), one);
+        }
+      }
+      var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      factory.init(store);
+      return factory;
+    } catch (GeneralSecurityException e) {
+      throw new IOException("Cannot use the authorities: " + e.getMessage(), e);
+    }
+  }
+
+  /// Checks all of a certificate but whom it is for.
+  public Trust forAnyHost() {
+    return new Trust(checking, true);
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String kind) throws CertificateException {
+    checking.checkServerTrusted(chain, kind);
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String kind, @Nullable Socket socket)
+      throws CertificateException {
+    SSLSession session = socket instanceof SSLSocket secure ? secure.getHandshakeSession() : null;
+    if (!checkedHere(chain, kind, session)) {
+      checking.checkServerTrusted(chain, kind, socket);
+    }
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String kind, @Nullable SSLEngine engine)
+      throws CertificateException {
+    if (!checkedHere(chain, kind, engine == null ? null : engine.getHandshakeSession())) {
+      checking.checkServerTrusted(chain, kind, engine);
+    }
+  }
+
+  /// @return false if the JDK has to check it
+  private boolean checkedHere(X509Certificate[] chain, String kind, @Nullable SSLSession session)
+      throws CertificateException {
+    String host = session == null ? null : session.getPeerHost();
+    if (anyHost) {
+      checking.checkServerTrusted(chain, kind);
+      return true;
+    }
+    if (host == null || !HostNames.isUnusual(host)) {
+      return false;
+    }
+    checking.checkServerTrusted(chain, kind);
+    if (!HostNames.isFor(chain[0], host)) {
+      throw new CertificateException("No subject alternative DNS name matching " + host + " found");
+    }
+    return true;
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String kind) throws CertificateException {
+    checking.checkClientTrusted(chain, kind);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String kind, @Nullable Socket socket)
+      throws CertificateException {
+    checking.checkClientTrusted(chain, kind, socket);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String kind, @Nullable SSLEngine engine)
+      throws CertificateException {
+    checking.checkClientTrusted(chain, kind, engine);
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return checking.getAcceptedIssuers();
+  }
+}

@@ -1,0 +1,95 @@
+package io.relais.node;
+
+import io.relais.broker.access.PasswordFile;
+import io.relais.broker.listener.Listener;
+import io.relais.broker.listener.ServerTls;
+import io.relais.broker.listener.TlsSettings;
+import io.relais.broker.webhook.Webhook;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.InvalidConfiguration;
+import io.relais.server.config.JwtConfiguration;
+import io.relais.server.config.ListenerConfiguration;
+import io.relais.server.config.Loaded;
+import io.relais.server.config.Origin;
+import io.relais.server.config.Problem;
+import io.relais.server.config.Setting;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Reads the files that a node needs for its start, as the node would. It opens no socket and no
+/// store.
+///
+/// Owner: one check.
+public final class FileCheck {
+  private interface Reading {
+    void run() throws IOException;
+  }
+
+  private final Loaded loaded;
+  private final List<Problem> problems = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+
+  private FileCheck(Loaded loaded) {
+    this.loaded = loaded;
+  }
+
+  /// @return warnings, including those of `loaded`
+  /// @throws InvalidConfiguration with each file that would stop the node
+  public static List<String> of(Loaded loaded) {
+    var check = new FileCheck(loaded);
+    check.warnings.addAll(loaded.warnings());
+    check.readAll(loaded.configuration());
+    if (!check.problems.isEmpty()) {
+      throw new InvalidConfiguration(check.problems);
+    }
+    return check.warnings;
+  }
+
+  private void readAll(Configuration configuration) {
+    for (int i = 0; i < configuration.listeners().size(); i++) {
+      ListenerConfiguration one = configuration.listeners().get(i);
+      read(
+          "listeners." + i + ".tls",
+          () -> Listener.verify(Settings.listener(one, configuration, configuration.admin())));
+      Path own = one.passwordFile();
+      if (own != null) {
+        read("listeners." + i + ".password-file", () -> PasswordFile.check(own, warnings::add));
+      }
+    }
+    TlsSettings admin = Settings.tls(configuration.admin().tls());
+    if (admin != null) {
+      read("admin.tls", () -> new ServerTls("admin", admin).close());
+    }
+    var cluster = configuration.cluster() == null ? null : configuration.cluster().tls();
+    if (cluster != null) {
+      read("cluster.tls", () -> ClusterCertificates.read(cluster));
+    }
+    Path users = configuration.authentication().passwordFile();
+    if (users != null) {
+      read("authentication.password-file", () -> PasswordFile.check(users, warnings::add));
+    }
+    JwtConfiguration tokens = configuration.authentication().jwt();
+    if (tokens != null && tokens.jwksUrl() == null) {
+      read("authentication.jwt", () -> SourceOpener.jwt(tokens).close());
+    }
+    read("webhooks", () -> Webhooks.make(configuration.webhooks()).forEach(Webhook::close));
+  }
+
+  /// @param key of the value or section that names the files
+  private void read(String key, Reading reading) {
+    try {
+      reading.run();
+    } catch (IOException e) {
+      Origin origin =
+          loaded.settings().stream()
+              .filter(one -> one.key().equals(key) || one.key().startsWith(key + "."))
+              .map(Setting::origin)
+              .filter(one -> !(one instanceof Origin.Standard))
+              .findFirst()
+              .orElseGet(Origin.Standard::new);
+      problems.add(new Problem(origin, key + " cannot be used: " + e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,461 @@
+package io.relais.node;
+
+import io.relais.api.ConfigurationChange;
+import io.relais.api.ConfigurationKey;
+import io.relais.api.ConfigurationRevision;
+import io.relais.api.Problem.FieldError;
+import io.relais.broker.Broker;
+import io.relais.broker.control.Revisions;
+import io.relais.cluster.Store;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.ConfigurationLoader;
+import io.relais.server.config.ConfigurationSchema;
+import io.relais.server.config.Effect;
+import io.relais.server.config.InvalidConfiguration;
+import io.relais.server.config.KnownKey;
+import io.relais.server.config.LimitsConfiguration;
+import io.relais.server.config.Loaded;
+import io.relais.server.config.Origin;
+import io.relais.server.config.Problem;
+import io.relais.server.config.Setting;
+import io.relais.server.config.Spelling;
+import io.relais.server.config.StoreLimitKeys;
+import io.relais.server.config.Stored;
+import io.relais.spi.SetBy;
+import io.relais.storage.Command;
+import io.relais.storage.StoreLimits;
+import io.relais.telemetry.rule.Rule;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+
+/// The current configuration, and how it changes without a restart.
+///
+/// Owner: its lock. `wanted` is the newest configuration. Keys that need a restart still have their
+/// value from `start`.
+final class LiveConfiguration implements RunningConfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveConfiguration.class);
+  private static final String RULES = "authorization.rules";
+  private static final String REWRITE = "rewrite";
+  private static final String NONE = "(none)";
+
+  static final String UNFIT =
+      "Revision {} of the configuration, which holds on all nodes, does not fit this one and has no"
+          + " effect here: {}";
+
+  private final Loaded start;
+  private final ConfigurationSchema schema;
+  private final Node node;
+  private final Broker broker;
+  private final Listeners listeners;
+  private final AuthenticationSources sources;
+  private Loaded wanted;
+  private Stored stored;
+  private @Nullable String unfit;
+
+  LiveConfiguration(StartupConfiguration startup, Node node, Listeners listeners) {
+    this.start = startup.loaded();
+    this.schema = start.schema();
+    this.wanted = start;
+    this.stored = startup.stored();
+    this.unfit = startup.conflict();
+    this.node = node;
+    this.broker = node.broker();
+    this.listeners = listeners;
+    this.sources = startup.sources();
+  }
+
+  // ---- current values
+
+  @Override
+  public synchronized Configuration configuration() {
+    return wanted.configuration();
+  }
+
+  @Override
+  public synchronized @Nullable String unfit() {
+    return unfit;
+  }
+
+  @Override
+  public synchronized @Nullable String unappliedLimits() {
+    Map<String, String> held = heldLimits();
+    Map<String, Setting> own = held.isEmpty() ? Map.of() : byKey(wanted);
+    List<String> all = new ArrayList<>();
+    held.forEach(
+        (key, value) ->
+            all.add(
+                "%s is %s in the cluster, but %s on this node"
+                    .formatted(key, value, value(own.get(key), false))));
+    return all.isEmpty() ? null : String.join(", ", all);
+  }
+
+  /// The limits that hold in the cluster in place of those of this node.
+  private Map<String, String> heldLimits() {
+    Store store = broker.administration().store();
+    return store.isShared()
+        ? StoreLimitKeys.differing(store.limits(), storeLimits(wanted.configuration().limits()))
+        : Map.of();
+  }
+
+  @Override
+  public synchronized List<ConfigurationKey> keys(boolean whole) {
+    Map<String, Setting> before = byKey(start);
+    Map<String, Setting> now = byKey(wanted);
+    heldLimits()
+        .forEach(
+            (key, value) ->
+                now.computeIfPresent(key, (_, own) -> new Setting(key, value, own.origin())));
+    Set<String> names = new LinkedHashSet<>(now.keySet());
+    names.addAll(before.keySet());
+    List<ConfigurationKey> keys = new ArrayList<>();
+    for (String name : names) {
+      KnownKey known = known(name, now.containsKey(name) ? now : before);
+      Setting next = now.get(name);
+      boolean waits = known.effect() == Effect.RESTART;
+      Setting shown = waits ? before.get(name) : next;
+      if (shown == null && next == null) {
+        continue; // an entry of a list that is shorter now
+      }
+      keys.add(told(known, shown, waits ? next : shown, whole));
+    }
+    return keys;
+  }
+
+  private ConfigurationKey told(
+      KnownKey known, @Nullable Setting shown, @Nullable Setting next, boolean whole) {
+    Setting from = next == null ? Objects.requireNonNull(shown) : next;
+    String problem = schema.problemWithSetting(known.key());
+    if (problem == null && isShared()) {
+      problem = schema.problemWithSharing(known.key());
+    }
+    String elsewhere = problem == null ? setElsewhere(known.key()) : null;
+    if (elsewhere != null) {
+      problem = "is set in " + elsewhere + ", which decides";
+    }
+    String value = value(shown, whole);
+    String after = value(next, whole);
+    Origin origin = from.origin();
+    Origin.InFile place = origin instanceof Origin.InFile inFile ? inFile : null;
+    return new ConfigurationKey(
+        known.key(),
+        value,
+        Objects.equals(value, after) ? null : Objects.requireNonNullElse(after, NONE),
+        switch (origin) {
+          case Origin.Standard _ -> "default";
+          case Origin.InFile _ -> "file";
+          case Origin.Api _ -> "api";
+          case Origin.Environment _ -> "environment";
+          case Origin.Option _ -> "option";
+        },
+        where(origin),
+        place == null ? null : place.file(),
+        place == null ? null : (Integer) place.line(),
+        known.list(),
+        known.type(),
+        known.unit(),
+        known.standard(),
+        known.effect().word(),
+        Spelling.kebab(known.setBy()),
+        problem == null,
+        problem,
+        known.secret(),
+        known.meaning());
+  }
+
+  private static @Nullable String where(Origin origin) {
+    return switch (origin) {
+      case Origin.Standard _ -> null;
+      case Origin.Environment environment -> environment.name();
+      case Origin.InFile _, Origin.Api _, Origin.Option _ -> origin.toString();
+    };
+  }
+
+  private static @Nullable String value(@Nullable Setting setting, boolean whole) {
+    if (setting == null || setting.value().equals(NONE)) {
+      return null;
+    }
+    return whole && setting.origin() instanceof Origin.Api ? setting.written() : setting.value();
+  }
+
+  private static @Nullable String written(@Nullable Setting setting) {
+    return setting == null || setting.value().equals(NONE) ? null : setting.written();
+  }
+
+  private KnownKey known(String key, Map<String, Setting> settings) {
+    return schema
+        .key(key, type -> written(settings.get(type)))
+        .orElseThrow(() -> new IllegalStateException("A setting is no key: " + key));
+  }
+
+  private static Map<String, Setting> byKey(Loaded loaded) {
+    Map<String, Setting> byKey = new LinkedHashMap<>();
+    loaded.settings().forEach(setting -> byKey.put(setting.key(), setting));
+    return byKey;
+  }
+
+  @Override
+  public @Nullable String problemWithSetting(String key, JsonNode value) {
+    String problem = schema.problemWithSetting(key, value);
+    return problem == null && isShared() ? schema.problemWithSharing(key) : problem;
+  }
+
+  private boolean isShared() {
+    return broker.administration().store().isShared();
+  }
+
+  @Override
+  public boolean isForScopes(String key) {
+    return schema.key(key).map(KnownKey::setBy).orElse(SetBy.FILE) == SetBy.SCOPE;
+  }
+
+  @Override
+  public JsonNode shown(String key, JsonNode value) {
+    return schema.shown(key, value);
+  }
+
+  @Override
+  public synchronized @Nullable String setElsewhere(String key) {
+    return origin(wanted, key)
+        .filter(origin -> !(origin instanceof Origin.Api))
+        .map(Origin::toString)
+        .orElse(null);
+  }
+
+  /// Where a key or one of its subkeys was set, or empty.
+  private static Optional<Origin> origin(Loaded loaded, String key) {
+    return loaded.settings().stream()
+        .filter(one -> one.key().equals(key) || one.key().startsWith(key + "."))
+        .map(Setting::origin)
+        .filter(origin -> !(origin instanceof Origin.Standard))
+        .findFirst();
+  }
+
+  /// Where the rules are set in the file or in a source that overrides it; null: nowhere, so the
+  /// API may set them.
+  static @Nullable String rulesOrigin(Loaded loaded) {
+    return origin(loaded, RULES).map(Origin::toString).orElse(null);
+  }
+
+  /// The same for rules that rewrite topics.
+  static @Nullable String rewriteOrigin(Loaded loaded) {
+    return origin(loaded, REWRITE).map(Origin::toString).orElse(null);
+  }
+
+  // ---- changes
+
+  @Override
+  public Rule rule(String name, JsonNode value) throws Unfit {
+    try {
+      return ConfigurationLoader.rule(name, value).rule(name);
+    } catch (InvalidConfiguration e) {
+      throw new Unfit(e.problems().stream().map(LiveConfiguration::error).toList());
+    }
+  }
+
+  @Override
+  public synchronized Plan plan(long revision, Map<String, JsonNode> values) throws Unfit {
+    Plan plan = plan(stored(schema, isShared(), revision, values));
+    Store store = broker.administration().store();
+    if (!store.isFinalized()) {
+      // Not the plan's changes: a value that equals the default changes nothing, but is stored.
+      Map<String, JsonNode> before = stored(schema, store).values();
+      for (Map.Entry<String, JsonNode> one : values.entrySet()) {
+        if (!one.getValue().equals(before.get(one.getKey()))) {
+          String key = schema.newKeyIn(one.getKey(), one.getValue()).orElse(null);
+          if (key != null) {
+            throw new Unfit(List.of(new FieldError(key, "cannot be set: " + Store.NOT_FINALIZED)));
+          }
+        }
+      }
+    }
+    return plan;
+  }
+
+  /// The values that the API has set.
+  static Stored stored(ConfigurationSchema schema, Store store) {
+    ConfigurationRevision newest = Revisions.newest(store.documents().all(Revisions.COLLECTION));
+    return newest == null || newest.values() == null
+        ? Stored.NONE
+        : stored(schema, store.isShared(), newest.number(), newest.values());
+  }
+
+  /// The keys that the API has set, and that are not among the stored values.
+  static List<String> leftOut(ConfigurationSchema schema, Store store) {
+    ConfigurationRevision newest = Revisions.newest(store.documents().all(Revisions.COLLECTION));
+    Set<String> holding = stored(schema, store).values().keySet();
+    return newest == null || newest.values() == null
+        ? List.of()
+        : newest.values().keySet().stream().filter(key -> !holding.contains(key)).sorted().toList();
+  }
+
+  /// A cluster ignores values for a single machine, which a node may have from before it joined.
+  private static Stored stored(
+      ConfigurationSchema schema, boolean isShared, long revision, Map<String, JsonNode> values) {
+    Map<String, JsonNode> holding = new HashMap<>(values);
+    if (isShared) {
+      holding.keySet().removeIf(key -> schema.problemWithSharing(key) != null);
+    }
+    return new Stored(revision, holding);
+  }
+
+  @Override
+  public synchronized Plan reload() throws Unfit {
+    return plan(stored(schema, broker.administration().store()));
+  }
+
+  /// Does not set the limits of the store: the node that made the change has done that for all.
+  @Override
+  public synchronized void follow() {
+    Stored next = stored(schema, broker.administration().store());
+    if (next.equals(stored)) {
+      return;
+    }
+    try {
+      LOG.info("Revision {} of the configuration was made on another node", next.revision());
+      change(wanted, start.again(next), next);
+    } catch (IOException | InvalidConfiguration e) {
+      LOG.warn(UNFIT, next.revision(), e.getMessage());
+      unfit = e.getMessage();
+    }
+  }
+
+  private Plan plan(Stored next) throws Unfit {
+    Loaded loaded;
+    try {
+      loaded = start.again(next);
+      // At its next start, the node checks the file before it can read the API's values.
+      var _ = start.again(Stored.NONE);
+    } catch (InvalidConfiguration e) {
+      throw new Unfit(e.problems().stream().map(LiveConfiguration::error).toList());
+    }
+    Loaded base = wanted;
+    List<ConfigurationChange> changes = changes(base, loaded);
+    return new Plan() {
+      @Override
+      public List<ConfigurationChange> changes() {
+        return changes;
+      }
+
+      @Override
+      public void apply() throws IOException {
+        change(base, loaded, next);
+        changeLimits(base.configuration().limits(), loaded.configuration().limits());
+      }
+    };
+  }
+
+  private static FieldError error(Problem problem) {
+    if (problem.origin() instanceof Origin.Api api) {
+      String message = problem.message();
+      String beginning = api.key() + " ";
+      return new FieldError(
+          api.key(),
+          message.startsWith(beginning) ? message.substring(beginning.length()) : message);
+    }
+    return new FieldError(problem.origin().toString(), problem.message());
+  }
+
+  private List<ConfigurationChange> changes(Loaded from, Loaded to) {
+    Map<String, Setting> before = byKey(from);
+    Map<String, Setting> after = byKey(to);
+    Set<String> names = new LinkedHashSet<>(after.keySet());
+    names.addAll(before.keySet());
+    List<ConfigurationChange> changes = new ArrayList<>();
+    for (String name : names) {
+      Setting was = before.get(name);
+      Setting becomes = after.get(name);
+      if (!Objects.equals(written(was), written(becomes))) {
+        changes.add(
+            new ConfigurationChange(
+                name,
+                value(was, false),
+                value(becomes, false),
+                known(name, becomes == null ? before : after).effect().word()));
+      }
+    }
+    return List.copyOf(changes);
+  }
+
+  private synchronized void change(Loaded base, Loaded next, Stored nextStored) throws IOException {
+    if (wanted != base) {
+      throw new IOException("somebody else changed the configuration at the same time; try again");
+    }
+    Configuration from = base.configuration();
+    Configuration to = next.configuration();
+    AuthenticationSources.Prepared prepared = sources.prepare(to);
+    try {
+      listeners.follow(to, start.configuration());
+    } catch (IOException | RuntimeException e) {
+      prepared.discard();
+      throw e;
+    }
+    // From here on, nothing can fail.
+    prepared.use();
+    broker.change(Settings.broker(to));
+    QueuesAndStreams.follow(to, broker.administration());
+    node.controls().rules().change(Settings.rules(to), rulesOrigin(next));
+    node.controls().rewrites().change(Settings.rewrites(to), rewriteOrigin(next));
+    node.telemetry().change(Settings.telemetry(to, node.plugins()));
+    node.connectors().change(Settings.connectors(to, node.plugins()), to.limits().payloadBytes());
+    if (!from.metrics().slowSubscribers().equals(to.metrics().slowSubscribers())) {
+      broker.administration().measurements().setSlowLimits(Settings.slow(to));
+    }
+    if (!from.log().equals(to.log())) {
+      node.options().onLog().accept(to.log());
+    }
+    broker.administration().store().wantLimits(storeLimits(to.limits()));
+    wanted = next;
+    stored = nextStored;
+    unfit = null;
+    next.warnings().stream()
+        .filter(warning -> !base.warnings().contains(warning))
+        .forEach(LOG::warn);
+    tell(changes(base, next));
+  }
+
+  private StoreLimits storeLimits(LimitsConfiguration limits) {
+    return Settings.storeLimits(limits, node.isOnDisk(), node.options().memoryBytes());
+  }
+
+  private void changeLimits(LimitsConfiguration from, LimitsConfiguration to) {
+    StoreLimits limits = storeLimits(to);
+    StoreLimits before = storeLimits(from);
+    if (!limits.equals(before)) {
+      Store store = broker.administration().store();
+      // In a cluster, the other limits of this node may not hold.
+      StoreLimits next = store.isShared() ? store.limits().withChanges(before, limits) : limits;
+      var _ = broker.administration().submit(new Command.SetLimits(next));
+    }
+  }
+
+  /// Logs a line for each key, and one for each list.
+  private void tell(List<ConfigurationChange> changes) {
+    Set<String> lists = new LinkedHashSet<>();
+    for (ConfigurationChange change : changes) {
+      String list = known(change.key(), Map.of()).list();
+      if (list != null) {
+        lists.add(list);
+        continue;
+      }
+      LOG.info(
+          "Configuration: {} becomes {}, from {}{}",
+          change.key(),
+          Objects.requireNonNullElse(change.after(), "nothing"),
+          Objects.requireNonNullElse(change.before(), "nothing"),
+          change.effect().equals(Effect.RESTART.word()) ? "; this needs a restart" : "");
+    }
+    lists.forEach(list -> LOG.info("Configuration: {} changed", list));
+  }
+}

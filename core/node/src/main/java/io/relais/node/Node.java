@@ -1,0 +1,358 @@
+package io.relais.node;
+
+import io.relais.api.Listener;
+import io.relais.broker.Administration;
+import io.relais.broker.Broker;
+import io.relais.broker.access.BuiltInUsers;
+import io.relais.broker.access.MadeUpSalts;
+import io.relais.broker.access.Passwords;
+import io.relais.broker.control.AccessRules;
+import io.relais.broker.control.Bans;
+import io.relais.broker.control.Explainer;
+import io.relais.broker.control.RewriteRules;
+import io.relais.broker.webhook.Webhook;
+import io.relais.cluster.ClusterControl;
+import io.relais.cluster.Store;
+import io.relais.connectors.Connectors;
+import io.relais.node.extension.Plugins;
+import io.relais.node.extension.RunningPlugins;
+import io.relais.server.config.ClusterConfiguration;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.ConfigurationSchema;
+import io.relais.server.config.ListenerConfiguration;
+import io.relais.server.config.Loaded;
+import io.relais.server.config.StoreKind;
+import io.relais.server.config.TlsConfiguration;
+import io.relais.server.config.UsernameFrom;
+import io.relais.storage.Command;
+import io.relais.storage.DataDirectory;
+import io.relais.telemetry.Telemetry;
+import io.relais.telemetry.TelemetrySettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A running node. This is the only place that creates its parts and connects them.
+///
+/// Owner: the caller that started it, who must close it.
+public final class Node implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+  private static final int PASSWORD_THREADS = 2;
+
+  private final NodeOptions options;
+  private final RunningPlugins plugins;
+  private final StartupConfiguration startup;
+  private final List<AutoCloseable> closedAfter;
+  private final Broker broker;
+  private final Listeners listeners;
+  private final Connectors connectors;
+
+  // Set by open(). They stay null if it fails before.
+  private @Nullable Controls controls;
+  private @Nullable Telemetry telemetry;
+  private @Nullable LiveConfiguration live;
+  private @Nullable AdminListener admin;
+
+  /// What operators set while the node runs.
+  public record Controls(
+      AccessRules rules, RewriteRules rewrites, Bans bans, Explainer explainer) {}
+
+  /// Starts a node and opens its listeners.
+  ///
+  /// @param given values that override those that were set with the API
+  /// @throws IOException with the address or file that causes the problem. Then nothing is running
+  public static Node start(Loaded given, NodeOptions options) throws IOException {
+    Plugins installed = given.schema().plugins();
+    AdminListener.Launcher admin =
+        options.hasAdmin()
+            ? installed.require(
+                AdminListener.Launcher.class,
+                "The dashboard needs io.relais:relais-admin on the class path")
+            : null;
+    List<AutoCloseable> closedAfter = new ArrayList<>();
+    Store store =
+        Stores.open(given.configuration(), installed, options.log(), closedAfter, options.failed());
+    var passwords = new Passwords("relais-passwords-", PASSWORD_THREADS);
+    closedAfter.add(passwords);
+    var plugins =
+        new RunningPlugins(
+            installed, options.extensions(), given.configuration().limits().pluginTimeout());
+    StartupConfiguration startup;
+    try {
+      startup =
+          StartupConfiguration.of(given, store, options, new SourceOpener(passwords, plugins));
+    } catch (IOException | RuntimeException e) {
+      closeAll(List.of(store, plugins));
+      closeAll(closedAfter);
+      throw e;
+    }
+    closedAfter.addAll(startup.webhooks());
+    closedAfter.addAll(List.of(startup.sources(), plugins));
+    var node = new Node(options, plugins, startup, store, closedAfter);
+    try {
+      node.open(admin);
+    } catch (IOException | RuntimeException e) {
+      node.close();
+      throw e;
+    }
+    return node;
+  }
+
+  private Node(
+      NodeOptions options,
+      RunningPlugins plugins,
+      StartupConfiguration startup,
+      Store store,
+      List<AutoCloseable> closedAfter) {
+    this.options = options;
+    this.plugins = plugins;
+    this.startup = startup;
+    this.closedAfter = closedAfter;
+    Configuration configuration = startup.loaded().configuration();
+    AuthenticationSources sources = startup.sources();
+    broker =
+        new Broker(
+            Settings.node(configuration, options),
+            Settings.broker(configuration),
+            store,
+            Settings.storeLimits(configuration.limits(), isOnDisk(), options.memoryBytes()),
+            sources.begin(store.users()),
+            options.policy(),
+            options.version());
+    Administration administration = broker.administration();
+    sources
+        .users()
+        .renewHashesBy((name, before, hash) -> renewHash(administration, name, before, hash));
+    sources.acceptScram(new MadeUpSalts(store.documents(), administration::submit));
+    sources.onRemoved(administration.access()::onUsersChanged);
+    listeners = new Listeners(broker);
+    connectors = new Connectors(broker);
+  }
+
+  private void open(AdminListener.@Nullable Launcher launcher) throws IOException {
+    Configuration configuration = startup.loaded().configuration();
+    Administration administration = broker.administration();
+    Store store = administration.store();
+    openControls(startup.loaded());
+    TelemetrySettings recorded = Settings.telemetry(configuration, plugins);
+    telemetry =
+        new Telemetry(
+            store,
+            isOnDisk() ? configuration.data().resolve(DataDirectory.HISTORY) : null,
+            options.memoryBytes(),
+            recorded);
+    // Without the settings of the API, it would delete their backlogs and use the wrong retention.
+    if (startup.conflict() == null) {
+      QueuesAndStreams.follow(configuration, administration);
+      telemetry.change(recorded);
+    }
+    live = new LiveConfiguration(startup, this, listeners);
+    admin = launcher == null ? null : launcher.open(this);
+    options.beforeClients().accept(this);
+    startup.webhooks().forEach(one -> one.start(administration.messages()::tap));
+    ClusterControl control = store.control();
+    if (control != null) {
+      control.awaitLinks();
+    }
+    if (startup.conflict() == null) {
+      connectors.change(
+          Settings.connectors(configuration, plugins), configuration.limits().payloadBytes());
+    }
+    listeners.follow(configuration, configuration);
+    ClusterConfiguration cluster = configuration.cluster();
+    if (control != null && cluster != null) {
+      control.serve(
+          new ClusterControl.Service(
+              () -> listeners.clientAddress(store.node(), cluster), broker::sendClientsAway));
+    }
+    if (admin != null) {
+      admin.ready();
+    }
+    if (store.isShared()) {
+      administration.documentChanges().start();
+    }
+    configuration.listeners().stream()
+        .filter(one -> !startup.sources().areConfigured(one.name()))
+        .forEach(Node::warnIfClosed);
+  }
+
+  /// Puts in force everything that decides what a client may do.
+  private void openControls(Loaded loaded) throws IOException {
+    Configuration configuration = loaded.configuration();
+    Administration administration = broker.administration();
+    administration
+        .access()
+        .setPoliciesOfPlugins(plugins.openAuthorizers(configuration.authorization().authorizers()));
+    // INTERCEPT
+    administration
+        .access()
+        .setInterception(plugins.openInterceptors(configuration.interceptors().byName()));
+    var rules =
+        AccessRules.begin(
+            administration, Settings.rules(configuration), LiveConfiguration.rulesOrigin(loaded));
+    var rewrites =
+        RewriteRules.begin(
+            administration,
+            Settings.rewrites(configuration),
+            LiveConfiguration.rewriteOrigin(loaded));
+    controls =
+        new Controls(
+            rules,
+            rewrites,
+            new Bans(administration),
+            new Explainer(administration, rules, users(), this::describeListeners));
+    administration.measurements().setSlowLimits(Settings.slow(configuration));
+  }
+
+  /// Warns that nobody can connect to a listener until there are users.
+  private static void warnIfClosed(ListenerConfiguration listener) {
+    TlsConfiguration tls = listener.tls();
+    if (!listener.acceptsLocalAnonymous()
+        && (tls == null || tls.usernameFrom() == UsernameFrom.NONE)) {
+      LOG.warn(
+          "Nobody can connect to {} yet, because there are no users and anonymous clients are"
+              + " refused. Add a user with `relais ctl users add`.",
+          listener.name());
+    }
+  }
+
+  /// If this fails, the next login tries again.
+  private static void renewHash(
+      Administration administration, String username, String before, String hash) {
+    try {
+      var _ = administration.submit(new Command.ChangeUser(username, before, hash, null));
+    } catch (IllegalStateException e) {
+      LOG.debug("The node ends before a hash is renewed: {}", e.getMessage());
+    }
+  }
+
+  /// Reads the configuration again, and applies the changes that need no restart. If there are
+  /// errors, it only logs them. Any thread that may wait.
+  public void reload() {
+    try {
+      RunningConfiguration.Plan plan = running().reload();
+      plan.apply();
+      LOG.info("Read the configuration again: {} keys changed", plan.changes().size());
+    } catch (RunningConfiguration.Unfit e) {
+      e.errors()
+          .forEach(
+              error ->
+                  LOG.error(
+                      "The configuration did not change: {}: {}", error.field(), error.message()));
+    } catch (IOException e) {
+      LOG.error("The configuration did not change: {}", e.getMessage());
+    }
+  }
+
+  public NodeOptions options() {
+    return options;
+  }
+
+  public Broker broker() {
+    return broker;
+  }
+
+  public Controls controls() {
+    return Objects.requireNonNull(controls);
+  }
+
+  public Telemetry telemetry() {
+    return Objects.requireNonNull(telemetry);
+  }
+
+  public Connectors connectors() {
+    return connectors;
+  }
+
+  public RunningPlugins plugins() {
+    return plugins;
+  }
+
+  public BuiltInUsers users() {
+    return startup.sources().users();
+  }
+
+  public List<Webhook> webhooks() {
+    return startup.webhooks();
+  }
+
+  public RunningConfiguration running() {
+    return Objects.requireNonNull(live);
+  }
+
+  /// The configuration, including what the API has changed.
+  public Configuration configuration() {
+    return running().configuration();
+  }
+
+  public ConfigurationSchema schema() {
+    return startup.loaded().schema();
+  }
+
+  public boolean isOnDisk() {
+    return startup.loaded().configuration().store() == StoreKind.DISK;
+  }
+
+  /// Null unless [NodeOptions#hasAdmin].
+  public @Nullable AdminListener admin() {
+    return admin;
+  }
+
+  public List<ServingListener> serving() {
+    return listeners.serving();
+  }
+
+  public List<Listener> describeListeners() {
+    return serving().stream()
+        .map(one -> one.toApi(broker.administration().store().node()))
+        .toList();
+  }
+
+  /// Disconnects the clients and stops. A node of a cluster drains first. This takes a few seconds
+  /// at most.
+  @Override
+  public void close() {
+    connectors.close();
+    ClusterControl control = broker.administration().store().control();
+    if (control != null) {
+      control.drainToStop();
+    }
+    stop();
+  }
+
+  /// Stops as after a crash: tells neither its clients nor the other nodes.
+  public void kill() {
+    connectors.close();
+    broker.cutClients();
+    stop();
+  }
+
+  private void stop() {
+    broker.administration().documentChanges().close();
+    if (admin != null) {
+      admin.close();
+    }
+    if (controls != null) {
+      controls.bans.close();
+    }
+    if (telemetry != null) {
+      telemetry.close();
+    }
+    broker.close();
+    closeAll(closedAfter);
+  }
+
+  static void closeAll(List<AutoCloseable> all) {
+    for (AutoCloseable closed : all) {
+      try {
+        closed.close();
+      } catch (Exception e) {
+        LOG.warn("While stopping: {}", e.toString());
+      }
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.relais.node;
+
+import io.relais.broker.access.AuthenticationSource;
+import io.relais.broker.webhook.Webhook;
+import io.relais.cluster.Store;
+import io.relais.server.config.InvalidConfiguration;
+import io.relais.server.config.Loaded;
+import io.relais.server.config.Stored;
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The configuration at the start of a node, and the files and services that it needs.
+///
+/// @param stored the values that the API has set
+/// @param conflict why this node cannot apply them; null: it can
+record StartupConfiguration(
+    Loaded loaded,
+    Stored stored,
+    @Nullable String conflict,
+    AuthenticationSources sources,
+    List<Webhook> webhooks) {
+  private static final Logger LOG = LoggerFactory.getLogger(StartupConfiguration.class);
+
+  /// Adds the values that the API has set. In a cluster, they may come from another node and not
+  /// fit the configuration of this one. The node then starts without them, unless that would let
+  /// clients in unchecked.
+  ///
+  /// @param given the configuration without these values. It takes precedence over them
+  /// @throws IOException with the file that causes the problem
+  static StartupConfiguration of(
+      Loaded given, Store store, NodeOptions options, SourceOpener opener) throws IOException {
+    List<AuthenticationSource> first =
+        Stream.concat(options.sources().stream(), opener.plugins().authenticatorsOfHost().stream())
+            .toList();
+    Stored stored = LiveConfiguration.stored(given.schema(), store);
+    for (String key : LiveConfiguration.leftOut(given.schema(), store)) {
+      LOG.warn(
+          "This setting of the API is ignored: {} {}", key, given.schema().problemWithSharing(key));
+    }
+    try {
+      Loaded loaded = stored == Stored.NONE ? given : given.again(stored);
+      StartupConfiguration startup = open(loaded, stored, null, first, opener);
+      if (stored != Stored.NONE) {
+        tell(given, loaded, stored, options);
+      }
+      return startup;
+    } catch (IOException | InvalidConfiguration e) {
+      if (stored == Stored.NONE || !store.isShared() || checksClientsOnlyWith(stored, given)) {
+        throw e;
+      }
+      LOG.warn(LiveConfiguration.UNFIT, stored.revision(), e.getMessage());
+      return open(given, stored, e.getMessage(), first, opener);
+    }
+  }
+
+  private static boolean checksClientsOnlyWith(Stored stored, Loaded given) {
+    var own = given.configuration().authentication();
+    return stored.values().keySet().stream()
+        .anyMatch(
+            key ->
+                key.startsWith("authentication.jwt.") && own.jwt() == null
+                    || key.startsWith("authentication.http.") && own.http() == null);
+  }
+
+  private static StartupConfiguration open(
+      Loaded loaded,
+      Stored stored,
+      @Nullable String conflict,
+      List<AuthenticationSource> first,
+      SourceOpener opener)
+      throws IOException {
+    List<Webhook> webhooks = Webhooks.make(loaded.configuration().webhooks());
+    try {
+      var sources = new AuthenticationSources(first, opener, loaded.configuration());
+      return new StartupConfiguration(loaded, stored, conflict, sources, webhooks);
+    } catch (IOException | RuntimeException e) {
+      webhooks.forEach(Webhook::close);
+      throw e;
+    }
+  }
+
+  private static void tell(Loaded given, Loaded loaded, Stored stored, NodeOptions options) {
+    loaded.warnings().stream()
+        .filter(warning -> !given.warnings().contains(warning))
+        .forEach(LOG::warn);
+    if (!loaded.configuration().log().equals(given.configuration().log())) {
+      options.onLog().accept(loaded.configuration().log());
+    }
+    if (!stored.values().isEmpty()) {
+      LOG.info(
+          "Revision {} of the configuration is active. The API set {}",
+          stored.revision(),
+          String.join(", ", new TreeSet<>(stored.values().keySet())));
+    }
+  }
+}

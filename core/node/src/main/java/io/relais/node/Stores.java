@@ -1,0 +1,146 @@
+package io.relais.node;
+
+import io.relais.cluster.ClusterNode;
+import io.relais.cluster.ClusterSettings;
+import io.relais.cluster.Engines;
+import io.relais.cluster.Store;
+import io.relais.cluster.log.Consensus;
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.node.extension.Plugins;
+import io.relais.server.config.ClusterConfiguration;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.DiscoveryConfiguration;
+import io.relais.server.config.HostPort;
+import io.relais.server.config.StoreKind;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.table.HeapTables;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.TableEngine;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens the configured store.
+final class Stores {
+  private static final Logger LOG = LoggerFactory.getLogger(Stores.class);
+
+  /// If the leader is silent for this time, the other nodes elect a new one. Pauses of the garbage
+  /// collector are shorter.
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  private Stores() {}
+
+  /// @param log a log that several nodes share, from a program that embeds the node
+  /// @param closedAfter gets what must be closed after the store
+  /// @throws IOException if the store cannot be opened. The message says why
+  static Store open(
+      Configuration configuration,
+      Plugins plugins,
+      ReplicatedLog.@Nullable Source log,
+      List<AutoCloseable> closedAfter,
+      Consumer<Throwable> failed)
+      throws IOException {
+    Consensus consensus =
+        configuration.cluster() == null
+            ? null
+            : plugins.require(
+                Consensus.class, "A cluster needs io.relais:relais-raft on the class path");
+    DataDirectory directory =
+        configuration.store() == StoreKind.DISK
+            ? DataDirectory.open(
+                configuration.data(),
+                plugins.require(
+                    TableEngine.class,
+                    "A store on disk needs io.relais:relais-rocksdb on the class path"))
+            : null;
+    try {
+      Store store = open(configuration, directory, consensus, log, failed);
+      if (directory != null) {
+        closedAfter.add(directory);
+      }
+      return store;
+    } catch (IOException | RuntimeException | InterruptedException e) {
+      if (directory != null) {
+        directory.close();
+      }
+      switch (e) {
+        case IOException known -> throw known;
+        case StoreFailure failure ->
+            throw new IOException("The store cannot be read: " + failure.getMessage(), failure);
+        case LogFailure failure -> throw new IOException(failure.getMessage(), failure);
+        case InterruptedException stopped -> {
+          Thread.currentThread().interrupt();
+          throw new IOException("The node was stopped before it had joined its cluster", stopped);
+        }
+        default -> throw (RuntimeException) e;
+      }
+    }
+  }
+
+  private static Store open(
+      Configuration configuration,
+      @Nullable DataDirectory directory,
+      @Nullable Consensus consensus,
+      ReplicatedLog.@Nullable Source log,
+      Consumer<Throwable> failed)
+      throws IOException, InterruptedException {
+    String node = configuration.node().id();
+    if (directory != null && directory.notice() != null) {
+      LOG.warn(directory.notice());
+    }
+    if (directory != null && directory.needsMigration()) {
+      LOG.info(
+          "Migrating the data directory {} from format 1. Afterwards, the version that wrote it cannot open it",
+          directory.path().toAbsolutePath().normalize());
+      directory.migrate();
+      LOG.info("The migration is finished");
+    }
+    long cacheBytes = configuration.limits().storeCacheBytes();
+    ClusterConfiguration cluster = configuration.cluster();
+    if (cluster != null && directory != null && consensus != null) {
+      return ClusterNode.open(
+          settings(node, cluster, directory, configuration.limits().diskReserveBytes()),
+          new Engines(directory.engine(), cacheBytes, consensus),
+          failed);
+    }
+    if (directory != null) {
+      ClusterNode.requireSingle(directory.path());
+      DataDirectory.raiseFormat(directory.path()); // a cluster does that when it is finalized
+    }
+    Tables tables = directory == null ? new HeapTables() : directory.openTables(cacheBytes);
+    try {
+      return log != null
+          ? Store.ofCluster(node, tables, log, failed)
+          : Store.ofSingleNode(node, tables, configuration.limits().diskReserveBytes(), failed);
+    } catch (RuntimeException e) {
+      tables.close();
+      throw e;
+    }
+  }
+
+  private static ClusterSettings settings(
+      String node, ClusterConfiguration cluster, DataDirectory directory, long reserveBytes)
+      throws IOException {
+    DiscoveryConfiguration discovery = cluster.discovery();
+    InetSocketAddress own = cluster.address(node);
+    HostPort bind = cluster.bind();
+    return new ClusterSettings(
+        node,
+        bind == null ? own : bind.unresolved(),
+        own,
+        cluster.founders(node),
+        discovery == null ? null : discovery.dns().unresolved(),
+        cluster.tls() == null ? null : ClusterCertificates.read(cluster.tls()),
+        directory.path(),
+        PATIENCE,
+        reserveBytes,
+        cluster.log() == null ? null : cluster.log().settings().server());
+  }
+}

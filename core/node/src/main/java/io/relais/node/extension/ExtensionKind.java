@@ -1,0 +1,38 @@
+package io.relais.node.extension;
+
+import io.relais.spi.Authenticator;
+import io.relais.spi.Authorizer;
+import io.relais.spi.Extension;
+import io.relais.spi.Interceptor;
+import io.relais.spi.Sink;
+import io.relais.spi.Source;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/// What an extension is.
+public enum ExtensionKind {
+  SINK(Sink.Settings.class),
+  SOURCE(Source.Settings.class),
+  AUTHENTICATOR(Authenticator.Settings.class),
+  AUTHORIZER(Authorizer.Settings.class),
+  INTERCEPTOR(Interceptor.Settings.class),
+  /// One that only Relais itself offers, like the store on disk.
+  OTHER(Record.class);
+
+  final Class<?> settings;
+
+  ExtensionKind(Class<?> settings) {
+    this.settings = settings;
+  }
+
+  public static ExtensionKind of(Extension extension) {
+    return Stream.of(values())
+        .filter(kind -> kind.settings.isAssignableFrom(extension.settings()))
+        .findFirst()
+        .orElse(OTHER);
+  }
+
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

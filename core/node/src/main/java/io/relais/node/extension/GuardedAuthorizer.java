@@ -1,0 +1,43 @@
+package io.relais.node.extension;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Policy;
+import io.relais.spi.Authorizer;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+
+/// An [Authorizer] as a policy. It always answers later.
+record GuardedAuthorizer(Authorizer authorizer, boolean isStable, PluginGuard guard, Duration limit)
+    implements Policy {
+  @Override
+  public Verdict mayConnect(Client client, Consumer<Verdict> later) {
+    return ask("mayConnect", () -> authorizer.mayConnect(new PluginClient(client)), later);
+  }
+
+  @Override
+  public Verdict mayPublish(
+      Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
+    return ask(
+        "mayPublish",
+        () -> authorizer.mayPublish(new PluginClient(client), topic, qos, retain),
+        later);
+  }
+
+  @Override
+  public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
+    return ask(
+        "maySubscribe",
+        () -> authorizer.maySubscribe(new PluginClient(client), filter, qos),
+        later);
+  }
+
+  private Verdict ask(String what, Callable<Boolean> question, Consumer<Verdict> later) {
+    guard
+        .call(what, limit, question)
+        .whenComplete(
+            (isAllowed, failure) ->
+                later.accept(failure == null && isAllowed ? Verdict.ALLOW : Verdict.DENY));
+    return Verdict.LATER;
+  }
+}

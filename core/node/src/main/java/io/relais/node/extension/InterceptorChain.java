@@ -1,0 +1,97 @@
+package io.relais.node.extension;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Interception;
+import io.relais.connectors.Remote;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.Topics;
+import io.relais.spi.Interceptor;
+import io.relais.storage.Message;
+import io.relais.storage.PublishedMessages;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/// Passes a message through the [Interceptor]s whose filter matches it, one after the other. They
+/// see a delayed message with the topic that it will be published to.
+record InterceptorChain(List<Link> links, Duration limit) implements Interception {
+  record Link(Interceptor interceptor, String filter, PluginGuard guard) {}
+
+  @Override
+  public boolean wants(String topic) {
+    return next(0, topic) < links.size();
+  }
+
+  private int next(int from, String topic) {
+    String meant = DelayedTopic.inner(topic);
+    int at = from;
+    while (at < links.size() && !Topics.matches(links.get(at).filter, meant)) {
+      at++;
+    }
+    return at;
+  }
+
+  @Override
+  public void intercept(
+      Client client, Message message, int payloadBytesMax, Consumer<Result> then) {
+    pass(0, client, message, payloadBytesMax, then);
+  }
+
+  private void pass(
+      int from, Client client, Message message, int payloadBytesMax, Consumer<Result> then) {
+    int at = next(from, message.topic());
+    if (at == links.size()) {
+      then.accept(new Passed(message));
+      return;
+    }
+    Link link = links.get(at);
+    link.guard
+        .call(
+            "intercept",
+            limit,
+            () -> changed(link.interceptor, client, message, payloadBytesMax),
+            Interceptor.Refusal.class)
+        .whenComplete(
+            (changed, failure) -> {
+              if (failure == null) {
+                pass(at + 1, client, changed, payloadBytesMax, then);
+              } else if (failure instanceof Interceptor.Refusal) {
+                then.accept(
+                    new Refused(
+                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                        Remote.oneLine(String.valueOf(failure.getMessage()))));
+              } else { // the exception is not for the client
+                then.accept(
+                    new Refused(
+                        ReasonCode.UNSPECIFIED_ERROR,
+                        "the plugin %s fails".formatted(link.guard.name())));
+              }
+            });
+  }
+
+  private static Message changed(
+      Interceptor interceptor, Client client, Message message, int payloadBytesMax)
+      throws Exception {
+    String meant = DelayedTopic.inner(message.topic());
+    var given = PublishedMessages.toSpi(message).withTopic(meant);
+    var result =
+        Objects.requireNonNull(
+            interceptor.intercept(new PluginClient(client), given), "it has returned null");
+    if (result == given) {
+      return message;
+    }
+    if (result.qos() != message.qos()) {
+      throw new IllegalArgumentException("An interceptor cannot change the QoS");
+    }
+    if (!result.topic().equals(meant)
+        && (result.topic().startsWith("$") || !Topics.isPortable(result.topic()))) {
+      throw new IllegalArgumentException(
+          "The new topic begins with $, or contains control characters");
+    }
+    String delay = message.topic().substring(0, message.topic().length() - meant.length());
+    return PublishedMessages.fromSpi(
+        result.withTopic(delay + result.topic()), message, payloadBytesMax);
+  }
+}

@@ -1,0 +1,118 @@
+package io.relais.node.extension;
+
+import io.relais.spi.Plugin;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+
+/// Loads the plugins in a folder. Each jar has a class loader of its own, and so has each folder of
+/// jars. Of Relais, they see only [#SHARED], so their libraries cannot clash with ours.
+final class PluginFolder {
+  private static final List<String> SHARED =
+      List.of("io.relais.spi.", "org.jspecify.annotations.", "org.slf4j.");
+
+  private PluginFolder() {}
+
+  /// @throws IOException with the file that causes the problem
+  static List<InstalledPlugin> load(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      throw new IOException(folder.toAbsolutePath().normalize() + " is not a folder");
+    }
+    List<InstalledPlugin> all = new ArrayList<>();
+    for (Path entry : visible(folder)) {
+      List<Path> jars =
+          (Files.isDirectory(entry) ? visible(entry) : List.of(entry))
+              .stream().filter(PluginFolder::isJar).toList();
+      if (!jars.isEmpty()) {
+        all.addAll(load(entry, jars));
+      }
+    }
+    return all;
+  }
+
+  private static List<Path> visible(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .filter(file -> !file.getFileName().toString().matches("\\..*|lost\\+found"))
+          .sorted()
+          .toList();
+    } catch (AccessDeniedException e) {
+      throw new IOException(folder + " is not readable for this user", e);
+    }
+  }
+
+  private static boolean isJar(Path file) {
+    return file.toString().toLowerCase(Locale.ROOT).endsWith(".jar");
+  }
+
+  private static List<InstalledPlugin> load(Path entry, List<Path> jars) throws IOException {
+    var digest = new CRC32C();
+    List<URL> urls = new ArrayList<>();
+    for (Path jar : jars) {
+      try (var _ = new JarFile(jar.toFile());
+          InputStream in = new CheckedInputStream(Files.newInputStream(jar), digest)) {
+        in.transferTo(OutputStream.nullOutputStream());
+      } catch (IOException e) {
+        throw new IOException(
+            "%s is not a whole, readable jar: %s".formatted(jar, e.getMessage()), e);
+      }
+      urls.add(jar.toUri().toURL());
+    }
+    var loader =
+        new URLClassLoader(
+            entry.getFileName().toString(), urls.toArray(URL[]::new), new SharedClasses());
+    List<InstalledPlugin> found = new ArrayList<>();
+    try {
+      for (Plugin one : ServiceLoader.load(Plugin.class, loader)) {
+        InstalledPlugin plugin =
+            InstalledPlugin.of(one, entry, Long.toHexString(digest.getValue()));
+        for (var extension : plugin.extensions()) {
+          var _ = extension.settings().getRecordComponents(); // fails if a class is missing
+        }
+        found.add(plugin);
+      }
+    } catch (ServiceConfigurationError | LinkageError | RuntimeException e) {
+      loader.close();
+      throw new IOException(
+          "%s: %s%s"
+              .formatted(entry, e, e.getCause() == null ? "" : ", because of " + e.getCause()),
+          e);
+    }
+    if (found.isEmpty()) {
+      loader.close();
+      throw new IOException(
+          "%s names no plugin in META-INF/services/%s. If it is a library, put it into one folder with its plugin"
+              .formatted(entry, Plugin.class.getName()));
+    }
+    return found;
+  }
+
+  /// The JDK and [#SHARED].
+  private static final class SharedClasses extends ClassLoader {
+    SharedClasses() {
+      super("relais-spi", getPlatformClassLoader());
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+      if (SHARED.stream().noneMatch(name::startsWith)) {
+        throw new ClassNotFoundException(name);
+      }
+      return Plugin.class.getClassLoader().loadClass(name);
+    }
+  }
+}

@@ -1,0 +1,220 @@
+package io.relais.node.extension;
+
+import io.relais.connectors.Remote;
+import io.relais.spi.Units;
+import io.relais.telemetry.LastError;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the code of one plugin on threads of its own, with a time limit, and counts what goes
+/// wrong. So no event loop ever runs it, or waits for it.
+///
+/// Owner: any thread. Limits: [#THREADS] calls run at once, and [#WAITING_MAX] wait. The time limit
+/// includes the wait.
+public final class PluginGuard implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PluginGuard.class);
+  private static final int THREADS = 64;
+  private static final int WAITING_MAX = 100_000;
+  private static final Duration BETWEEN_WARNINGS = Duration.ofSeconds(10);
+
+  private static final Duration CLOSING = Duration.ofSeconds(5);
+
+  /// For what no client waits for: opening an extension, and the calls of a sink.
+  static final Duration SLOW_CALLS = Duration.ofMinutes(1);
+
+  /// The plugin has thrown an exception, or has not answered. The message names it.
+  static final class Failure extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Failure(String message, @Nullable Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  private final String name;
+  private final ClassLoader loader;
+  private final ThreadPoolExecutor threads;
+  private final ScheduledThreadPoolExecutor timer;
+  private final AtomicLong failures = new AtomicLong();
+  private final AtomicLong timeouts = new AtomicLong();
+  private volatile @Nullable LastError lastError;
+  private volatile Instant warned = Instant.MIN;
+
+  PluginGuard(String name, ClassLoader loader) {
+    this.name = name;
+    this.loader = loader;
+    ThreadFactory factory =
+        Thread.ofPlatform().daemon().name("relais-plugin-" + name + "-", 1).factory();
+    threads =
+        new ThreadPoolExecutor(
+            THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(WAITING_MAX), factory);
+    threads.allowCoreThreadTimeOut(true);
+    timer = new ScheduledThreadPoolExecutor(1, factory, new ThreadPoolExecutor.DiscardPolicy());
+    timer.setRemoveOnCancelPolicy(true);
+  }
+
+  /// Does not wait.
+  ///
+  /// @param what for messages, like `mayPublish`
+  /// @return fails with [Failure]
+  <T> CompletableFuture<T> call(String what, Duration limit, Callable<T> code) {
+    return call(what, limit, code, Failure.class);
+  }
+
+  /// @param expected an exception that is an answer of the plugin, and no failure
+  <T> CompletableFuture<T> call(
+      String what, Duration limit, Callable<T> code, Class<? extends Exception> expected) {
+    var answer = new CompletableFuture<T>();
+    try {
+      Future<?> running = threads.submit(() -> run(what, code, expected, answer));
+      Future<?> watch =
+          timer.schedule(
+              () -> {
+                if (!answer.isDone()) {
+                  answer.completeExceptionally(
+                      note(
+                          timeouts,
+                          "%s did not answer within %s".formatted(what, Units.duration(limit)),
+                          null));
+                  running.cancel(true);
+                }
+              },
+              limit.toMillis(),
+              TimeUnit.MILLISECONDS);
+      answer.whenComplete(
+          (_, _) -> {
+            watch.cancel(false);
+            if (answer.isCancelled()) {
+              running.cancel(true);
+            }
+          });
+    } catch (RejectedExecutionException e) {
+      answer.completeExceptionally(
+          threads.isShutdown()
+              ? new Failure("The node is stopping", e)
+              : note(timeouts, "has too many calls that wait", null));
+    }
+    return answer;
+  }
+
+  private <T> void run(
+      String what,
+      Callable<T> code,
+      Class<? extends Exception> expected,
+      CompletableFuture<T> answer) {
+    Thread.currentThread().setContextClassLoader(loader);
+    try {
+      answer.complete(Objects.requireNonNull(code.call(), "it has returned null"));
+    } catch (Throwable e) { // also a class that is missing, or a stack overflow
+      if (!answer.isDone()) {
+        answer.completeExceptionally(expected.isInstance(e) ? e : onThrown(what, e));
+      }
+    }
+  }
+
+  /// Waits for a call. If this thread is interrupted, so is the call.
+  ///
+  /// @throws IOException that of the code, which is not counted, or a [Failure]
+  <T> T await(String what, Duration limit, Callable<T> code)
+      throws IOException, InterruptedException {
+    CompletableFuture<T> answer = call(what, limit, code, IOException.class);
+    try {
+      return answer.get();
+    } catch (ExecutionException e) {
+      throw (IOException) Objects.requireNonNull(e.getCause());
+    } finally {
+      answer.cancel(true);
+    }
+  }
+
+  /// Asks for a text that a record of settings has at hand.
+  String describe(String what, Supplier<String> code) {
+    try {
+      return String.valueOf(code.get());
+    } catch (RuntimeException | LinkageError e) {
+      return String.valueOf(onThrown(what, e).getMessage());
+    }
+  }
+
+  /// Closes an extension, and waits a few seconds for that.
+  void close(AutoCloseable extension) {
+    boolean wasInterrupted = Thread.interrupted(); // that is how a sink is stopped
+    try {
+      await(
+          "close",
+          CLOSING,
+          () -> {
+            extension.close();
+            return true;
+          });
+    } catch (IOException e) {
+      LOG.debug("An extension of {} did not close", name, e);
+    } catch (InterruptedException _) {
+      wasInterrupted = true;
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Counts an exception of the plugin.
+  Failure onThrown(String what, Throwable thrown) {
+    return note(failures, "%s has thrown %s".formatted(what, thrown), thrown);
+  }
+
+  private Failure note(AtomicLong counter, String problem, @Nullable Throwable cause) {
+    LastError now =
+        LastError.now(Remote.oneLine("The plugin %s fails: %s".formatted(name, problem)));
+    lastError = now;
+    counter.incrementAndGet();
+    if (warned.plus(BETWEEN_WARNINGS).isBefore(now.at())) {
+      warned = now.at();
+      timer.execute(() -> LOG.warn(now.message(), cause)); // the caller may be an event loop
+    }
+    return new Failure(now.message(), cause);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  ClassLoader loader() {
+    return loader;
+  }
+
+  public long failures() {
+    return failures.get();
+  }
+
+  public long timeouts() {
+    return timeouts.get();
+  }
+
+  public @Nullable LastError lastError() {
+    return lastError;
+  }
+
+  /// Interrupts the calls that run. One that ignores this keeps its thread, which is a daemon.
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    timer.shutdownNow();
+  }
+}

@@ -1,0 +1,123 @@
+package io.relais.node.extension;
+
+import io.relais.spi.Extension;
+import io.relais.spi.Plugin;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.stream.Stream;
+
+/// The plugins of a node, by name.
+///
+/// Owner: immutable.
+public final class Plugins {
+  public static final Plugins NONE = new Plugins(List.of());
+
+  private final List<InstalledPlugin> all;
+
+  private Plugins(List<InstalledPlugin> all) {
+    this.all = all;
+  }
+
+  /// Those that the class loader of Relais finds.
+  ///
+  /// @throws IllegalArgumentException if two of them clash
+  public static Plugins onClassPath() {
+    Plugins found = NONE;
+    for (Plugin one : ServiceLoader.load(Plugin.class, Plugins.class.getClassLoader())) {
+      found = found.with(one);
+    }
+    return found;
+  }
+
+  /// @throws IllegalArgumentException if it clashes with one of these
+  public Plugins with(Plugin plugin) {
+    return with(InstalledPlugin.of(plugin, null, ""));
+  }
+
+  /// Adds those in a folder, see [PluginFolder].
+  ///
+  /// @throws IOException with the file that causes the problem
+  /// @throws IllegalArgumentException if two of them clash
+  public Plugins withFolder(Path folder) throws IOException {
+    Plugins found = this;
+    for (InstalledPlugin one : PluginFolder.load(folder)) {
+      found = found.with(one);
+    }
+    return found;
+  }
+
+  private Plugins with(InstalledPlugin added) {
+    for (InstalledPlugin other : all) {
+      if (other.name().equals(added.name())) {
+        throw new IllegalArgumentException(
+            "there are two plugins named '%s' (%s and %s); remove one"
+                .formatted(added.name(), place(other), place(added)));
+      }
+    }
+    var next =
+        new Plugins(
+            Stream.concat(all.stream(), Stream.of(added))
+                .sorted(Comparator.comparing(InstalledPlugin::name))
+                .toList());
+    for (Extension one : added.extensions()) {
+      ExtensionKind kind = ExtensionKind.of(one);
+      if (kind == ExtensionKind.OTHER && !added.isBuiltIn()) {
+        throw new IllegalArgumentException(
+            "%s of the plugin %s must implement the interface Settings of Sink, Source, Authenticator, Authorizer or Interceptor"
+                .formatted(one.settings().getName(), added.name()));
+      }
+      if (kind != ExtensionKind.OTHER
+          && next.extensions(kind.settings).stream()
+                  .filter(other -> other.name().equals(one.name()))
+                  .count()
+              > 1) {
+        throw new IllegalArgumentException(
+            "the plugin %s offers a %s named '%s', and there is one already"
+                .formatted(added.name(), kind.word(), one.name()));
+      }
+    }
+    return next;
+  }
+
+  private static String place(InstalledPlugin plugin) {
+    return plugin.file() == null ? "on the class path" : plugin.file().toString();
+  }
+
+  public List<InstalledPlugin> all() {
+    return all;
+  }
+
+  /// Those whose settings implement an interface.
+  public List<Extension> extensions(Class<?> point) {
+    return all.stream()
+        .flatMap(one -> one.extensions().stream())
+        .filter(one -> point.isAssignableFrom(one.settings()))
+        .toList();
+  }
+
+  /// The plugin that offers these settings.
+  public InstalledPlugin ownerOf(Class<?> settings) {
+    return all.stream()
+        .filter(plugin -> plugin.extensions().stream().anyMatch(one -> one.settings() == settings))
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("No plugin offers " + settings));
+  }
+
+  /// Creates the extension that implements an interface and has no keys.
+  ///
+  /// @param missing what to say if there is none
+  public <T> T require(Class<T> point, String missing) throws IOException {
+    List<Extension> found = extensions(point);
+    if (found.isEmpty()) {
+      throw new IOException(missing);
+    }
+    try {
+      return point.cast(found.getFirst().settings().getConstructor().newInstance());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("Cannot create " + found.getFirst(), e);
+    }
+  }
+}

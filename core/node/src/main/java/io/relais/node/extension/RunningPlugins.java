@@ -1,0 +1,171 @@
+package io.relais.node.extension;
+
+import io.relais.broker.access.AuthenticationSource;
+import io.relais.broker.access.Interception;
+import io.relais.broker.access.NamedPolicy;
+import io.relais.protocol.Topics;
+import io.relais.spi.Authenticator;
+import io.relais.spi.Authorizer;
+import io.relais.spi.Interceptor;
+import io.relais.spi.Sink;
+import io.relais.spi.Source;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/// Opens the extensions of a node, each behind the [PluginGuard] of its plugin.
+///
+/// Owner: the thread that starts the node. Afterwards, any thread.
+public final class RunningPlugins implements AutoCloseable {
+  private final Plugins plugins;
+  private final HostExtensions host;
+  private final Duration limit;
+  private final Map<String, PluginGuard> guards = new TreeMap<>();
+  private final List<Runnable> closing = new ArrayList<>();
+
+  /// @param limit for calls that a client waits for
+  public RunningPlugins(Plugins plugins, HostExtensions host, Duration limit) {
+    this.plugins = plugins;
+    this.host = host;
+    this.limit = limit;
+    for (InstalledPlugin one : plugins.all()) {
+      if (!one.isBuiltIn()) {
+        guards.put(one.name(), new PluginGuard(one.name(), one.loader()));
+      }
+    }
+    if (!host.equals(HostExtensions.NONE)) {
+      guards.putIfAbsent(
+          HostExtensions.NAME,
+          new PluginGuard(HostExtensions.NAME, Thread.currentThread().getContextClassLoader()));
+    }
+  }
+
+  public Plugins plugins() {
+    return plugins;
+  }
+
+  /// By name. Built-in plugins have none.
+  public Map<String, PluginGuard> guards() {
+    return Collections.unmodifiableMap(guards);
+  }
+
+  private PluginGuard guard(String plugin) {
+    return Objects.requireNonNull(guards.get(plugin));
+  }
+
+  private PluginGuard guardOf(Object settings) {
+    return guard(plugins.ownerOf(settings.getClass()).name());
+  }
+
+  private boolean isBuiltIn(Object settings) {
+    return plugins.ownerOf(settings.getClass()).isBuiltIn();
+  }
+
+  public Sink.Settings guarded(Sink.Settings settings) {
+    return isBuiltIn(settings)
+        ? settings
+        : new GuardedSink.Settings(settings, guardOf(settings), PluginGuard.SLOW_CALLS);
+  }
+
+  public Source.Settings guarded(Source.Settings settings) {
+    return isBuiltIn(settings) ? settings : new GuardedSource(settings, guardOf(settings));
+  }
+
+  /// The caller must close it.
+  public GuardedAuthenticator open(String name, Authenticator.Settings settings)
+      throws IOException {
+    PluginGuard guard = guardOf(settings);
+    return new GuardedAuthenticator(
+        name, await("authentication." + name, guard, settings::open), guard, limit);
+  }
+
+  public List<AuthenticationSource> authenticatorsOfHost() {
+    return host.authenticators().stream()
+        .<AuthenticationSource>map(
+            one ->
+                new GuardedAuthenticator(
+                    HostExtensions.NAME, one, guard(HostExtensions.NAME), limit))
+        .toList();
+  }
+
+  /// Opens them, and adds those of the host.
+  public List<NamedPolicy> openAuthorizers(Map<String, Authorizer.Settings> configured)
+      throws IOException {
+    List<NamedPolicy> all = new ArrayList<>();
+    for (var one : configured.entrySet()) {
+      String key = "authorization." + one.getKey();
+      PluginGuard guard = guardOf(one.getValue());
+      all.add(policy(key, closedLater(await(key, guard, one.getValue()::open), guard), guard));
+    }
+    for (Authorizer one : host.authorizers()) {
+      all.add(policy("the authorizer of the application", one, guard(HostExtensions.NAME)));
+    }
+    return all;
+  }
+
+  private NamedPolicy policy(String name, Authorizer authorizer, PluginGuard guard)
+      throws IOException {
+    return new NamedPolicy(
+        name,
+        new GuardedAuthorizer(authorizer, await(name, guard, authorizer::isStable), guard, limit));
+  }
+
+  /// Opens them, and adds those of the host.
+  ///
+  /// @return null if there are none
+  public @Nullable Interception openInterceptors(Map<String, Interceptor.Settings> configured)
+      throws IOException {
+    List<InterceptorChain.Link> links = new ArrayList<>();
+    for (var one : configured.entrySet()) {
+      String key = "interceptors." + one.getKey();
+      PluginGuard guard = guardOf(one.getValue());
+      links.add(link(key, closedLater(await(key, guard, one.getValue()::open), guard), guard));
+    }
+    for (Interceptor one : host.interceptors()) {
+      links.add(link("An interceptor", one, guard(HostExtensions.NAME)));
+    }
+    return links.isEmpty() ? null : new InterceptorChain(List.copyOf(links), limit);
+  }
+
+  private static InterceptorChain.Link link(String key, Interceptor interceptor, PluginGuard guard)
+      throws IOException {
+    String filter = await(key, guard, interceptor::filter);
+    String problem = Topics.problemWithFilter(filter);
+    if (problem != null) {
+      throw new IOException(
+          "%s has the filter '%s', which is invalid: %s".formatted(key, filter, problem));
+    }
+    return new InterceptorChain.Link(interceptor, filter, guard);
+  }
+
+  private <T extends AutoCloseable> T closedLater(T extension, PluginGuard guard) {
+    closing.add(() -> guard.close(extension));
+    return extension;
+  }
+
+  private static <T> T await(String key, PluginGuard guard, Callable<T> opening)
+      throws IOException {
+    try {
+      return guard.await("open", PluginGuard.SLOW_CALLS, opening);
+    } catch (IOException e) {
+      throw new IOException(key + " cannot be opened: " + e.getMessage(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("The node was stopped while it opened " + key, e);
+    }
+  }
+
+  /// Call this after the broker is closed.
+  @Override
+  public void close() {
+    closing.forEach(Runnable::run);
+    guards.values().forEach(PluginGuard::close);
+  }
+}

@@ -1,0 +1,26 @@
+package io.relais.server.config;
+
+import io.relais.protocol.Topics;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+
+/// The level of acknowledgements for some topics.
+public record AcknowledgeTopics(
+    @Key(
+            "Topic filter, like `telemetry/#`. For a topic under `$delayed/`, the final topic is"
+                + " compared.")
+        String filter,
+    @Key("Acknowledgement level. It replaces the level of the listener and `mqtt.acknowledge`.")
+        Acknowledge level) {
+  public AcknowledgeTopics {
+    Violations violations = new Violations();
+    String problem = Topics.problemWithFilter(filter);
+    violations.require(problem == null, "filter", "is '%s': %s".formatted(filter, problem));
+    violations.require(
+        !filter.matches("(?s)\\$(share|exclusive|delayed)/.*"),
+        "filter",
+        "is '%s'; leave out the first part, because Relais compares the filter with final topics"
+            .formatted(filter));
+    violations.throwIfAny();
+  }
+}

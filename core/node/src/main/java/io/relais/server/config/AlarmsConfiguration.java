@@ -1,0 +1,64 @@
+package io.relais.server.config;
+
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.time.Duration;
+
+/// From when on an alarm is raised.
+public record AlarmsConfiguration(
+    @Key(
+            value =
+                "Percentage of the heap that is in use after a garbage collection. `0` turns off"
+                    + " the alarm, here and in the keys below.",
+            defaultValue = "85")
+        int heapPercent,
+    @Key(
+            value =
+                "Free space on the disk of the data directory. The alarm also starts when the node"
+                    + " refuses messages because the disk is nearly full.",
+            defaultValue = "1GiB")
+        long diskFreeBytes,
+    @Key(value = "Mean time to write and sync data, over 10 s. Up to 1m.", defaultValue = "500ms")
+        Duration sync,
+    @Key(value = "Percentage of `limits.connections`.", defaultValue = "90") int connectionsPercent,
+    @Key(
+            value =
+                "Percentage of `limits.store-bytes`, `limits.retained-messages`,"
+                    + " `limits.delayed-messages` or `limits.sessions`.",
+            defaultValue = "90")
+        int storePercent,
+    @Key(
+            value = "Time until the certificate of a listener expires. Up to 365d.",
+            defaultValue = "14d")
+        Duration certificate,
+    @Key(value = "Refused logins per second, over a minute.", defaultValue = "10")
+        int refusedConnects,
+    @Key(
+            value = "Dropped messages per second, over a minute. Expired messages do not count.",
+            defaultValue = "10")
+        int droppedMessages,
+    @Key(
+            value = "How long an event loop or the thread of the store is blocked. Up to 1m.",
+            defaultValue = "3s")
+        Duration stall,
+    @Key(
+            value = "Processor usage of the node in percent of all processors, over a minute.",
+            defaultValue = "95")
+        int cpuPercent) {
+  private static final int RATE_MAX = 1_000_000_000;
+
+  public AlarmsConfiguration {
+    Violations violations = new Violations();
+    violations.range("heap-percent", heapPercent, 0, 100);
+    violations.size("disk-free-bytes", diskFreeBytes, 0, 1L << 50);
+    violations.range("sync", sync, Duration.ZERO, Duration.ofMinutes(1));
+    violations.range("connections-percent", connectionsPercent, 0, 100);
+    violations.range("store-percent", storePercent, 0, 100);
+    violations.range("certificate", certificate, Duration.ZERO, Duration.ofDays(365));
+    violations.range("refused-connects", refusedConnects, 0, RATE_MAX);
+    violations.range("dropped-messages", droppedMessages, 0, RATE_MAX);
+    violations.range("stall", stall, Duration.ZERO, Duration.ofMinutes(1));
+    violations.range("cpu-percent", cpuPercent, 0, 100);
+    violations.throwIfAny();
+  }
+}

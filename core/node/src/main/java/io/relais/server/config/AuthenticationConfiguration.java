@@ -1,0 +1,51 @@
+package io.relais.server.config;
+
+import io.relais.connectors.directory.Directory;
+import io.relais.spi.Authenticator;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The sources of users, in the order in which they are asked.
+public record AuthenticationConfiguration(
+    @Key(
+            value = "File with users and password hashes. Create it with `relais passwd`.",
+            mustExist = true)
+        @Nullable Path passwordFile,
+    @Key("Accepts signed tokens (JWT) from clients whose user name has no password in Relais.")
+        @Nullable JwtConfiguration jwt,
+    // The API could otherwise choose where a secret of the file goes, or what is done with it.
+    @Embedded(fileOnly = true) Map<String, Directory.Settings> directories,
+    @Embedded(fileOnly = true) Map<String, Authenticator.Settings> authenticators,
+    @Key("Asks an HTTP service about clients that no other source knows.")
+        @Nullable HttpConfiguration http,
+    @Key(
+            value =
+                "Different wrong passwords that Relais checks for a user name from one address"
+                    + " within 10 minutes. After that, it refuses further logins. `0`: no limit. Up"
+                    + " to 1000.",
+            defaultValue = "10")
+        int wrongPasswords) {
+
+  public AuthenticationConfiguration {
+    Violations violations = new Violations();
+    violations.range("wrong-passwords", wrongPasswords, 0, 1_000);
+    violations.throwIfAny();
+  }
+
+  /// The sources that a listener can name.
+  List<String> sourceNames() {
+    return Stream.of(
+            List.of(ListenerConfiguration.USERS, "jwt"),
+            directories.keySet(),
+            authenticators.keySet(),
+            List.of("http"))
+        .flatMap(Collection::stream)
+        .toList();
+  }
+}

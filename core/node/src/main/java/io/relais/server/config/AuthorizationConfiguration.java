@@ -1,0 +1,56 @@
+package io.relais.server.config;
+
+import io.relais.spi.Authorizer;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Who may connect as whom, and publish and subscribe what.
+public record AuthorizationConfiguration(
+    @Key(
+            "Rules for clients. The first rule that matches the client, the action and the topic"
+                + " applies. Without any rules, everything is allowed. With rules, everything that"
+                + " no rule allows is denied. Rules about connecting and rules about topics are"
+                + " independent of each other. Clients on this machine may read `$SYS` and"
+                + " `$events`; others need a rule. At most 10000 rules.")
+        @Applies(Effect.NOW)
+        List<RuleConfiguration> rules,
+    @Key(
+            value =
+                "What happens if a client subscribes to a filter of which it may not read all topics. `refuse` refuses the subscription. `narrow` grants it, and delivers what the client may read.",
+            defaultValue = "refuse")
+        @Applies(Effect.CONNECT)
+        WideFilters wideFilters,
+    @Embedded(fileOnly = true) Map<String, Authorizer.Settings> authorizers) {
+  static final int RULES_MAX = 10_000;
+
+  public AuthorizationConfiguration {
+    rules = List.copyOf(rules);
+    Violations violations = new Violations();
+    violations.require(
+        rules.size() <= RULES_MAX,
+        "rules",
+        "has %d entries, more than %d".formatted(rules.size(), RULES_MAX));
+    violations.throwIfAny();
+  }
+
+  /// What is allowed here and is probably not meant.
+  Optional<String> warning() {
+    boolean goByClientIds =
+        rules.stream()
+            .anyMatch(
+                rule ->
+                    rule.effect() == RuleEffect.ALLOW
+                        && rule.filter() != null
+                        && rule.filter().contains("%c"));
+    boolean bindClientIds = rules.stream().anyMatch(rule -> rule.action() == RuleAction.CONNECT);
+    return goByClientIds && !bindClientIds
+        ? Optional.of(
+            "authorization.rules use the client id (%c) in topics, but a client can choose any"
+                + " client id. Use %u, or add a rule like {effect: allow, action: connect,"
+                + " client-id: '%u'}")
+        : Optional.empty();
+  }
+}

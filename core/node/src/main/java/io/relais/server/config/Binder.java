@@ -1,0 +1,500 @@
+package io.relais.server.config;
+
+import io.relais.broker.access.WebService;
+import io.relais.spi.Extension;
+import io.relais.spi.InvalidSettings;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collector;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Makes records of what was written, and goes on after each problem so that all of them are found.
+///
+/// Owner: one loading.
+final class Binder {
+
+  private static final Collector<CharSequence, ?, String> LIST = Collectors.joining(", ", "[", "]");
+
+  private final Schema.Section root;
+  private final List<Problem> problems;
+  private final Map<String, Origin> origins = new HashMap<>();
+  private final Set<String> wrong = new HashSet<>();
+
+  Binder(Schema.Section root, List<Problem> problems) {
+    this.root = root;
+    this.problems = problems;
+  }
+
+  /// The record, or null if there are problems; `settings` gets one entry per key, in the records'
+  /// order.
+  @Nullable Object bind(Value.Table table, List<Setting> settings) {
+    return section(root, table, "", settings);
+  }
+
+  /// Binds one section under a name, or returns null if it has problems.
+  @Nullable Object bindNamed(
+      Schema.Section section,
+      String parent,
+      String name,
+      Value.Named given,
+      List<Setting> settings) {
+    String key = parent + "." + name;
+    origins.put(key, given.keyOrigin());
+    if (!Schema.Named.isName(name)) {
+      problems.add(new Problem(given.keyOrigin(), key + " " + Schema.Named.INVALID_NAME));
+      return null;
+    }
+    return given.value() instanceof Value.Table table
+        ? section(section, table, key + ".", settings)
+        : refuse(given.value(), key, section.example());
+  }
+
+  private @Nullable Object section(
+      Schema.Section any, Value.Table table, String prefix, List<Setting> settings) {
+    Schema.Section section = any.hasVariants() ? variant(any, table, prefix) : any;
+    if (section == null) {
+      return null;
+    }
+    table.entries().forEach((name, named) -> checkName(any, section, prefix, name, named));
+
+    Map<String, Object> values = new HashMap<>();
+    Map<String, List<Setting>> settingsByName = new HashMap<>();
+    boolean complete = true;
+    for (boolean derived : new boolean[] {false, true}) {
+      for (Schema.Entry entry : section.entries()) {
+        if (entry.derived().isEmpty() == derived) {
+          continue;
+        }
+        List<Setting> own = new ArrayList<>();
+        settingsByName.put(entry.name(), own);
+        Object value = entry(section, entry, table, prefix, values, own);
+        if (value != null) {
+          values.put(entry.name(), value);
+        } else if (!entry.optional()) {
+          complete = false;
+        }
+      }
+    }
+    section
+        .entries()
+        .forEach(entry -> settings.addAll(settingsByName.getOrDefault(entry.name(), List.of())));
+    return complete ? construct(section, table, prefix, values) : null;
+  }
+
+  /// @return null if the key `type` names none
+  private Schema.@Nullable Section variant(Schema.Section any, Value.Table table, String prefix) {
+    Value.Named given = table.entries().get(Schema.Section.TYPE);
+    String name = given != null && given.value() instanceof Value.Text text ? text.text() : null;
+    Set<String> names = any.variants().keySet();
+    if (name != null && names.contains(name)) {
+      return any.variant(name);
+    }
+    String problem = name == null ? "is missing" : "is '%s'".formatted(name);
+    String meant =
+        Spelling.nearest(String.valueOf(name), names)
+            .map(near -> "; did you mean " + near + "?")
+            .orElse("; other types need a plugin, see docs/plugins.md");
+    problems.add(
+        new Problem(
+            given == null ? table.origin() : given.value().origin(),
+            "%stype %s; %s"
+                .formatted(
+                    prefix,
+                    problem,
+                    names.isEmpty()
+                        ? "this " + Schema.Missing.WHY
+                        : "choose one of " + String.join(", ", names) + meant)));
+    return null;
+  }
+
+  private void checkName(
+      Schema.Section any, Schema.Section section, String prefix, String name, Value.Named given) {
+    if (section.entry(name).isPresent()) {
+      return;
+    }
+    Extension chosen = section.chosen();
+    Schema.Entry ofOther = any.entry(name).orElse(null);
+    if (chosen == null || ofOther == null) {
+      problems.add(new Problem(given.keyOrigin(), unknown(section, prefix, name)));
+    } else if (!saysNothing(ofOther, given.value())) {
+      problems.add(
+          new Problem(
+              given.keyOrigin(),
+              "%s%s does not apply to %s, which takes %s"
+                  .formatted(prefix, name, chosen.title(), String.join(", ", section.names()))));
+    }
+  }
+
+  /// Files and stored settings may have the keys of other types, as long as these have their
+  /// default.
+  private static boolean saysNothing(Schema.Entry entry, Value value) {
+    return switch (value) {
+      case Value.Text text -> !text.text().isEmpty() && text.text().equals(entry.defaultValue());
+      case Value.Items items -> items.values().isEmpty();
+      case Value.Table _, Value.Nothing _ -> false;
+    };
+  }
+
+  private @Nullable Object entry(
+      Schema.Section section,
+      Schema.Entry entry,
+      Value.Table table,
+      String prefix,
+      Map<String, Object> others,
+      List<Setting> settings) {
+    String key = prefix + entry.name();
+    Value.Named given = table.entries().get(entry.name());
+    if (given != null
+        && given.value() instanceof Value.Nothing
+        && entry.schema() instanceof Schema.Section inner) {
+      // An extension that needs no keys is switched on by its name alone.
+      boolean isOn =
+          inner.chosen() != null && inner.entries().stream().noneMatch(Schema.Entry::mandatory);
+      given =
+          isOn ? new Value.Named(given.keyOrigin(), Value.Table.empty(given.keyOrigin())) : null;
+    }
+    if (given == null) {
+      return absent(section, entry, key, table, others, settings);
+    }
+    origins.put(key, given.keyOrigin());
+    int problemsBefore = problems.size();
+    Object value = value(entry.schema(), given.value(), key, settings, entry);
+    if (problems.size() > problemsBefore) {
+      wrong.add(key);
+    }
+    boolean replaceable =
+        value == null
+            && !entry.optional()
+            && !entry.mandatory()
+            && entry.schema() instanceof Schema.One;
+    // Something right in its place, so that the record can be made and judge its other keys.
+    return replaceable ? absent(section, entry, key, table, others, settings) : value;
+  }
+
+  /// What holds where nothing was written.
+  private @Nullable Object absent(
+      Schema.Section section,
+      Schema.Entry entry,
+      String key,
+      Value.Table table,
+      Map<String, Object> others,
+      List<Setting> settings) {
+    Origin standard = new Origin.Standard();
+    if (entry.schema() instanceof Schema.Missing) {
+      return entry.optional() ? null : Map.of();
+    }
+    if (entry.optional()) {
+      settings.add(new Setting(key, "(none)", standard));
+      return null;
+    }
+    if (entry.mandatory()) {
+      problems.add(new Problem(table.origin(), key + " is missing"));
+      return null;
+    }
+    return switch (entry.schema()) {
+      case Schema.Section inner -> section(inner, Value.Table.empty(standard), key + ".", settings);
+      case Schema.Named _, Schema.Missing _ -> Map.of();
+      case Schema.Many many when many.element() instanceof Schema.Section -> List.of();
+      case Schema.Many many ->
+          value(many, new Value.Text(entry.defaultValue(), standard), key, settings, entry);
+      case Schema.One one -> {
+        Object value =
+            entry.derived().isEmpty()
+                ? one.parse(entry.defaultValue())
+                : DerivedDefaults.of(section.type(), entry.name(), others);
+        settings.add(new Setting(key, written(one, value, entry), standard));
+        yield value;
+      }
+    };
+  }
+
+  private @Nullable Object value(
+      Schema schema, Value value, String key, List<Setting> settings, Schema.Entry described) {
+    return switch (schema) {
+      case Schema.Section section -> {
+        if (value instanceof Value.Table table) {
+          yield section(section, table, key + ".", settings);
+        }
+        if (value instanceof Value.Text text && text.text().equals("{}")) { // as --set can write it
+          yield section(section, Value.Table.empty(text.origin()), key + ".", settings);
+        }
+        yield refuse(value, key, section.example());
+      }
+      case Schema.Many many when many.element() instanceof Schema.One one ->
+          texts(one, value, key, settings, described);
+      case Schema.Missing _ -> {
+        problems.add(new Problem(value.origin(), key + " " + Schema.Missing.WHY));
+        yield null;
+      }
+      case Schema.Named named -> named(named, value, key, settings);
+      case Schema.Many many -> sections(many, value, key, settings, described);
+      case Schema.One one -> {
+        if (!(value instanceof Value.Text text)) {
+          yield refuse(value, key, "a single value");
+        }
+        Object parsed = parse(one, text, key);
+        if (parsed instanceof Path file
+            && described.mustExist()
+            && (!Files.isReadable(file) || Files.isDirectory(file))) {
+          String why = Files.exists(file) ? "may not be read by this user" : "does not exist";
+          problems.add(
+              new Problem(
+                  text.origin(),
+                  "%s is %s, which %s"
+                      .formatted(
+                          key,
+                          file.toAbsolutePath().normalize(),
+                          Files.isDirectory(file) ? "is a directory" : why)));
+          yield null;
+        }
+        if (parsed != null) {
+          String written = written(one, parsed, described);
+          settings.add(new Setting(key, WebService.shown(written), written, text.origin()));
+        }
+        yield parsed;
+      }
+    };
+  }
+
+  private @Nullable Object named(
+      Schema.Named named, Value value, String key, List<Setting> settings) {
+    if (value instanceof Value.Nothing) {
+      return Map.of();
+    }
+    if (!(value instanceof Value.Table table)) {
+      return refuse(value, key, "a section with a name for each entry");
+    }
+    Map<String, Object> bound = new HashMap<>();
+    Map<String, String> spellings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    table
+        .entries()
+        .forEach(
+            (name, given) -> {
+              Object element = bindNamed(named.element(), key, name, given, settings);
+              String other = spellings.putIfAbsent(name, name);
+              if (other != null) {
+                problems.add(
+                    new Problem(
+                        given.keyOrigin(),
+                        "%s.%s is not unique: '%s' and '%s' differ only in case"
+                            .formatted(key, name, name, other)));
+              } else if (element != null) {
+                bound.put(name, element);
+              }
+            });
+    return bound.size() == table.entries().size() ? bound : null;
+  }
+
+  /// A list of sections. All of them are looked at, also after one that is wrong.
+  private @Nullable Object sections(
+      Schema.Many many, Value value, String key, List<Setting> settings, Schema.Entry described) {
+    if (!(value instanceof Value.Items items)) {
+      problems.add(
+          new Problem(value.origin(), key + " must be a list: begin each entry with \"- \""));
+      return null;
+    }
+    List<Object> bound = new ArrayList<>();
+    for (int i = 0; i < items.values().size(); i++) {
+      Value item = items.values().get(i);
+      String itemKey = key + "." + i;
+      origins.put(itemKey, item.origin());
+      Object element = value(many.element(), item, itemKey, settings, described);
+      if (element != null) {
+        bound.add(element);
+      }
+    }
+    return bound.size() == items.values().size() ? bound : null;
+  }
+
+  /// A list of single values: a YAML list, or `a, b` in one text.
+  private @Nullable Object texts(
+      Schema.One one, Value value, String key, List<Setting> settings, Schema.Entry described) {
+    List<Value> items;
+    switch (value) {
+      case Value.Items list -> items = list.values();
+      case Value.Text text -> {
+        String bare = text.text().strip();
+        if (bare.startsWith("[") && bare.endsWith("]")) {
+          bare = bare.substring(1, bare.length() - 1);
+        }
+        items =
+            Arrays.stream(bare.split(","))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .<Value>map(item -> new Value.Text(item, text.origin()))
+                .toList();
+      }
+      case Value.Table table when one.type() == Member.class ->
+          items =
+              table.entries().entrySet().stream()
+                  .map(entry -> member(entry.getKey(), entry.getValue().value()))
+                  .toList();
+      case Value.Table table -> {
+        return refuse(table, key, "a list of values");
+      }
+      case Value.Nothing nothing -> {
+        return refuse(nothing, key, "a list of values");
+      }
+    }
+    List<Object> parsed = new ArrayList<>();
+    for (Value item : items) {
+      Object element =
+          item instanceof Value.Text text
+              ? parse(one, text, key)
+              : refuse(item, key, "a list of single values");
+      if (element != null) {
+        parsed.add(element);
+      }
+    }
+    if (parsed.size() < items.size()) {
+      return null;
+    }
+    List<String> written =
+        parsed.stream().map(element -> written(one, element, described)).toList();
+    settings.add(
+        new Setting(
+            key,
+            written.stream().map(WebService::shown).collect(LIST),
+            written.stream().collect(LIST),
+            value.origin()));
+    return parsed;
+  }
+
+  /// A section of members is a list of them with their names in front.
+  private static Value member(String name, Value address) {
+    return address instanceof Value.Text text
+        ? new Value.Text(name + "=" + text.text(), text.origin())
+        : address;
+  }
+
+  private @Nullable Object parse(Schema.One one, Value.Text text, String key) {
+    try {
+      return one.parse(text.text());
+    } catch (IllegalArgumentException unreadable) {
+      problems.add(new Problem(text.origin(), key + " " + unreadable.getMessage()));
+      return null;
+    }
+  }
+
+  private @Nullable Object refuse(Value value, String key, String expected) {
+    String found =
+        switch (value) {
+          case Value.Nothing _ -> "has no value";
+          case Value.Text text -> "is the text '%s'".formatted(text.text());
+          case Value.Items _ -> "is a list";
+          case Value.Table _ -> "is a section";
+        };
+    problems.add(
+        new Problem(value.origin(), "%s %s; expected is %s".formatted(key, found, expected)));
+    return null;
+  }
+
+  private @Nullable Object construct(
+      Schema.Section section, Value.Table table, String prefix, Map<String, Object> values) {
+    try {
+      return instantiate(section.type(), section.chosen(), values);
+    } catch (InvocationTargetException thrown) {
+      if (!(thrown.getCause() instanceof InvalidSettings invalid)) {
+        problems.add(
+            new Problem(
+                table.origin(),
+                "%s cannot be used: %s"
+                    .formatted(prefix.replaceFirst("\\.$", ""), thrown.getCause())));
+        return null;
+      }
+      for (InvalidSettings.Violation violation : invalid.violations()) {
+        String key = prefix + violation.key();
+        boolean meaningless =
+            wrong.contains(key)
+                || violation.others().stream().anyMatch(other -> wrong.contains(prefix + other));
+        if (!meaningless) {
+          problems.add(new Problem(origin(key, table), key + " " + violation.message()));
+        }
+      }
+      return null;
+    } catch (ReflectiveOperationException notARecordOfOurs) {
+      throw new IllegalStateException("cannot make " + section.type(), notARecordOfOurs);
+    }
+  }
+
+  private static Object instantiate(
+      Class<?> type, @Nullable Extension chosen, Map<String, Object> values)
+      throws ReflectiveOperationException {
+    List<RecordComponent> components = SchemaReader.components(type);
+    Class<?>[] types = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
+    List<@Nullable Object> arguments = new ArrayList<>();
+    for (RecordComponent component : components) {
+      arguments.add(
+          component.isAnnotationPresent(Embedded.class)
+              ? embedded(component, chosen, values)
+              : values.get(Spelling.kebab(component.getName())));
+    }
+    Constructor<?> constructor = type.getDeclaredConstructor(types);
+    constructor.setAccessible(true); // the record of a plugin need not be public
+    return constructor.newInstance(arguments.toArray());
+  }
+
+  /// See [Embedded].
+  private static Object embedded(
+      RecordComponent component, @Nullable Extension chosen, Map<String, Object> values)
+      throws ReflectiveOperationException {
+    if (component.getType() == Map.class) {
+      var byName = new TreeMap<>(values);
+      byName.values().removeIf(value -> !SchemaReader.valueType(component).isInstance(value));
+      return Collections.unmodifiableMap(byName);
+    }
+    return instantiate(
+        component.getType().isRecord()
+            ? component.getType()
+            : Objects.requireNonNull(chosen).settings(),
+        null,
+        values);
+  }
+
+  private Origin origin(String key, Value.Table table) {
+    Origin own = origins.get(key);
+    return own == null ? table.origin() : own;
+  }
+
+  private String unknown(Schema.Section section, String prefix, String name) {
+
+    return Spelling.nearest(name, section.names())
+        .map(near -> prefix + name + " is not a key; did you mean " + prefix + near + "?")
+        .or(
+            () ->
+                root.entries().stream()
+                    .filter(
+                        entry ->
+                            entry.schema() instanceof Schema.Section inner
+                                && inner.entry(name).isPresent())
+                    .findFirst()
+                    .map(
+                        entry ->
+                            "%s%s is not a key; did you mean %s.%s?"
+                                .formatted(prefix, name, entry.name(), name)))
+        .orElseGet(
+            () ->
+                section.entries().isEmpty()
+                    ? prefix + name + " " + Schema.Missing.WHY
+                    : "%s%s is not a key; keys here are %s"
+                        .formatted(prefix, name, String.join(", ", section.names())));
+  }
+
+  private static String written(Schema.One one, Object value, Schema.Entry described) {
+    return described.secret() ? Setting.SECRET : one.print(value);
+  }
+}

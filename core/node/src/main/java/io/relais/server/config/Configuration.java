@@ -1,0 +1,267 @@
+package io.relais.server.config;
+
+import io.relais.broker.rewrite.RewriteRule;
+import io.relais.connectors.Connector;
+import io.relais.spi.Key;
+import io.relais.spi.SetBy;
+import io.relais.spi.Units;
+import io.relais.spi.Violations;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Everything that a node is told: the whole file, with defaults filled in. An instance is valid;
+/// `ConfigurationLoader` makes one from a file, the environment and options.
+///
+/// Owner: none, immutable.
+public record Configuration(
+    @Key("This node.") NodeConfiguration node,
+    @Key("Other nodes that form a cluster with this one. Default: a single node.")
+        @Nullable ClusterConfiguration cluster,
+    @Key(value = "Directory for all data of the node.", defaultValue = "./data", setBy = SetBy.FILE)
+        Path data,
+    @Key(
+            value =
+                "Where the node keeps its state. `disk` survives restarts, crashes and power cuts."
+                    + " `memory` loses everything when the node stops.",
+            defaultValue = "disk",
+            setBy = SetBy.FILE)
+        StoreKind store,
+    @Key(
+            "Where clients connect. Replaces the default list, which is MQTT on 127.0.0.1:1883 and"
+                + " WebSocket on 127.0.0.1:8083. 1 to 64 listeners.")
+        @Applies(Effect.LISTENER)
+        List<ListenerConfiguration> listeners,
+    @Key("Dashboard and REST API.") AdminConfiguration admin,
+    @Key("Limits.") LimitsConfiguration limits,
+    @Key(
+            "Who may connect. Until you add a user or set a key here, Relais ignores user names and"
+                + " passwords. After that, it refuses wrong ones, even where anonymous clients are"
+                + " allowed.")
+        @Applies(Effect.CONNECT)
+        AuthenticationConfiguration authentication,
+    @Key("Who may publish and subscribe to what.") AuthorizationConfiguration authorization,
+    @Key(
+            "Rules that change the topics and filters of clients before anything else happens. The"
+                + " first matching rule applies. At most 100. See"
+                + " [rewriting.md](rewriting.md).")
+        @Applies(Effect.NOW)
+        List<RewriteConfiguration> rewrite,
+    @Key("Connections to other MQTT brokers. At most 16. See [bridges.md](bridges.md).")
+        @Applies(Effect.NOW)
+        @NewKey
+        Map<String, Connector.Settings> bridges,
+    @Key("Services that receive events over HTTP. At most 16.") List<WebhookConfiguration> webhooks,
+    @Key("Stores the values in messages, and sends them to other databases.") @Applies(Effect.NOW)
+        TelemetryConfiguration telemetry,
+    @Key(
+            "Queues that keep messages even before the first client subscribes to `$queue/<name>/<filter>`. At most 1000. See [queues.md](queues.md).")
+        @Applies(Effect.NOW)
+        @NewKey
+        Map<String, QueueConfiguration> queues,
+    @Key(
+            "Messages that clients can read again with `$replay/<from>/<filter>`. At most 100 streams. See [queues.md](queues.md#replay).")
+        @Applies(Effect.NOW)
+        @NewKey
+        Map<String, StreamConfiguration> streams,
+    @Key("MQTT options.") MqttConfiguration mqtt,
+    @Key("Metrics, and where to send them.") MetricsConfiguration metrics,
+    @Key("Thresholds for alarms.") AlarmsConfiguration alarms,
+    @Key("What the node remembers about recent events, for troubleshooting.")
+        TracesConfiguration traces,
+    @Key("Threads.") ThreadsConfiguration threads,
+    @Key("Log output, which goes to standard error.") @Applies(Effect.NOW) LogConfiguration log,
+    @Key(
+            value =
+                "Folder with plugins: a jar for each, or a folder of jars. See [plugins.md](plugins.md).",
+            setBy = SetBy.FILE)
+        @Nullable Path plugins,
+    @Key(
+            "A section for each interceptor of a plugin that should run. They run in the order of their names. See [plugins.md](plugins.md).")
+        InterceptorsConfiguration interceptors) {
+
+  static final int LISTENERS_MAX = 64;
+  static final int WEBHOOKS_MAX = 16;
+  private static final int BRIDGES_MAX = 16;
+  private static final int QUEUES_MAX = 1_000;
+  private static final int STREAMS_MAX = 100;
+  private static final int CLUSTER_PAYLOAD_BYTES_MAX = 16 << 20;
+  private static final int EXTERNAL_PAYLOAD_BYTES_MAX = 8 << 20;
+
+  public Configuration {
+    listeners = List.copyOf(listeners);
+    rewrite = List.copyOf(rewrite);
+    webhooks = List.copyOf(webhooks);
+    bridges = Collections.unmodifiableMap(new TreeMap<>(bridges));
+    queues = Collections.unmodifiableMap(new TreeMap<>(queues));
+    streams = Collections.unmodifiableMap(new TreeMap<>(streams));
+    Violations violations = new Violations();
+    violations.entries("queues", queues.size(), QUEUES_MAX);
+    violations.entries("streams", streams.size(), STREAMS_MAX);
+    violations.require(
+        !listeners.isEmpty(),
+        "listeners",
+        "is empty, so nobody could connect; leave it out to use the default");
+    violations.require(
+        listeners.size() <= LISTENERS_MAX,
+        "listeners",
+        "has %d entries, more than %d".formatted(listeners.size(), LISTENERS_MAX));
+    violations.require(
+        rewrite.size() <= RewriteRule.RULES_MAX,
+        "rewrite",
+        "has %d entries, more than %d".formatted(rewrite.size(), RewriteRule.RULES_MAX));
+    checkCluster(cluster, node, store, violations);
+    if (cluster != null) {
+      checkPayloads(cluster, limits, listeners, violations);
+    }
+    checkNames(listeners, authorization, violations);
+    checkUserSources(listeners, authentication, violations);
+    checkWebhooks(webhooks, mqtt, violations);
+    violations.entries("bridges", bridges.size(), BRIDGES_MAX);
+    Map<String, String> takenBy = new HashMap<>();
+    if (admin.bind().port() != 0) {
+      takenBy.put(admin.bind().toString(), "admin.bind");
+    }
+    for (int i = 0; i < listeners.size(); i++) {
+      ListenerConfiguration listener = listeners.get(i);
+      String key = "listeners." + i + ".bind";
+      if (listener.transport() == Transport.UNIX || listener.hostPort().port() != 0) {
+        String other = takenBy.putIfAbsent(place(listener), key);
+        violations.require(
+            other == null,
+            key,
+            "is %s, the same address as %s; use another port".formatted(listener.bind(), other));
+      }
+    }
+    violations.throwIfAny();
+  }
+
+  /// Listeners on different interfaces can have the same address.
+  private static String place(ListenerConfiguration listener) {
+    return listener.bind()
+        + (listener.bindInterface() == null ? "" : "%" + listener.bindInterface());
+  }
+
+  /// A rule with a misspelled listener would deny nothing.
+  private static void checkNames(
+      List<ListenerConfiguration> listeners,
+      AuthorizationConfiguration authorization,
+      Violations violations) {
+    Map<String, ListenerConfiguration> byName = new TreeMap<>();
+    for (int i = 0; i < listeners.size(); i++) {
+      ListenerConfiguration one = listeners.get(i);
+      ListenerConfiguration other = byName.putIfAbsent(one.name(), one);
+      // Without names, two listeners on port 0 are called the same.
+      violations.require(
+          other == null
+              || !Schema.Named.isName(one.name())
+                  && other.userSources().equals(one.userSources())
+                  && Objects.equals(other.passwordFile(), one.passwordFile()),
+          "listeners." + i + ".name",
+          "is '%s', like that of another listener; give each its own".formatted(one.name()));
+    }
+    for (int i = 0; i < authorization.rules().size(); i++) {
+      String name = authorization.rules().get(i).listener();
+      if (name != null && !byName.containsKey(name)) {
+        violations.add(
+            "authorization.rules." + i + ".listener",
+            "is '%s'; the listeners are %s".formatted(name, String.join(", ", byName.keySet())));
+      }
+    }
+  }
+
+  /// A listener whose only source is misspelled would ignore passwords.
+  private static void checkUserSources(
+      List<ListenerConfiguration> listeners,
+      AuthenticationConfiguration authentication,
+      Violations violations) {
+    List<String> known = authentication.sourceNames();
+    for (int i = 0; i < listeners.size(); i++) {
+      for (String name : listeners.get(i).userSources()) {
+        violations.require(
+            name.equals(ListenerConfiguration.ALL) || known.contains(name),
+            "listeners." + i + ".user-sources",
+            "has '%s', which is not configured; choose all, or from %s"
+                .formatted(name, String.join(", ", known)));
+      }
+    }
+  }
+
+  private static void checkCluster(
+      @Nullable ClusterConfiguration cluster,
+      NodeConfiguration node,
+      StoreKind store,
+      Violations violations) {
+    if (cluster == null) {
+      return;
+    }
+    violations.require(
+        cluster.discovery() == null || DiscoveryConfiguration.isNumbered(node.id()),
+        "node.id",
+        "is '%s'; with cluster.discovery it must end in a number, like relais-0"
+            .formatted(node.id()));
+    violations.require(
+        cluster.discovery() != null
+            || cluster.members().stream().anyMatch(member -> member.name().equals(node.id())),
+        "cluster.members",
+        "does not name this node, which is '%s' (node.id)".formatted(node.id()),
+        "node.id");
+    violations.require(
+        store == StoreKind.DISK,
+        "store",
+        "is memory, and a node of a cluster must keep on disk what it has agreed to");
+  }
+
+  /// The nodes of a cluster agree on each message as a whole.
+  private static void checkPayloads(
+      ClusterConfiguration cluster,
+      LimitsConfiguration limits,
+      List<ListenerConfiguration> listeners,
+      Violations violations) {
+    String why =
+        cluster.log() == null
+            ? "is %s; the nodes of a cluster take messages of up to %s"
+            : "is %s; with cluster.log, the nodes take messages of up to %s";
+    int bytesMax = cluster.log() == null ? CLUSTER_PAYLOAD_BYTES_MAX : EXTERNAL_PAYLOAD_BYTES_MAX;
+    String most = Units.size(bytesMax);
+    violations.require(
+        limits.payloadBytes() <= bytesMax,
+        "limits.payload-bytes",
+        why.formatted(Units.size(limits.payloadBytes()), most));
+    for (int i = 0; i < listeners.size(); i++) {
+      int bytes = listeners.get(i).payloadBytes();
+      violations.require(
+          bytes <= bytesMax,
+          "listeners." + i + ".payload-bytes",
+          why.formatted(Units.size(bytes), most));
+    }
+  }
+
+  private static void checkWebhooks(
+      List<WebhookConfiguration> webhooks, MqttConfiguration mqtt, Violations violations) {
+    violations.require(
+        webhooks.size() <= WEBHOOKS_MAX,
+        "webhooks",
+        "has %d entries, more than %d".formatted(webhooks.size(), WEBHOOKS_MAX));
+    Set<String> names = new HashSet<>();
+    for (int i = 0; i < webhooks.size(); i++) {
+      WebhookConfiguration one = webhooks.get(i);
+      violations.require(
+          names.add(one.name()),
+          "webhooks." + i + ".name",
+          "is '%s', but another webhook has this name; use another one".formatted(one.name()));
+      violations.require(
+          mqtt.events() || !one.needsEvents(),
+          "webhooks." + i + ".events",
+          "needs events that are turned off, because mqtt.events is false",
+          "mqtt.events");
+    }
+  }
+}

@@ -1,0 +1,255 @@
+package io.relais.server.config;
+
+import io.relais.formats.SavedText;
+import io.relais.node.extension.Plugins;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// Puts a configuration together: defaults, over them what the API changed, then the file, over it
+/// the environment, over it `--listen` and `--set`.
+public final class ConfigurationLoader {
+  private static final long FILE_BYTES_MAX = 1 << 20;
+
+  /// The defaults of `--lan`. All other sources override them, also the API.
+  private static final Map<String, String> LAN =
+      Map.of(
+          "listeners.0.bind", "0.0.0.0:1883",
+          "listeners.0.allow-local-anonymous", "true",
+          "listeners.1.bind", "0.0.0.0:8083",
+          "listeners.1.allow-local-anonymous", "true",
+          "admin.bind", "0.0.0.0:18083",
+          "log.refusals", "true");
+
+  private static final Map<String, String> EMBEDDED =
+      Map.of("admin.bind", "127.0.0.1:0", "threads.loops", "1");
+
+  private ConfigurationLoader() {}
+
+  /// What to read. `listen` and `set` are as the options of `relais start` give them.
+  ///
+  /// @param lan whether to use the defaults for a home network
+  /// @param yaml a text in place of the file; null: none
+  /// @param isEmbedded whether to use the defaults for a broker within another program
+  public record Sources(
+      @Nullable Path file,
+      Map<String, String> environment,
+      List<String> listen,
+      List<String> set,
+      boolean lan,
+      @Nullable String yaml,
+      boolean isEmbedded) {
+    public Sources {
+      environment = Map.copyOf(environment);
+      listen = List.copyOf(listen);
+      set = List.copyOf(set);
+    }
+
+    public Sources(
+        @Nullable Path file,
+        Map<String, String> environment,
+        List<String> listen,
+        List<String> set) {
+      this(file, environment, listen, set, false);
+    }
+
+    public Sources(
+        @Nullable Path file,
+        Map<String, String> environment,
+        List<String> listen,
+        List<String> set,
+        boolean lan) {
+      this(file, environment, listen, set, lan, null, false);
+    }
+
+    public static Sources none() {
+      return new Sources(null, Map.of(), List.of(), List.of());
+    }
+  }
+
+  /// Reads all sources.
+  ///
+  /// @throws InvalidConfiguration with everything that is wrong
+  public static Loaded load(Sources sources) {
+    return load(sources, Stored.NONE);
+  }
+
+  /// Reads all sources, with what the API changed below the file.
+  ///
+  /// @throws InvalidConfiguration with everything that is wrong
+  public static Loaded load(Sources sources, Stored stored) {
+    return load(sources, stored, written -> schema(sources, written, Plugins.onClassPath()));
+  }
+
+  /// Reads all sources, for a node that has these plugins besides those of the key `plugins`.
+  ///
+  /// @throws InvalidConfiguration with everything that is wrong
+  public static Loaded load(Sources sources, Plugins plugins) {
+    return load(sources, Stored.NONE, written -> schema(sources, written, plugins));
+  }
+
+  /// The key `plugins` decides which other keys there are, so it is read first.
+  private static ConfigurationSchema schema(Sources sources, Value.Table written, Plugins given) {
+    Value.Text folder = pluginFolder(sources, written);
+    try {
+      return new ConfigurationSchema(
+          folder == null ? given : given.withFolder(Path.of(folder.text())));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new InvalidConfiguration(
+          List.of(
+              new Problem(
+                  folder == null ? new Origin.Standard() : folder.origin(),
+                  "plugins cannot be loaded: " + e.getMessage())));
+    }
+  }
+
+  private static Value.@Nullable Text pluginFolder(Sources sources, Value.Table written) {
+    for (String assignment : sources.set().reversed()) {
+      String[] parts = assignment.split("=", 2);
+      if (parts.length == 2 && parts[0].strip().equals("plugins")) {
+        return new Value.Text(parts[1], new Origin.Option("--set plugins"));
+      }
+    }
+    String variable = sources.environment().get("RELAIS_PLUGINS");
+    if (variable != null) {
+      return new Value.Text(variable, new Origin.Environment("RELAIS_PLUGINS"));
+    }
+    Value.Named inFile = written.entries().get("plugins");
+    return inFile != null && inFile.value() instanceof Value.Text text ? text : null;
+  }
+
+  private static Value.Table written(Sources sources, List<Problem> problems) {
+    if (sources.file() != null) {
+      return read(sources.file(), problems);
+    }
+    return sources.yaml() == null
+        ? Value.Table.empty(new Origin.Standard())
+        : YamlReader.read("YAML", sources.yaml(), problems);
+  }
+
+  static Loaded load(
+      Sources sources, Stored stored, Function<Value.Table, ConfigurationSchema> schemaFor) {
+    List<Problem> problems = new ArrayList<>();
+    Value.Table written = written(sources, problems); // only once, because the file can be a pipe
+    ConfigurationSchema schema = schemaFor.apply(written);
+    List<String> warnings = new ArrayList<>();
+    Value.Table table = defaultListeners(sources.isEmbedded());
+    Overlay overlay = new Overlay(schema, table, problems);
+    if (sources.lan()) {
+      LAN.forEach(overlay::setDefault);
+    }
+    if (sources.isEmbedded()) {
+      EMBEDDED.forEach(overlay::setDefault);
+    }
+    overlay.stored(stored, warnings);
+    overlay.merge(written);
+    overlay.environment(sources.environment(), warnings);
+    if (!sources.listen().isEmpty()) {
+      overlay.listen(sources.listen());
+    }
+    sources.set().forEach(overlay::set);
+    overlay.storedEntries(stored, warnings);
+    if (sources.isEmbedded()
+        && Stream.of("store", "data", "cluster").noneMatch(table.entries()::containsKey)) {
+      overlay.setDefault("store", "memory");
+    }
+
+    List<Setting> settings = new ArrayList<>();
+    Object configuration = new Binder(schema.root, problems).bind(table, settings);
+    if (configuration == null || !problems.isEmpty()) {
+      problems.sort(Comparator.comparing(Problem::origin, ConfigurationLoader::compare));
+      throw new InvalidConfiguration(problems);
+    }
+    Configuration whole = (Configuration) configuration;
+    whole.authorization().warning().ifPresent(warnings::add);
+    return new Loaded(whole, settings, warnings, sources, schema);
+  }
+
+  /// Reads one telemetry rule of the API. Does not check that its sinks exist.
+  ///
+  /// @throws InvalidConfiguration with everything that is wrong
+  public static TelemetryRuleConfiguration rule(String name, JsonNode json) {
+    Schema.Section schema = new SchemaReader(Plugins.NONE).read(TelemetryRuleConfiguration.class);
+    Origin origin = new Origin.Api(0, "telemetry.rules." + name);
+    List<Problem> problems = new ArrayList<>();
+    var given = new Value.Named(origin, Overlay.value(json, origin));
+    Object rule =
+        new Binder(schema, problems)
+            .bindNamed(schema, "telemetry.rules", name, given, new ArrayList<>());
+    if (rule == null || !problems.isEmpty()) {
+      throw new InvalidConfiguration(problems);
+    }
+    return (TelemetryRuleConfiguration) rule;
+  }
+
+  private static Value.Table read(Path file, List<Problem> problems) {
+    Origin origin = new Origin.Option(file.toString());
+    try {
+      if (Files.isDirectory(file)) {
+        problems.add(
+            new Problem(
+                origin,
+                "is a directory; name the file in it, like " + file.resolve("relais.yaml")));
+      } else if (Files.size(file) > FILE_BYTES_MAX) {
+        problems.add(
+            new Problem(
+                origin, "is larger than 1 MiB, so it is probably not a configuration file"));
+      } else {
+        return YamlReader.read(
+            file.toString(), SavedText.withComments(Files.readAllBytes(file)), problems);
+      }
+    } catch (NoSuchFileException missing) {
+      problems.add(new Problem(origin, "does not exist"));
+    } catch (SavedText.Undecodable notText) {
+      problems.add(new Problem(origin, String.valueOf(notText.getMessage())));
+    } catch (AccessDeniedException denied) {
+      problems.add(new Problem(origin, "is not readable for this user"));
+    } catch (IOException unreadable) {
+      problems.add(new Problem(origin, "cannot be read: " + unreadable));
+    }
+    return Value.Table.empty(origin);
+  }
+
+  private static Value.Table defaultListeners(boolean isEmbedded) {
+    Origin standard = new Origin.Standard();
+    List<Value> listeners = new ArrayList<>();
+    listeners.add(listener(isEmbedded ? "127.0.0.1:0" : "127.0.0.1:1883", "tcp"));
+    if (!isEmbedded) {
+      listeners.add(listener("127.0.0.1:8083", "websocket"));
+    }
+    Value.Table table = Value.Table.empty(standard);
+    table
+        .entries()
+        .put("listeners", new Value.Named(standard, new Value.Items(listeners, standard)));
+    return table;
+  }
+
+  private static Value.Table listener(String bind, String transport) {
+    Origin standard = new Origin.Standard();
+    Value.Table listener = Value.Table.empty(standard);
+    listener.entries().put("bind", new Value.Named(standard, new Value.Text(bind, standard)));
+    listener
+        .entries()
+        .put("transport", new Value.Named(standard, new Value.Text(transport, standard)));
+    return listener;
+  }
+
+  /// Problems of the file first, in its order; all others stay as they were found.
+  private static int compare(Origin one, Origin other) {
+    if (one instanceof Origin.InFile a && other instanceof Origin.InFile b) {
+      int byLine = Integer.compare(a.line(), b.line());
+      return byLine == 0 ? Integer.compare(a.column(), b.column()) : byLine;
+    }
+    return Boolean.compare(other instanceof Origin.InFile, one instanceof Origin.InFile);
+  }
+}

@@ -1,0 +1,374 @@
+package io.relais.server.config;
+
+import io.relais.api.PluginKey;
+import io.relais.broker.access.WebService;
+import io.relais.node.extension.Plugins;
+import io.relais.spi.Extension;
+import io.relais.spi.SetBy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
+
+/// All keys that a node has with its plugins, and what the API may do with them.
+///
+/// Owner: immutable.
+public final class ConfigurationSchema {
+  private static final JsonNode HIDDEN = new StringNode(Setting.SECRET);
+
+  /// Keys that have a call of their own.
+  private static final Map<String, String> OWN_CALLS =
+      Map.of(
+          "authorization.rules", "PUT /api/v1/authorization/rules",
+          "rewrite", "PUT /api/v1/rewrite");
+
+  /// Keys and sections that concern one machine, not the whole cluster.
+  private static final List<String> OF_ONE_NODE =
+      List.of(
+          "node",
+          "cluster",
+          "data",
+          "store",
+          "listeners",
+          "admin",
+          "threads",
+          "log",
+          "limits.disk-reserve-bytes",
+          "limits.store-cache-bytes");
+
+  final Schema.Section root;
+  private final Plugins plugins;
+
+  /// @throws IllegalArgumentException if the settings of a plugin cannot be part of a configuration
+  public ConfigurationSchema(Plugins plugins) {
+    this.plugins = plugins;
+    this.root = new SchemaReader(plugins).read(Configuration.class);
+  }
+
+  public Plugins plugins() {
+    return plugins;
+  }
+
+  /// @param key like `limits.queue-messages` or `listeners.0.bind`
+  /// @return empty: there is no such key, or it is a section that is never left out
+  public Optional<KnownKey> key(String key) {
+    return key(key, _ -> null);
+  }
+
+  /// @param values gives the value of a key `type` around it, which can decide what the key means
+  public Optional<KnownKey> key(String key, Function<String, @Nullable String> values) {
+    Schema schema = root;
+    Schema.Entry entry = null;
+    String list = null;
+    SetBy ofList = null;
+    List<String> walked = new ArrayList<>();
+    for (String step : key.split("\\.", -1)) {
+      if (schema instanceof Schema.Section any && !any.variants().isEmpty()) {
+        Schema.Section variant = any.variant(values.apply(String.join(".", walked) + ".type"));
+        schema = variant.entry(step).isPresent() ? variant : any;
+      }
+      walked.add(step);
+      if (schema instanceof Schema.Many many && step.matches("\\d{1,4}")) {
+        schema = many.element();
+      } else if (schema instanceof Schema.Named named && Schema.Named.isName(step)) {
+        schema = named.element();
+        list = String.join(".", walked);
+      } else if (schema instanceof Schema.Section section && section.entry(step).isPresent()) {
+        entry = section.entry(step).get();
+        schema = entry.schema();
+      } else {
+        return Optional.empty();
+      }
+      if (schema instanceof Schema.Many && list == null) {
+        list = String.join(".", walked);
+        ofList = entry == null ? null : entry.setBy();
+      }
+    }
+    if (entry == null
+        || schema instanceof Schema.Named
+        || schema instanceof Schema.Missing
+        || (schema instanceof Schema.Section && !entry.optional() && !key.equals(list))) {
+      return Optional.empty();
+    }
+    SetBy setBy = ofList == null || entry.setBy() == SetBy.FILE ? entry.setBy() : ofList;
+    return Optional.of(described(key, list, entry, schema, setBy));
+  }
+
+  private static KnownKey described(
+      String key, @Nullable String list, Schema.Entry entry, Schema schema, SetBy setBy) {
+    String type =
+        switch (schema) {
+          case Schema.One one -> one.describe();
+          case Schema.Many many when many.element() instanceof Schema.One one ->
+              "list of " + one.describe();
+          case Schema.Many _ -> "list of sections";
+          case Schema.Section _, Schema.Missing _, Schema.Named _ -> "section";
+        };
+    String standard = entry.derived().isEmpty() ? entry.defaultValue() : entry.derived();
+    return new KnownKey(
+        key,
+        list,
+        type.replace("`", ""),
+        unit(schema),
+        standard.isEmpty() && entry.derived().isEmpty() && entry.optional() ? null : standard,
+        entry.meaning(),
+        entry.secret(),
+        entry.effect(),
+        setBy,
+        entry.isNew());
+  }
+
+  private static @Nullable String unit(Schema schema) {
+    if (schema instanceof Schema.One one) {
+      return one.sized() ? "bytes" : one.describe().equals("duration") ? "seconds" : null;
+    }
+    return null;
+  }
+
+  /// Why the API cannot set a key whoever else does or does not, as the end of a sentence that
+  /// begins with the key.
+  ///
+  /// @return null: it can
+  public @Nullable String problemWithSetting(String key) {
+    String ownCall = ownCall(key);
+    if (ownCall != null) {
+      return "is set by " + ownCall;
+    }
+    Optional<KnownKey> known = key(key);
+    if (known.isPresent()) {
+      String list = known.get().list();
+      if (list != null && !list.equals(key)) {
+        return "belongs to an entry of a list; set " + list + " as a whole";
+      }
+      if (list == null && isSection(key)) {
+        return unknown(key);
+      }
+      return known.get().setBy() == SetBy.FILE ? ofTheFile(known.get().secret()) : null;
+    }
+    return unknown(key);
+  }
+
+  /// The call that sets it, if it is not that of the configuration.
+  static @Nullable String ownCall(String key) {
+    return OWN_CALLS.entrySet().stream()
+        .filter(own -> key.equals(own.getKey()) || key.startsWith(own.getKey() + "."))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static String ofTheFile(boolean secret) {
+    return secret
+        ? "is a secret, which Relais does not store; set it in the file or in the environment"
+        : "can only be set in the file, in the environment or with an option";
+  }
+
+  /// Why the API cannot set a key in a cluster, in the same form.
+  ///
+  /// @return null if the key can be the same on all nodes
+  public @Nullable String problemWithSharing(String key) {
+    boolean isPath = key(key).filter(known -> known.type().endsWith("path")).isPresent();
+    return isPath
+            || OF_ONE_NODE.stream().anyMatch(one -> key.equals(one) || key.startsWith(one + "."))
+        ? "concerns one node, so the API cannot change it in a cluster; set it in the node's"
+            + " configuration file"
+        : null;
+  }
+
+  /// Likewise of a key with a value, which may be a list whose entries hold what only the file may
+  /// set.
+  public @Nullable String problemWithSetting(String key, JsonNode value) {
+    String problem = problemWithSetting(key);
+    return problem == null
+        ? problemWithin(schema(key), value, value.isArray() ? key + "." : "")
+        : problem;
+  }
+
+  private static @Nullable String problemWithin(Schema schema, JsonNode value, String at) {
+    if (schema instanceof Schema.Many many) {
+      for (int i = 0; i < value.size(); i++) {
+        String problem = problemWithin(many.element(), value.path(i), at + i + ".");
+        if (problem != null) {
+          return problem;
+        }
+      }
+    } else if (schema instanceof Schema.Section section) {
+      for (Schema.Entry entry : variant(section, value).entries()) {
+        JsonNode inner = value.get(entry.name());
+        if (inner == null) {
+          continue;
+        }
+        String key = at + entry.name();
+        String problem =
+            entry.setBy() == SetBy.FILE
+                ? "cannot include " + key + ": it " + ofTheFile(entry.secret())
+                : problemWithin(entry.schema(), inner, key + ".");
+        if (problem != null) {
+          return problem;
+        }
+      }
+    }
+    return null;
+  }
+
+  private static Schema.Section variant(Schema.Section any, JsonNode value) {
+    return any.variant(value.path(Schema.Section.TYPE).asString(null));
+  }
+
+  /// The first key in a value of the API that is a [NewKey], or has a type that is. The API stores
+  /// a list or a named entry as one value, so this looks at every key within.
+  public Optional<String> newKeyIn(String key, JsonNode value) {
+    return newKeyIn(key, value, null);
+  }
+
+  private Optional<String> newKeyIn(String key, JsonNode value, @Nullable String type) {
+    if (key(key, _ -> type).filter(KnownKey::isNew).isPresent()) {
+      return Optional.of(key);
+    }
+    String own = value.path(Schema.Section.TYPE).asString(type);
+    Map<String, JsonNode> within = new LinkedHashMap<>();
+    value.properties().forEach(field -> within.put(field.getKey(), field.getValue()));
+    for (int i = 0; value.isArray() && i < value.size(); i++) {
+      within.put(Integer.toString(i), value.get(i));
+    }
+    return within.entrySet().stream()
+        .flatMap(one -> newKeyIn(key + "." + one.getKey(), one.getValue(), own).stream())
+        .findFirst();
+  }
+
+  /// The keys of an extension, with those that Relais adds to each one of its kind.
+  public List<PluginKey> keysOf(Extension extension) {
+    return sectionOf(root, extension).stream()
+        .flatMap(section -> section.entries().stream())
+        .filter(entry -> !entry.name().equals(Schema.Section.TYPE))
+        .map(ConfigurationSchema::toApi)
+        .toList();
+  }
+
+  private static Optional<Schema.Section> sectionOf(Schema schema, Extension extension) {
+    return switch (schema) {
+      case Schema.Section own
+          when extension.equals(own.chosen()) || own.type() == extension.settings() ->
+          Optional.of(own);
+      case Schema.Section section ->
+          Stream.concat(
+                  section.variants().values().stream(),
+                  section.entries().stream().map(Schema.Entry::schema))
+              .flatMap(inner -> sectionOf(inner, extension).stream())
+              .findFirst();
+      case Schema.Named named -> sectionOf(named.element(), extension);
+      case Schema.Many _, Schema.One _, Schema.Missing _ -> Optional.empty();
+    };
+  }
+
+  private static PluginKey toApi(Schema.Entry entry) {
+    KnownKey known = described(entry.name(), null, entry, entry.schema(), entry.setBy());
+    return new PluginKey(
+        entry.name(),
+        known.type(),
+        entry.schema() instanceof Schema.One one ? one.choices() : List.of(),
+        entry.mandatory(),
+        entry.defaultValue().isEmpty() ? null : entry.defaultValue(),
+        entry.example().isEmpty() ? null : entry.example(),
+        entry.secret(),
+        Spelling.kebab(entry.setBy()),
+        entry.meaning());
+  }
+
+  /// What the API set of a key, as anybody may see it: without secrets, which it could set once,
+  /// and with URLs of services shortened.
+  public JsonNode shown(String key, JsonNode value) {
+    return problemWithSetting(key) == null ? shown(schema(key), value) : HIDDEN;
+  }
+
+  private static JsonNode shown(Schema schema, JsonNode value) {
+    if (schema instanceof Schema.Many many && value.isArray()) {
+      ArrayNode items = JsonNodeFactory.instance.arrayNode();
+      value.forEach(item -> items.add(shown(many.element(), item)));
+      return items;
+    }
+    if (schema instanceof Schema.Section section && value.isObject()) {
+      ObjectNode fields = JsonNodeFactory.instance.objectNode();
+      value
+          .properties()
+          .forEach(
+              field ->
+                  fields.set(
+                      field.getKey(),
+                      variant(section, value)
+                          .entry(field.getKey())
+                          .filter(entry -> !entry.secret())
+                          .map(entry -> shown(entry.schema(), field.getValue()))
+                          .orElse(HIDDEN)));
+      return fields;
+    }
+    if (value.isContainer()) {
+      return HIDDEN;
+    }
+    return value.isString() ? new StringNode(WebService.shown(value.stringValue())) : value;
+  }
+
+  /// @param key of no entry of a list
+  private Schema schema(String key) {
+    Schema schema = root;
+    for (String step : path(key)) {
+      schema =
+          schema instanceof Schema.Named named
+              ? named.element()
+              : ((Schema.Section) schema).entry(step).orElseThrow().schema();
+    }
+    return schema;
+  }
+
+  /// Whether the key is a section under a name of the user, like `telemetry.rules.plant`.
+  boolean isNamedEntry(String key) {
+    return key(key).filter(known -> key.equals(known.list())).isPresent() && isSection(key);
+  }
+
+  private boolean isSection(String key) {
+    return schema(key) instanceof Schema.Section;
+  }
+
+  private String unknown(String key) {
+    List<String> all = new ArrayList<>();
+    collect(root, "", all);
+    if (all.contains(key.substring(0, key.lastIndexOf('.') + 1) + "NAME")) {
+      return Schema.Named.INVALID_NAME;
+    }
+    if (all.stream().anyMatch(one -> one.startsWith(key + "."))) {
+      return "is a section; set its keys, like "
+          + all.stream().filter(one -> one.startsWith(key + ".")).findFirst().orElse(key);
+    }
+    return "is not a key; "
+        + Spelling.nearest(key, all)
+            .or(() -> all.stream().filter(one -> one.endsWith("." + key)).findFirst())
+            .map(near -> "did you mean " + near + "?")
+            .orElseGet(() -> "keys begin with " + String.join(", ", root.names()));
+  }
+
+  private static void collect(Schema.Section section, String prefix, List<String> keys) {
+    for (Schema.Entry entry : section.entries()) {
+      if (entry.schema() instanceof Schema.Section inner) {
+        collect(inner, prefix + entry.name() + ".", keys);
+      } else if (entry.schema() instanceof Schema.Named) {
+        keys.add(prefix + entry.name() + ".NAME");
+      } else {
+        keys.add(prefix + entry.name());
+      }
+    }
+  }
+
+  static List<String> path(String key) {
+    return Arrays.asList(key.split("\\.", -1));
+  }
+}

@@ -1,0 +1,46 @@
+package io.relais.server.config;
+
+import io.relais.spi.Key;
+import io.relais.spi.SetBy;
+import io.relais.spi.Violations;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Finds the nodes by a DNS name, like the headless service of a StatefulSet in Kubernetes.
+public record DiscoveryConfiguration(
+    @Key(
+            value =
+                "A DNS name with the addresses of all nodes, and the port that they use for each other:"
+                    + " `relais.default.svc.cluster.local:7883`. Each node is reached at its `node.id`"
+                    + " followed by this name.",
+            setBy = SetBy.FILE)
+        HostPort dns,
+    @Key(
+            value =
+                "How many nodes create the cluster: those whose `node.id` ends in `-0`, `-1` and so"
+                    + " on. Add further nodes with `relais ctl cluster add`. 1 to 15.",
+            defaultValue = "3",
+            setBy = SetBy.FILE)
+        int nodes) {
+  private static final int NODES_MAX = 15;
+
+  public DiscoveryConfiguration {
+    Violations violations = new Violations();
+    violations.require(
+        nodes >= 1 && nodes <= NODES_MAX,
+        "nodes",
+        "is %d; use 1 to %d".formatted(nodes, NODES_MAX));
+    violations.throwIfAny();
+  }
+
+  static boolean isNumbered(String node) {
+    return node.matches(".+-(0|[1-9]\\d*)");
+  }
+
+  /// The names of the nodes that create the cluster. They differ from this one only in their
+  /// number.
+  public List<String> founders(String node) {
+    String stem = node.substring(0, node.lastIndexOf('-') + 1);
+    return IntStream.range(0, nodes).mapToObj(number -> stem + number).toList();
+  }
+}

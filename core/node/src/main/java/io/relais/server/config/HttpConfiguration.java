@@ -1,0 +1,38 @@
+package io.relais.server.config;
+
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.net.URI;
+import java.time.Duration;
+
+/// A service that knows clients.
+public record HttpConfiguration(
+    @Key(
+            "URL of the service: `https`, or `http` on this machine. Relais sends a POST request"
+                + " for each login. [authentication.md](authentication.md#http-service) describes request and answer.")
+        String url,
+    @Key(
+            value =
+                "How long Relais waits for an answer. After this time it refuses the client. 10 ms"
+                    + " to 1 minute.",
+            defaultValue = "5s")
+        Duration timeout,
+    @Key(
+            value =
+                "Allows `http` to another machine, although anybody on the way can read the"
+                    + " passwords.",
+            defaultValue = "false")
+        boolean insecure) {
+
+  public HttpConfiguration {
+    Violations violations = new Violations();
+    String problem = WebAddress.problem(url, insecure);
+    violations.require(problem == null, "url", String.valueOf(problem), "insecure");
+    violations.range("timeout", timeout, Duration.ofMillis(10), Duration.ofMinutes(1));
+    violations.throwIfAny();
+  }
+
+  public URI uri() {
+    return URI.create(url);
+  }
+}

@@ -1,0 +1,10 @@
+package io.relais.server.config;
+
+import io.relais.spi.Interceptor;
+import java.util.Map;
+
+/// The section `interceptors`.
+///
+/// @param byName in the order in which they run
+public record InterceptorsConfiguration(
+    @Embedded(fileOnly = true) Map<String, Interceptor.Settings> byName) {}

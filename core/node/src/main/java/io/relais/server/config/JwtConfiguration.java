@@ -1,0 +1,119 @@
+package io.relais.server.config;
+
+import io.relais.broker.access.WebService;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Signed tokens (JWT) as passwords.
+public record JwtConfiguration(
+    @Key(value = "Which field of CONNECT contains the token.", defaultValue = "password")
+        TokenFrom from,
+    @Key(
+            value =
+                "File with the secret for HS256, HS384 or HS512, at least 32 bytes without the line"
+                    + " break at the end. Set exactly one of `hmac-secret-file`, `public-key` and"
+                    + " `jwks`.",
+            mustExist = true)
+        @Nullable Path hmacSecretFile,
+    @Key(
+            value =
+                "PEM file with the public key: RSA of at least 2048 bits (RS and PS), EC on P-256,"
+                    + " P-384 or P-521 (ES), or Ed25519.",
+            mustExist = true)
+        @Nullable Path publicKey,
+    @Key(
+            "Set of public keys (JWKS) that the issuer updates: an `https` URL, an `http` URL on"
+                + " this machine, or a file.")
+        @Nullable String jwks,
+    @Key(
+            value =
+                "How often Relais fetches the key set. It also fetches the set when a token uses an"
+                    + " unknown key, at most once in 10 s. 10 seconds to 1 day.",
+            defaultValue = "5m")
+        Duration jwksRefresh,
+    @Key(
+            value =
+                "Allows `http` to another machine for `jwks`, although anybody on the way can"
+                    + " replace the keys.",
+            defaultValue = "false")
+        boolean insecure,
+    @Key("Required value of `iss` in the token. Default: any.") @Nullable String issuer,
+    @Key("Required value in `aud` of the token. Default: any.") @Nullable String audience,
+    @Key(value = "Claim with the user name.", defaultValue = "sub") String usernameClaim,
+    @Key(
+            value =
+                "Claim with the permissions of the client, like `{\"pub\": [\"a/#\"], \"sub\":"
+                    + " [\"b/+\"], \"all\": [\"c\"]}`. They replace the rules in"
+                    + " `authorization.rules`, which apply to tokens without this claim.",
+            defaultValue = "acl")
+        String aclClaim,
+    @Key(
+            value =
+                "Claim with the groups of the client, as a list or a single name. Rules can apply"
+                    + " to groups.",
+            defaultValue = "groups")
+        String groupsClaim,
+    @Key(
+            "Claim with the client IDs that the token is valid for: one or a list. `%u` and `*`"
+                + " work as in a rule about connecting. Relais then refuses tokens without this"
+                + " claim. Default: a token is valid for any client ID that the rules allow.")
+        @Nullable String clientIdClaim,
+    @Key(value = "Refuses tokens without an expiry time (`exp`).", defaultValue = "true")
+        boolean requireExpiry) {
+
+  private static final String[] KEYS = {"hmac-secret-file", "public-key", "jwks"};
+
+  public JwtConfiguration {
+    Violations violations = new Violations();
+    long given = Stream.of(hmacSecretFile, publicKey, jwks).filter(Objects::nonNull).count();
+    violations.require(
+        given == 1,
+        "public-key",
+        given == 0
+            ? "is missing; set this, hmac-secret-file or jwks"
+            : "is set together with another key; set only one of this, hmac-secret-file and jwks",
+        KEYS);
+    if (jwks != null) {
+      String problem = problem(jwks, insecure);
+      violations.require(problem == null, "jwks", String.valueOf(problem), "insecure");
+    }
+    violations.range("jwks-refresh", jwksRefresh, Duration.ofSeconds(10), Duration.ofDays(1));
+    violations.require(!usernameClaim.isBlank(), "username-claim", "is empty; name a claim");
+    violations.require(!aclClaim.isBlank(), "acl-claim", "is empty; name a claim");
+    violations.require(!groupsClaim.isBlank(), "groups-claim", "is empty; name a claim");
+    violations.require(
+        clientIdClaim == null || !clientIdClaim.isBlank(),
+        "client-id-claim",
+        "is empty; name a claim");
+    violations.throwIfAny();
+  }
+
+  private static @Nullable String problem(String jwks, boolean insecure) {
+    if (isUrl(jwks)) {
+      return WebAddress.problem(jwks, insecure);
+    }
+    return !jwks.isBlank() && jwks.indexOf('\0') < 0 && Files.isReadable(Path.of(jwks))
+        ? null
+        : "is '%s', which is neither a URL nor a readable file".formatted(WebService.shown(jwks));
+  }
+
+  private static boolean isUrl(String jwks) {
+    return jwks.contains("://");
+  }
+
+  /// Where the set of keys is, if not in a file.
+  public @Nullable URI jwksUrl() {
+    return jwks != null && isUrl(jwks) ? URI.create(jwks) : null;
+  }
+
+  public @Nullable Path jwksFile() {
+    return jwks != null && !isUrl(jwks) ? Path.of(jwks) : null;
+  }
+}

@@ -1,0 +1,229 @@
+package io.relais.server.config;
+
+import io.relais.spi.Key;
+import io.relais.spi.SetBy;
+import io.relais.spi.Violations;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One address where clients connect.
+public record ListenerConfiguration(
+    @Key(
+            "Address as `HOST:PORT`. Write `[::1]:1883` for IPv6, and port 0 for any free port. `127.0.0.1` also answers on `::1`, and `0.0.0.0` on all addresses of IPv6. For"
+                + " the transport `unix`, the path of the socket file.")
+        String bind,
+    @Key(value = "Transport protocol.", defaultValue = "tcp") Transport transport,
+    @Key(value = "Accepts clients without a user name.")
+        @Derived(
+            "true on loopback addresses and unix sockets without the PROXY protocol, else"
+                + " false")
+        boolean allowAnonymous,
+    @Key(
+            value =
+                "Accepts clients without a user name from loopback, even if `allow-anonymous` is false. Has no effect with `proxy-protocol`. `--lan` turns this on.",
+            defaultValue = "false")
+        boolean allowLocalAnonymous,
+    @Key(value = "URL path, for WebSocket transports.") @Derived("/mqtt for WebSocket transports")
+        String path,
+    @Key(
+            value = "Simultaneous connections. Relais closes further ones at once.",
+            defaultValue = "1000000")
+        @Applies(Effect.CONNECT)
+        int maxConnections,
+    @Key(
+            value =
+                "New connections per second. Relais closes further ones at once. `0`: no limit.",
+            defaultValue = "0")
+        @Applies(Effect.CONNECT)
+        int connectionRate,
+    @Key(
+            value = "Largest payload on this listener. `0`: same as `limits.payload-bytes`.",
+            defaultValue = "0")
+        @Applies(Effect.CONNECT)
+        int payloadBytes,
+    @Key(
+            value = "Time for the PROXY header, TLS, WebSocket and CONNECT together.",
+            defaultValue = "10s")
+        @Applies(Effect.CONNECT)
+        Duration connectTimeout,
+    @Key(
+            value =
+                "Expects a PROXY protocol header (version 1 or 2) at the start of each connection.",
+            defaultValue = "false")
+        boolean proxyProtocol,
+    @Key(
+            value =
+                "Proxies whose PROXY header and `X-Forwarded-For` Relais trusts, as addresses or"
+                    + " networks. With `proxy-protocol`, Relais closes all other connections,"
+                    + " and trusts loopback if this list is empty.",
+            defaultValue = "")
+        List<String> trustedProxies,
+    @Key(
+            value =
+                "Websites that may connect from a browser, like `https://example.com`. The listener"
+                    + " itself, the dashboard and loopback are always allowed. `*` allows all.",
+            defaultValue = "")
+        List<String> allowedOrigins,
+    @Key("Certificates. The transports `tls` and `secure-websocket` need them.")
+        @Nullable TlsConfiguration tls,
+    @Key("Acknowledgement level on this listener. Default: `mqtt.acknowledge`.")
+        @Applies(Effect.CONNECT)
+        @Nullable Acknowledge acknowledge,
+    @Key(
+            "Name in access rules, logs and metrics: up to 64 letters, digits, `_` and `-`. Default: like `tcp://127.0.0.1:1883`.")
+        @Nullable String name,
+    @Key(value = "Accepts WebSocket clients on every URL path.", defaultValue = "false")
+        boolean anyPath,
+    @Key(value = "Answers only on this version of IP.", defaultValue = "any")
+        SocketDomain socketDomain,
+    @Key("Answers only on this network interface, like `wg0`. Needs Linux.")
+        @Nullable String bindInterface,
+    @Key(
+            value =
+                "Sources of users that count on this listener: `all`, or `users` and names of sections in `authentication`, like `jwt`. With `[]`, it ignores user names and passwords.",
+            defaultValue = "all")
+        @Applies(Effect.CONNECT)
+        List<String> userSources,
+    @Key(
+            value = "Users of this listener alone. On it, they replace the source `users`.",
+            mustExist = true,
+            setBy = SetBy.FILE)
+        @Applies(Effect.CONNECT)
+        @Nullable Path passwordFile) {
+
+  static final String ALL = "all";
+
+  /// The store and `authentication.password-file`.
+  static final String USERS = "users";
+
+  public ListenerConfiguration {
+    trustedProxies =
+        proxyProtocol && trustedProxies.isEmpty()
+            ? List.of("127.0.0.0/8", "::1/128")
+            : List.copyOf(trustedProxies);
+    allowedOrigins = List.copyOf(allowedOrigins);
+    userSources = List.copyOf(userSources);
+    Violations violations = new Violations();
+    violations.require(
+        name == null || Schema.Named.isName(name), "name", Schema.Named.INVALID_NAME);
+    violations.require(
+        transport.isWebSocket() || !anyPath,
+        "any-path",
+        "works only with the transports websocket and secure-websocket; this one is "
+            + Spelling.kebab(transport),
+        "transport");
+    violations.require(
+        transport != Transport.UNIX || bindInterface == null && socketDomain == SocketDomain.ANY,
+        "transport",
+        "is unix, which has neither bind-interface nor socket-domain");
+    violations.require(
+        bindInterface == null || bindInterface.matches("[!-~]{1,15}"),
+        "bind-interface",
+        "is '%s'; write the name of an interface, like eth0".formatted(bindInterface));
+    violations.require(
+        passwordFile == null || asks(userSources, USERS),
+        "password-file",
+        "has no effect unless user-sources contains users",
+        "user-sources");
+    switch (transport) {
+      case UNIX ->
+          violations.require(
+              !bind.isBlank() && bind.length() <= 107,
+              "bind",
+              "is '%s'. A unix socket needs a path of 1 to 107 characters".formatted(bind));
+      case TCP, TLS, WEBSOCKET, SECURE_WEBSOCKET -> {
+        try {
+          bind = HostPort.parse(bind).toString();
+        } catch (IllegalArgumentException notAnAddress) {
+          violations.add("bind", String.valueOf(notAnAddress.getMessage()), "transport");
+        }
+      }
+    }
+    violations.require(
+        transport.isWebSocket() || path.isEmpty(),
+        "path",
+        "works only with the transports websocket and secure-websocket; this one is "
+            + Spelling.kebab(transport),
+        "transport");
+    violations.require(
+        !transport.isWebSocket() || path.matches("/[^\\s?#]{0,255}"),
+        "path",
+        "is '%s'; it must begin with / and contain no spaces, ? or #".formatted(path));
+    violations.range("max-connections", maxConnections, 1, 100_000_000);
+    violations.range("connection-rate", connectionRate, 0, 100_000_000);
+    violations.size("payload-bytes", payloadBytes, 0, LimitsConfiguration.REMAINING_LENGTH_MAX);
+    violations.range(
+        "connect-timeout", connectTimeout, Duration.ofMillis(100), Duration.ofHours(1));
+    for (String network : trustedProxies) {
+      violations.require(
+          Networks.isNetwork(network),
+          "trusted-proxies",
+          "contains '%s'; write addresses or networks like 10.0.0.0/8 and fd00::/8"
+              .formatted(network));
+    }
+    for (String origin : allowedOrigins) {
+      violations.require(
+          origin.equals("*") || origin.matches("[a-z][a-z0-9+.-]*://[^/\\s]+"),
+          "allowed-origins",
+          "contains '%s'; write origins like https://example.com, without a path"
+              .formatted(origin));
+    }
+    violations.require(
+        transport.isWebSocket() || allowedOrigins.isEmpty(),
+        "allowed-origins",
+        "works only with the transports websocket and secure-websocket; this one is "
+            + Spelling.kebab(transport),
+        "transport");
+    violations.require(
+        !transport.isSecure() || tls != null,
+        "transport",
+        "is %s, which needs the section tls with certificate and key"
+            .formatted(Spelling.kebab(transport)),
+        "tls");
+    violations.require(
+        transport.isSecure() || tls == null,
+        "tls",
+        "works only with the transports tls and secure-websocket; this one is "
+            + Spelling.kebab(transport),
+        "transport");
+    violations.throwIfAny();
+  }
+
+  /// How access rules, log lines and metrics call this listener.
+  @Override
+  public String name() {
+    return name != null ? name : Spelling.kebab(transport) + "://" + bind + path;
+  }
+
+  /// The address of any transport but `unix`.
+  public HostPort hostPort() {
+    return HostPort.parse(bind);
+  }
+
+  /// Whether clients that connect over loopback need no user name.
+  public boolean acceptsLocalAnonymous() {
+    return allowAnonymous || (allowLocalAnonymous && !proxyProtocol);
+  }
+
+  /// Whether only this machine can reach it.
+  public boolean isLocal() {
+    return transport == Transport.UNIX || hostPort().isLoopback();
+  }
+
+  /// What acknowledgements stand for here, when `mqtt` holds where the listener says nothing.
+  public Acknowledge acknowledge(MqttConfiguration mqtt) {
+    return acknowledge == null ? mqtt.acknowledge() : acknowledge;
+  }
+
+  /// The largest payload here, when `limits` holds where the listener says nothing.
+  public int payloadBytes(LimitsConfiguration limits) {
+    return payloadBytes == 0 ? limits.payloadBytes() : payloadBytes;
+  }
+
+  /// Whether a value of `user-sources` includes a source.
+  public static boolean asks(List<String> userSources, String source) {
+    return userSources.contains(ALL) || userSources.contains(source);
+  }
+}

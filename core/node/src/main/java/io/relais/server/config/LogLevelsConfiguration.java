@@ -1,0 +1,19 @@
+package io.relais.server.config;
+
+import io.relais.spi.Key;
+import org.jspecify.annotations.Nullable;
+
+/// The levels of components. Null: `log.level` applies.
+public record LogLevelsConfiguration(
+    @Key("Connections, sessions and messages. Default: `log.level`.") @Nullable LogLevel mqtt,
+    @Key("Sockets, TLS and WebSocket. Default: `log.level`.") @Nullable LogLevel listeners,
+    @Key("Passwords, tokens and authentication services. Default: `log.level`.")
+        @Nullable LogLevel access,
+    @Key("Webhooks. Default: `log.level`.") @Nullable LogLevel webhooks,
+    @Key("The cluster and the store. Default: `log.level`.") @Nullable LogLevel cluster,
+    @Key("Data rules, history and sinks. Default: `log.level`.") @Nullable LogLevel telemetry,
+    @Key(
+            "Bridges and sources. With `debug`, the client libraries of Kafka, RabbitMQ and Redis log too. Default: `log.level`.")
+        @NewKey
+        @Nullable LogLevel connectors,
+    @Key("The API and alarms. Default: `log.level`.") @Nullable LogLevel admin) {}

@@ -1,0 +1,97 @@
+package io.relais.server.config;
+
+import io.relais.broker.BrokerSettings;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Choices that the MQTT standards leave to the server.
+public record MqttConfiguration(
+    @Key(
+            value =
+                "How Relais distributes the messages of a shared subscription: `round-robin` in"
+                    + " turn, `random`, `sticky` to the same member until it leaves, `hash-client`"
+                    + " by the client ID of the publisher, `hash-topic` by topic, or"
+                    + " `least-in-flight` to the member with the fewest unacknowledged messages.",
+            defaultValue = "round-robin")
+        SharedSubscriptionPolicy sharedSubscriptionPolicy,
+    @Key(value = "How often Relais publishes `$SYS/...`. `0` turns it off.", defaultValue = "10s")
+        @Applies(Effect.NOW)
+        Duration sysInterval,
+    @Key(
+            value =
+                "Publishes client events at `$events/client/...`. Who may read `$SYS` may read them"
+                    + " too.",
+            defaultValue = "true")
+        @Applies(Effect.NOW)
+        boolean events,
+    @Key(value = "Highest QoS that clients can use: 0, 1 or 2.", defaultValue = "2")
+        @Applies(Effect.CONNECT)
+        int maxQos,
+    @Key("Sends every MQTT 5 client to another server. Default: off.") @Applies(Effect.CONNECT)
+        @Nullable RedirectConfiguration redirect,
+    @Key(
+            "Topic prefix that clients receive as Response Information if they ask for it. Relais"
+                + " appends the client ID. Default: none.")
+        @Applies(Effect.CONNECT)
+        @Nullable String responseInformation,
+    @Key(
+            value =
+                "When Relais acknowledges a message that must survive a crash: when it is in memory"
+                    + " (`received`), or synced to disk (`persisted`, `replicated`). In a cluster,"
+                    + " both mean the disks of a majority of the nodes. This applies to QoS 1 and 2"
+                    + " messages for persistent sessions and to retained and delayed messages.",
+            defaultValue = "persisted")
+        @Applies(Effect.CONNECT)
+        Acknowledge acknowledge,
+    @Key(
+            "Acknowledgement levels for certain topics. The first matching filter applies. Other"
+                + " topics use the level of the listener. At most 1000.")
+        List<AcknowledgeTopics> acknowledgeTopics,
+    @Key(
+            value =
+                "Control characters, like a line break, in topics, wills and properties. Many clients fail when they receive them. `allow` raises an alarm. `refuse` disconnects the publisher.",
+            defaultValue = "allow")
+        @Applies(Effect.CONNECT)
+        ControlCharacters controlCharacters)
+    implements BrokerSettings.Mqtt {
+  static final int ACKNOWLEDGE_TOPICS_MAX = 1_000;
+
+  public MqttConfiguration {
+    acknowledgeTopics = List.copyOf(acknowledgeTopics);
+    Violations violations = new Violations();
+    violations.range("max-qos", maxQos, 0, 2);
+    violations.range("sys-interval", sysInterval, Duration.ZERO, Duration.ofDays(1));
+    if (responseInformation != null) {
+      int bytes = responseInformation.getBytes(StandardCharsets.UTF_8).length;
+      violations.require(
+          bytes >= 1 && bytes <= 1024 && !responseInformation.matches("(?s).*[+#\\u0000].*"),
+          "response-information",
+          "is '%s'; it must be a topic of 1 to 1024 bytes without + and #"
+              .formatted(responseInformation));
+    }
+    violations.require(
+        acknowledgeTopics.size() <= ACKNOWLEDGE_TOPICS_MAX,
+        "acknowledge-topics",
+        "has %d entries, more than %d".formatted(acknowledgeTopics.size(), ACKNOWLEDGE_TOPICS_MAX));
+    violations.throwIfAny();
+  }
+
+  @Override
+  public @Nullable String redirectTo() {
+    return redirect == null ? null : redirect.to().toString();
+  }
+
+  @Override
+  public boolean redirectForGood() {
+    return redirect != null && redirect.permanent();
+  }
+
+  @Override
+  public boolean refusesControlCharacters() {
+    return controlCharacters == ControlCharacters.REFUSE;
+  }
+}

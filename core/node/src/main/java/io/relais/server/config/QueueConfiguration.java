@@ -1,0 +1,25 @@
+package io.relais.server.config;
+
+import io.relais.protocol.Topics;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+
+/// An entry of `queues`.
+
+public record QueueConfiguration(
+    @Key("The topics whose QoS 1 and 2 messages the queue keeps.") String filter) {
+  public QueueConfiguration {
+    Violations violations = new Violations();
+    checkFilter(violations, filter);
+    violations.throwIfAny();
+  }
+
+  /// The filter of a queue or a stream.
+  static void checkFilter(Violations violations, String filter) {
+    String problem = Topics.problemWithFilter(filter);
+    violations.require(problem == null, "filter", "is not a topic filter: " + problem);
+    violations.require(
+        !filter.startsWith("$"), "filter", "begins with $; use a plain filter, like jobs/#");
+    violations.require(filter.length() <= 400, "filter", "has more than 400 characters");
+  }
+}

@@ -1,0 +1,51 @@
+package io.relais.server.config;
+
+import io.relais.broker.rate.RateLimits;
+import io.relais.spi.Key;
+import io.relais.spi.SetBy;
+import io.relais.spi.Violations;
+
+/// How much of each kind is taken within a second.
+public record RateConfiguration(
+    @Key(
+            value =
+                "Connections per second. Relais refuses further ones (0x9F; 3.x: code 3). `0` means"
+                    + " no limit, here and in the keys below. After a quiet second, the full number"
+                    + " can arrive at once.",
+            defaultValue = "0",
+            setBy = SetBy.SCOPE)
+        int connections,
+    @Key(
+            value =
+                "Published messages per second. Relais reads faster clients more slowly. It loses"
+                    + " nothing.",
+            defaultValue = "0",
+            setBy = SetBy.SCOPE)
+        int messages,
+    @Key(
+            value =
+                "Published bytes per second. Relais accepts a larger message, but then pauses"
+                    + " longer.",
+            defaultValue = "0",
+            setBy = SetBy.SCOPE)
+        long messageBytes,
+    @Key(
+            value = "Subscribed filters per second. Relais refuses further ones (0x97 in SUBACK).",
+            defaultValue = "0",
+            setBy = SetBy.SCOPE)
+        int subscribes) {
+  private static final int MANY = 100_000_000;
+
+  public RateConfiguration {
+    Violations violations = new Violations();
+    violations.range("connections", connections, 0, MANY);
+    violations.range("messages", messages, 0, MANY);
+    violations.size("message-bytes", messageBytes, 0, 1L << 40);
+    violations.range("subscribes", subscribes, 0, MANY);
+    violations.throwIfAny();
+  }
+
+  public RateLimits limits() {
+    return new RateLimits(connections, messages, messageBytes, subscribes);
+  }
+}

@@ -1,0 +1,53 @@
+package io.relais.server.config;
+
+import io.relais.broker.rewrite.RewriteRule;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+
+/// One rule of how topics are rewritten.
+public record RewriteConfiguration(
+    @Key(
+            value =
+                "What the rule applies to: topics that clients publish to (including wills),"
+                    + " filters that they subscribe to, or both.",
+            defaultValue = "all")
+        RewriteAction action,
+    @Key(
+            "Topics that the rule applies to, as a topic filter like `y/+/z/#`. For subscriptions,"
+                + " Relais compares the filter as if it were a topic. Here and in the next two"
+                + " keys, it ignores `$share/<group>/`, `$exclusive/` and `$delayed/<seconds>/`.")
+        String sourceTopic,
+    @Key(
+            "Regular expression that Relais searches for in the topic, in RE2 syntax. Up to 1024"
+                + " characters.")
+        String regex,
+    @Key(
+            "The new topic. `$1` to `$9` insert groups of `regex`, `%u` the user name and `%c` the"
+                + " client ID.")
+        String destination) {
+
+  public RewriteConfiguration {
+    Violations violations = new Violations();
+    String source = RewriteRule.problemWithSource(sourceTopic);
+    violations.require(
+        source == null, "source-topic", "is '%s': %s".formatted(sourceTopic, source));
+    String expression = RewriteRule.problemWithRegex(regex);
+    violations.require(expression == null, "regex", String.valueOf(expression));
+    String made = RewriteRule.problemWithDestination(destination, regex);
+    violations.require(
+        made == null, "destination", "is '%s' and %s".formatted(destination, made), "regex");
+    violations.throwIfAny();
+  }
+
+  public RewriteRule rule() {
+    return new RewriteRule(
+        switch (action) {
+          case PUBLISH -> RewriteRule.Action.PUBLISH;
+          case SUBSCRIBE -> RewriteRule.Action.SUBSCRIBE;
+          case ALL -> RewriteRule.Action.ALL;
+        },
+        sourceTopic,
+        regex,
+        destination);
+  }
+}

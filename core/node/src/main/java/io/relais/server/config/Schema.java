@@ -1,0 +1,211 @@
+package io.relais.server.config;
+
+import io.relais.spi.Extension;
+import io.relais.spi.SetBy;
+import io.relais.spi.Units;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// What may stand in a configuration, read from the records.
+sealed interface Schema {
+
+  /// A table whose keys are the components of a record.
+  ///
+  /// @param entries if there are variants, those of all of them
+  /// @param hasVariants whether its key `type` chooses an extension, even if no plugin has one
+  /// @param variants the same section for each value of its key `type`
+  /// @param chosen the extension whose keys it has, in a variant and in a section under its name
+  record Section(
+      Class<? extends Record> type,
+      List<Entry> entries,
+      boolean hasVariants,
+      Map<String, Section> variants,
+      @Nullable Extension chosen)
+      implements Schema {
+    static final String TYPE = "type";
+
+    Optional<Entry> entry(String name) {
+      return entries.stream().filter(entry -> entry.name().equals(name)).findFirst();
+    }
+
+    List<String> names() {
+      return entries.stream().map(Entry::name).toList();
+    }
+
+    /// @return itself if it has no such variant
+    Section variant(@Nullable String name) {
+      return name == null ? this : variants.getOrDefault(name, this);
+    }
+
+    /// For messages.
+    String example() {
+      return entries.isEmpty() ? "a section" : "a section with keys like " + names().getFirst();
+    }
+  }
+
+  /// Stands for keys that a plugin would bring.
+  record Missing() implements Schema {
+    static final String WHY = "needs a plugin that this node does not have; see docs/plugins.md";
+  }
+
+  record Many(Schema element) implements Schema {}
+
+  /// Sections under names that the user chooses.
+  record Named(Section element) implements Schema {
+    static final String INVALID_NAME = "is not a valid name; use 1 to 64 letters, digits, _ and -";
+
+    static boolean isName(String text) {
+      return text.matches("[A-Za-z0-9_-]{1,64}");
+    }
+  }
+
+  /// A single value; `sized` numbers are written with a unit.
+  record One(Class<?> type, boolean sized) implements Schema {
+
+    /// The value that `text` stands for.
+    ///
+    /// @throws IllegalArgumentException with a message that continues "this key ..."
+    Object parse(String text) {
+      return switch (type.getSimpleName()) {
+        case "String" -> text;
+        case "boolean", "Boolean" -> parseSwitch(text);
+        case "int", "Integer" ->
+            sized ? inInt(Units.parseSize(text), text) : inInt(parseWhole(text), text);
+        case "long", "Long" -> sized ? Units.parseSize(text) : parseWhole(text);
+        case "Duration" ->
+            text.equals("never") ? LimitsConfiguration.NEVER : Units.parseDuration(text);
+        case "double", "Double" -> parseDecimal(text);
+        case "Path" -> parsePath(text);
+        case "HostPort" -> HostPort.parse(text);
+        case "Member" -> Member.parse(text);
+        default -> parseChoice(text);
+      };
+    }
+
+    /// The value as it would stand in a file.
+    String print(Object value) {
+      return switch (value) {
+        case Duration duration -> Units.duration(duration);
+        case Enum<?> constant -> Spelling.kebab(constant);
+        case Double number -> BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
+        case Number number when sized -> Units.size(number.longValue());
+        default -> value.toString();
+      };
+    }
+
+    /// What to write, for the reference.
+    String describe() {
+      return switch (type.getSimpleName()) {
+        case "String" -> "text";
+        case "boolean", "Boolean" -> "`true` or `false`";
+        case "int", "Integer", "long", "Long" -> sized ? "size" : "number";
+        case "Duration" -> "duration";
+        case "double", "Double" -> "decimal number";
+        case "Path" -> "path";
+        case "HostPort" -> "`HOST:PORT`";
+        case "Member" -> "`NAME: HOST:PORT`";
+        default ->
+            choices().stream().map(choice -> "`" + choice + "`").collect(Collectors.joining(", "));
+      };
+    }
+
+    private static boolean parseSwitch(String text) {
+      return switch (text.toLowerCase(Locale.ROOT)) {
+        case "true" -> true;
+        case "false" -> false;
+        default ->
+            throw new IllegalArgumentException("is '%s'; write true or false".formatted(text));
+      };
+    }
+
+    private static long parseWhole(String text) {
+      if (!text.matches("-?\\d{1,18}")) {
+        throw new IllegalArgumentException("is '%s'; write a whole number".formatted(text));
+      }
+      return Long.parseLong(text);
+    }
+
+    private static double parseDecimal(String text) {
+      if (!text.matches("[-+]?(\\d{1,40}(\\.\\d{0,40})?|\\.\\d{1,40})([eE][-+]?\\d{1,2})?")) {
+        throw new IllegalArgumentException(
+            "is '%s'; write a number like 8 or -0.5".formatted(text));
+      }
+      return Double.parseDouble(text);
+    }
+
+    private static int inInt(long value, String text) {
+      if (value != (int) value) {
+        throw new IllegalArgumentException("is '%s', which is too large".formatted(text));
+      }
+      return (int) value;
+    }
+
+    private static Path parsePath(String text) {
+      if (text.isBlank() || text.indexOf('\0') >= 0) {
+        throw new IllegalArgumentException(
+            "is '%s'; write the path of a file or directory".formatted(text));
+      }
+      return Path.of(text);
+    }
+
+    private Object parseChoice(String text) {
+      for (Object constant : type.getEnumConstants()) {
+        if (Spelling.kebab((Enum<?>) constant).equals(text)) {
+          return constant;
+        }
+      }
+      String meant =
+          Spelling.nearest(text, choices()).map(near -> "; did you mean " + near + "?").orElse("");
+      throw new IllegalArgumentException(
+          "is '%s'; choose one of %s%s".formatted(text, String.join(", ", choices()), meant));
+    }
+
+    List<String> choices() {
+      if (!type.isEnum()) {
+        return List.of();
+      }
+      return Arrays.stream(type.getEnumConstants())
+          .map(constant -> Spelling.kebab((Enum<?>) constant))
+          .toList();
+    }
+  }
+
+  /// One key of a section.
+  ///
+  /// @param defaultValue empty: it has none
+  /// @param derived in words, a default that [DerivedDefaults] computes; empty: it has none
+  /// @param setBy who may set it through the API
+  /// @param isNew see [NewKey]
+  /// @param optional whether it is null if nothing is written
+  record Entry(
+      String name,
+      String meaning,
+      String defaultValue,
+      String derived,
+      String example,
+      boolean secret,
+      boolean mustExist,
+      SetBy setBy,
+      Effect effect,
+      boolean isNew,
+      boolean optional,
+      Schema schema) {
+    /// The part of an environment variable's name that stands for this key.
+    String environmentName() {
+      return name.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    /// Whether the key must be given.
+    boolean mandatory() {
+      return !optional && derived.isEmpty() && defaultValue.isEmpty() && schema instanceof One;
+    }
+  }
+}

@@ -1,0 +1,230 @@
+package io.relais.server.config;
+
+import io.relais.node.extension.Plugins;
+import io.relais.spi.Extension;
+import io.relais.spi.Key;
+import io.relais.spi.SetBy;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the [Schema] from the records of the configuration, and from those of the plugins.
+///
+/// A component whose type is an interface is a place for plugins. Without [Embedded], the one
+/// extension that implements it fills it.
+final class SchemaReader {
+  private static final Set<Class<?>> SINGLE_VALUES =
+      Set.of(
+          String.class,
+          boolean.class,
+          Boolean.class,
+          int.class,
+          Integer.class,
+          long.class,
+          Long.class,
+          double.class,
+          Double.class,
+          Duration.class,
+          Path.class,
+          HostPort.class,
+          Member.class);
+
+  /// The JDK would parse their annotations again for each call.
+  private static final ClassValue<List<RecordComponent>> COMPONENTS =
+      new ClassValue<>() {
+        @Override
+        protected List<RecordComponent> computeValue(Class<?> type) {
+          return List.of(type.getRecordComponents());
+        }
+      };
+
+  /// What a key takes over from those around it.
+  private record Around(Effect effect, boolean isFileOnly, boolean isNew) {
+    Around with(AnnotatedElement element) {
+      Applies applies = element.getAnnotation(Applies.class);
+      Embedded embedded = element.getAnnotation(Embedded.class);
+      return new Around(
+          applies == null ? effect : applies.value(),
+          isFileOnly || embedded != null && embedded.fileOnly(),
+          isNew || element.isAnnotationPresent(NewKey.class));
+    }
+  }
+
+  private final Plugins plugins;
+
+  SchemaReader(Plugins plugins) {
+    this.plugins = plugins;
+  }
+
+  /// @throws IllegalArgumentException if a record cannot be part of a configuration
+  Schema.Section read(Class<? extends Record> type) {
+    return section(type, new Around(Effect.RESTART, false, false));
+  }
+
+  private Schema.Section section(Class<? extends Record> type, Around around) {
+    Class<?> point = null;
+    for (RecordComponent one : components(type)) {
+      if (one.isAnnotationPresent(Embedded.class)
+          && one.getType().isInterface()
+          && one.getType() != Map.class) {
+        point = one.getType();
+      }
+    }
+    Map<String, Schema.Section> variants = new LinkedHashMap<>();
+    Map<String, Schema.Entry> all = new LinkedHashMap<>();
+    entries(type, around, null).forEach(entry -> all.put(entry.name(), entry));
+    for (Extension one : point == null ? List.<Extension>of() : plugins.extensions(point)) {
+      var variant = new Schema.Section(type, entries(type, around, one), false, Map.of(), one);
+      variants.put(one.name(), variant);
+      variant.entries().forEach(entry -> all.putIfAbsent(entry.name(), entry));
+    }
+    return new Schema.Section(type, List.copyOf(all.values()), point != null, variants, null);
+  }
+
+  /// @param chosen the extension whose keys to embed; null: none
+  private List<Schema.Entry> entries(Class<?> type, Around around, @Nullable Extension chosen) {
+    List<Schema.Entry> entries = new ArrayList<>();
+    collect(type, around, chosen, false, entries);
+    Set<String> names = new HashSet<>();
+    for (Schema.Entry entry : entries) {
+      if (!names.add(entry.name())) {
+        throw new IllegalArgumentException(
+            "A plugin adds the key '%s' to %s, which has it already; rename it"
+                .formatted(entry.name(), type.getSimpleName()));
+      }
+    }
+    return entries;
+  }
+
+  private void collect(
+      Class<?> type,
+      Around around,
+      @Nullable Extension chosen,
+      boolean isEmbedded,
+      List<Schema.Entry> entries) {
+    for (RecordComponent component : components(type)) {
+      Around here = around.with(component);
+      Key key = component.getAnnotation(Key.class);
+      if (key != null) {
+        entries.add(entry(component, key, here));
+      } else if (!component.isAnnotationPresent(Embedded.class)) {
+        if (!isEmbedded) {
+          throw new IllegalArgumentException(name(component) + " needs the annotation @Key");
+        }
+      } else if (component.getType() == Map.class) {
+        plugins.extensions(valueType(component)).forEach(one -> entries.add(entry(one, here)));
+      } else if (component.getType().isRecord()) {
+        collect(component.getType(), here, null, true, entries);
+      } else if (chosen != null) {
+        collect(chosen.settings(), within(chosen, here), null, false, entries);
+      }
+    }
+  }
+
+  private Around within(Extension extension, Around around) {
+    Around own = around.with(extension.settings());
+    return new Around(
+        own.effect,
+        own.isFileOnly,
+        own.isNew || !plugins.ownerOf(extension.settings()).isBuiltIn());
+  }
+
+  static List<RecordComponent> components(Class<?> record) {
+    return COMPONENTS.get(record);
+  }
+
+  static Class<?> valueType(RecordComponent map) {
+    return (Class<?>) ((ParameterizedType) map.getGenericType()).getActualTypeArguments()[1];
+  }
+
+  private Schema.Entry entry(Extension extension, Around around) {
+    Around here = within(extension, around);
+    return new Schema.Entry(
+        extension.name(),
+        extension.title() + ".",
+        "",
+        "",
+        "",
+        false,
+        false,
+        here.isFileOnly ? SetBy.FILE : SetBy.ADMINISTRATOR,
+        here.effect,
+        here.isNew,
+        true,
+        new Schema.Section(
+            extension.settings(),
+            entries(extension.settings(), here, null),
+            false,
+            Map.of(),
+            extension));
+  }
+
+  private Schema.Entry entry(RecordComponent component, Key key, Around here) {
+    String name = Spelling.kebab(component.getName());
+    Derived derived = component.getAnnotation(Derived.class);
+    Schema schema = schema(component, component.getGenericType(), name.endsWith("-bytes"), here);
+    // An interface is null only if no plugin fills it.
+    boolean isOptional =
+        component.getAnnotatedType().isAnnotationPresent(Nullable.class)
+            && !(component.getType().isInterface() && schema instanceof Schema.Section);
+    if (schema instanceof Schema.One one && !key.defaultValue().isEmpty()) {
+      try {
+        var _ = one.parse(key.defaultValue());
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException(
+            "The default of " + name(component) + " " + e.getMessage(), e);
+      }
+    }
+    return new Schema.Entry(
+        name,
+        key.value(),
+        key.defaultValue(),
+        derived == null ? "" : derived.value(),
+        key.example(),
+        key.secret(),
+        key.mustExist(),
+        here.isFileOnly || key.secret() ? SetBy.FILE : key.setBy(),
+        here.effect,
+        here.isNew,
+        isOptional,
+        schema);
+  }
+
+  private Schema schema(RecordComponent component, Type type, boolean sized, Around around) {
+    return switch (type) {
+      case ParameterizedType list when list.getRawType() == List.class ->
+          new Schema.Many(schema(component, list.getActualTypeArguments()[0], sized, around));
+      case ParameterizedType map
+          when map.getRawType() == Map.class && !SINGLE_VALUES.contains(valueType(component)) ->
+          schema(component, valueType(component), false, around) instanceof Schema.Section element
+              ? new Schema.Named(element)
+              : new Schema.Missing();
+      case Class<?> one when SINGLE_VALUES.contains(one) || one.isEnum() ->
+          new Schema.One(one, sized);
+      case Class<?> one when one.isRecord() -> section(one.asSubclass(Record.class), around);
+      case Class<?> point when point.isInterface() ->
+          plugins.extensions(point).stream()
+              .findFirst()
+              .<Schema>map(one -> section(one.settings(), around))
+              .orElseGet(Schema.Missing::new);
+      default ->
+          throw new IllegalArgumentException(
+              "%s has the type %s, which no key can have"
+                  .formatted(name(component), type.getTypeName()));
+    };
+  }
+
+  private static String name(RecordComponent component) {
+    return component.getDeclaringRecord().getName() + "." + component.getName();
+  }
+}

@@ -1,0 +1,29 @@
+package io.relais.server.config;
+
+import io.relais.spi.Units;
+import io.relais.storage.StoreLimits;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The limits of the store as keys of the configuration.
+public final class StoreLimitKeys {
+  private StoreLimitKeys() {}
+
+  /// The keys in which `limits` differ from `others`, each with its value as it would be written.
+  public static Map<String, String> differing(StoreLimits limits, StoreLimits others) {
+    Map<String, String> differing = new TreeMap<>(of(limits));
+    differing.entrySet().removeAll(of(others).entrySet());
+    return differing;
+  }
+
+  private static Map<String, String> of(StoreLimits limits) {
+    return Map.of(
+        "limits.queue-messages", Integer.toString(limits.queueMessages()),
+        "limits.queue-bytes", Units.size(limits.queueBytes()),
+        "limits.queue-full", limits.rejectWhenFull() ? "reject" : "drop-oldest",
+        "limits.retained-messages", Integer.toString(limits.retainedMessages()),
+        "limits.delayed-messages", Integer.toString(limits.delayedMessages()),
+        "limits.store-bytes", Units.size(limits.totalBytes()),
+        "limits.sessions", Integer.toString(limits.sessions()));
+  }
+}

@@ -1,0 +1,18 @@
+package io.relais.server.config;
+
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.time.Duration;
+
+/// An entry of `streams`.
+public record StreamConfiguration(
+    @Key("The topics whose messages the stream records.") String filter,
+    @Key(value = "How long a message can be replayed. At least 1s.", defaultValue = "24h")
+        Duration retention) {
+  public StreamConfiguration {
+    Violations violations = new Violations();
+    QueueConfiguration.checkFilter(violations, filter);
+    violations.range("retention", retention, Duration.ofSeconds(1), LimitsConfiguration.NEVER);
+    violations.throwIfAny();
+  }
+}

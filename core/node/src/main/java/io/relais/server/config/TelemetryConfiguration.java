@@ -1,0 +1,95 @@
+package io.relais.server.config;
+
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import io.relais.telemetry.history.History;
+import io.relais.telemetry.history.NoHistory;
+import io.relais.telemetry.rule.Rule;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The section `telemetry`.
+public record TelemetryConfiguration(
+    @Key("The built-in database for points.") History.@Nullable Settings history,
+    @Key(
+            value =
+                "How much can wait for the history and the sinks, for all rules together. Beyond this, the oldest messages are lost. At least 1KiB.",
+            defaultValue = "10GiB")
+        long backlogBytes,
+    @Key(
+            value = "How long a message can wait for the history or a sink. At least 1s.",
+            defaultValue = "7d")
+        Duration backlogAge,
+    @Key(
+            "Databases and services that data rules can send points to. At most 16. See [sinks.md](sinks.md).")
+        Map<String, SinkSection> sinks,
+    @Key(
+            "Kafka topics, RabbitMQ queues, Redis streams and other sources whose records Relais publishes as MQTT messages. At most 16. See [kafka-rabbitmq-redis.md](kafka-rabbitmq-redis.md).")
+        @NewKey
+        Map<String, SourceSection> sources,
+    @Key(
+            "Data rules, which turn messages into points. The name of a rule is also the name of its measurement. At most 100. See [data-rules.md](data-rules.md).")
+        Map<String, TelemetryRuleConfiguration> rules) {
+
+  private static final int SINKS_MAX = 16;
+  private static final int SOURCES_MAX = 16;
+  private static final int RULES_MAX = 100;
+
+  public TelemetryConfiguration {
+    sinks = Collections.unmodifiableMap(new TreeMap<>(sinks));
+    rules = Collections.unmodifiableMap(new TreeMap<>(rules));
+    sources = Collections.unmodifiableMap(new TreeMap<>(sources));
+    Violations violations = new Violations();
+    violations.entries("sources", sources.size(), SOURCES_MAX);
+    checkLevels(sinks, rules, violations);
+    violations.size("backlog-bytes", backlogBytes, 1 << 10, 1L << 50);
+    violations.range("backlog-age", backlogAge, Duration.ofSeconds(1), LimitsConfiguration.NEVER);
+    violations.entries("rules", rules.size(), RULES_MAX);
+    violations.entries("sinks", sinks.size(), SINKS_MAX);
+    for (String name : sinks.keySet()) {
+      violations.require(
+          !name.equalsIgnoreCase(Rule.HISTORY) && !name.equalsIgnoreCase("alarms"),
+          "sinks." + name,
+          "has a reserved name; choose another one");
+    }
+    Set<String> destinations = new TreeSet<>(sinks.keySet());
+    if (history != null) {
+      destinations.add(Rule.HISTORY);
+    }
+    rules.forEach(
+        (name, rule) -> {
+          for (String to : rule.to()) {
+            violations.require(
+                destinations.contains(to),
+                "rules." + name + ".to",
+                to.equals(Rule.HISTORY)
+                    ? "needs the history. " + NoHistory.MISSING
+                    : "needs the sink '%s'; keep or add that sink, or choose from: %s"
+                        .formatted(to, String.join(", ", destinations)));
+          }
+        });
+    violations.throwIfAny();
+  }
+
+  private static void checkLevels(
+      Map<String, SinkSection> sinks,
+      Map<String, TelemetryRuleConfiguration> rules,
+      Violations violations) {
+    sinks.forEach(
+        (to, sink) ->
+            rules.forEach(
+                (name, rule) -> {
+                  for (String level : sink.settings().levels()) {
+                    violations.require(
+                        !rule.to().contains(to) || rule.filter().contains("{" + level + "}"),
+                        "rules." + name + ".filter",
+                        "has no level {%s}, which the sink '%s' uses".formatted(level, to));
+                  }
+                }));
+  }
+}

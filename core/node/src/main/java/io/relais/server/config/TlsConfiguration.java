@@ -1,0 +1,108 @@
+package io.relais.server.config;
+
+import io.relais.formats.tls.CipherSuites;
+import io.relais.spi.Key;
+import io.relais.spi.SetBy;
+import io.relais.spi.Violations;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Certificates of one listener. The files are read again when they change.
+public record TlsConfiguration(
+    @Key(
+            value = "The server's certificate and the intermediate ones, as PEM, DER or PKCS#12.",
+            mustExist = true)
+        Path certificate,
+    @Key(
+            value = "Private key of the certificate. Default: it is in the same file.",
+            mustExist = true)
+        @Nullable Path key,
+    @Key(
+            value = "File whose first line is the password of the key or the PKCS#12 file.",
+            mustExist = true,
+            setBy = SetBy.FILE)
+        @Nullable Path keyPasswordFile,
+    @Key(
+            value =
+                "File with the authorities for client certificates. Relais also finds its own intermediate certificates there.",
+            mustExist = true)
+        @Nullable Path ca,
+    @Key("Directory with more of `ca`, prepared by `openssl rehash`.") @Nullable Path caDirectory,
+    @Key(value = "Whether clients need a certificate.", defaultValue = "none")
+        ClientCertificate clientCertificate,
+    @Key(value = "TLS versions: 1.2, 1.3.", defaultValue = "1.2, 1.3") List<String> versions,
+    @Key(
+            value =
+                "Cipher suites, by their names in OpenSSL or IANA. A TLS version of which none is named offers all that have forward secrecy.",
+            defaultValue = "")
+        List<String> ciphers,
+    @Key(
+            value =
+                "Which part of the client certificate becomes the user name: none, the common name,"
+                    + " or the first alternative name that is a DNS name, a URI or an email"
+                    + " address, or the whole subject. Of several common names, `cn` takes the last and `first-cn` the first.",
+            defaultValue = "none")
+        UsernameFrom usernameFrom,
+    @Key(
+            value =
+                "Lists of revoked certificates (CRL), as PEM or DER files. If you set any, each"
+                    + " authority of a client certificate needs a current list that does not"
+                    + " contain the certificate.",
+            defaultValue = "")
+        List<Path> crl) {
+
+  private static final Set<String> VERSIONS = Set.of("1.2", "1.3");
+
+  public TlsConfiguration {
+    versions = List.copyOf(versions);
+    crl = List.copyOf(crl);
+    ciphers = List.copyOf(ciphers);
+    Violations violations = new Violations();
+    List<String> known = CipherSuites.known(ciphers);
+    for (String name : ciphers) {
+      violations.require(
+          known.contains(name),
+          "ciphers",
+          "contains '%s'; name suites with forward secrecy, like ECDHE-RSA-AES128-GCM-SHA256 or TLS_AES_128_GCM_SHA256"
+              .formatted(name));
+    }
+    violations.require(
+        !versions.isEmpty()
+            && VERSIONS.containsAll(versions)
+            && new HashSet<>(versions).size() == versions.size(),
+        "versions",
+        "is %s; use 1.2 or 1.3, each once".formatted(versions));
+    violations.require(
+        clientCertificate == ClientCertificate.NONE || ca != null || caDirectory != null,
+        "client-certificate",
+        "is %s, which needs ca, the authority to check them against"
+            .formatted(Spelling.kebab(clientCertificate)),
+        "ca");
+    violations.require(
+        usernameFrom == UsernameFrom.NONE || clientCertificate != ClientCertificate.NONE,
+        "username-from",
+        "is %s, which needs client-certificate optional or required; it is %s"
+            .formatted(Spelling.kebab(usernameFrom), Spelling.kebab(clientCertificate)),
+        "client-certificate");
+    violations.require(
+        crl.isEmpty() || clientCertificate != ClientCertificate.NONE,
+        "crl",
+        "applies to client certificates, so client-certificate must be optional or required; it is "
+            + Spelling.kebab(clientCertificate),
+        "client-certificate");
+    for (Path file : crl) {
+      violations.require(
+          Files.isReadable(file),
+          "crl",
+          "is %s, which %s"
+              .formatted(
+                  file.toAbsolutePath().normalize(),
+                  Files.exists(file) ? "may not be read by this user" : "does not exist"));
+    }
+    violations.throwIfAny();
+  }
+}

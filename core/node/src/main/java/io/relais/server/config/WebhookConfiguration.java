@@ -1,0 +1,114 @@
+package io.relais.server.config;
+
+import io.relais.broker.webhook.WebhookEvent;
+import io.relais.protocol.Topics;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A service that is told what happens.
+public record WebhookConfiguration(
+    @Key("Name in logs, metrics and the API: letters, digits, `-` and `_`.") String name,
+    @Key(
+            "URL of the service: `https`, or `http` on this machine. Relais sends a POST request"
+                + " for each batch, as [webhooks.md](webhooks.md) describes.")
+        String url,
+    @Key(
+            "Events to send: `client.connected`, `client.disconnected`, `client.subscribed`,"
+                + " `client.unsubscribed`, `message.dropped`, `message.published`,"
+                + " `alarm.raised`, `alarm.cleared`.")
+        List<String> events,
+    @Key(value = "Topic filters for `message.published`.", defaultValue = "") List<String> topics,
+    @Key("Headers of each request. They can contain secrets.")
+        List<WebhookHeaderConfiguration> headers,
+    @Key(value = "Events per request, 1 to 10000.", defaultValue = "100") int batchEvents,
+    @Key(
+            value =
+                "How long Relais waits for more events before it sends a batch, up to 1 minute.",
+            defaultValue = "100ms")
+        Duration batchTime,
+    @Key(
+            value =
+                "Events that can wait, 1 to 1000000, with up to 64 MiB. Relais drops further ones"
+                    + " and counts them.",
+            defaultValue = "10000")
+        int queueEvents,
+    @Key(value = "How long Relais waits for an answer, 10 ms to 1 minute.", defaultValue = "5s")
+        Duration timeout,
+    @Key(
+            value = "How often Relais tries to send a batch before it drops the events, 1 to 100.",
+            defaultValue = "5")
+        int attempts,
+    @Key(
+            value =
+                "Time before the second attempt, 1 ms to 1 minute. It doubles with each attempt, up"
+                    + " to a minute.",
+            defaultValue = "1s")
+        Duration retryWait,
+    @Key(
+            value = "PEM file with the authorities to trust, instead of those of the JDK.",
+            mustExist = true)
+        @Nullable Path ca,
+    @Key(
+            value =
+                "Allows `http` to another machine, although anybody on the way can read the data.",
+            defaultValue = "false")
+        boolean insecure) {
+  static final int TOPICS_MAX = 100;
+
+  public WebhookConfiguration {
+    events = List.copyOf(events);
+    topics = List.copyOf(topics);
+    headers = List.copyOf(headers);
+    Violations violations = new Violations();
+    violations.require(
+        name.matches("[A-Za-z0-9_-]{1,64}"),
+        "name",
+        "is '%s'; use 1 to 64 letters, digits, - and _".formatted(name));
+    String problem = WebAddress.problem(url, insecure);
+    violations.require(problem == null, "url", String.valueOf(problem), "insecure");
+    violations.require(
+        !events.isEmpty(), "events", "is empty, so the webhook would receive nothing");
+    for (String event : events) {
+      violations.require(
+          WebhookEvent.of(event) != null,
+          "events",
+          "contains '%s'; use some of %s"
+              .formatted(event, String.join(", ", WebhookEvent.labels())));
+    }
+    for (String topic : topics) {
+      String wrong = Topics.problemWithFilter(topic);
+      violations.require(wrong == null, "topics", "has '%s': %s".formatted(topic, wrong));
+    }
+    violations.require(
+        topics.size() <= TOPICS_MAX,
+        "topics",
+        "has %d entries, more than %d".formatted(topics.size(), TOPICS_MAX));
+    violations.require(
+        topics.isEmpty() != events.contains(WebhookEvent.MESSAGE_PUBLISHED.label()),
+        "topics",
+        "needs the event message.published, and that event needs topics",
+        "events");
+    violations.range("batch-events", batchEvents, 1, 10_000);
+    violations.range("batch-time", batchTime, Duration.ZERO, Duration.ofMinutes(1));
+    violations.range("queue-events", queueEvents, 1, 1_000_000);
+    violations.range("timeout", timeout, Duration.ofMillis(10), Duration.ofMinutes(1));
+    violations.range("attempts", attempts, 1, 100);
+    violations.range("retry-wait", retryWait, Duration.ofMillis(1), Duration.ofMinutes(1));
+    violations.throwIfAny();
+  }
+
+  /// Whether it is told of what is published at `$events/...`.
+  boolean needsEvents() {
+    return events.stream()
+        .anyMatch(event -> WebhookEvent.of(event) != WebhookEvent.MESSAGE_PUBLISHED);
+  }
+
+  public URI uri() {
+    return URI.create(url);
+  }
+}

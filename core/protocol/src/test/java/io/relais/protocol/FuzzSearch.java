@@ -1,0 +1,36 @@
+package io.relais.protocol;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A [FuzzTarget] in the form that Jazzer takes. `testing/system-tests/fuzz` starts it in the
+/// folder of the target's module.
+///
+/// Owner: Jazzer's thread.
+public final class FuzzSearch {
+  private static @Nullable FuzzTarget target;
+
+  private FuzzSearch() {}
+
+  /// Writes the known inputs, which Jazzer reads afterwards.
+  ///
+  /// @param arguments the class of the target, and its name
+  public static void fuzzerInitialize(String[] arguments) throws Exception {
+    var constructor = Class.forName(arguments[0]).getDeclaredConstructor();
+    constructor.setAccessible(true);
+    var chosen = (FuzzTarget) constructor.newInstance();
+    Path seeds = Path.of("target", "fuzz", arguments[1], "seeds");
+    for (Map.Entry<String, byte[]> input : FuzzInputs.known(chosen).entrySet()) {
+      Files.write(seeds.resolve(input.getKey()), input.getValue());
+    }
+    target = chosen;
+  }
+
+  public static void fuzzerTestOneInput(byte[] input) throws Exception {
+    FuzzLimits.search(requireNonNull(target), input);
+  }
+}

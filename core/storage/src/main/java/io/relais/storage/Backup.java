@@ -1,0 +1,154 @@
+package io.relais.storage;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.TableEngine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+
+/// A copy of a store as one zip file: `relais-backup` with the version of the format, the files of
+/// the history below `history/`, those of the tables below `state/`, and `end`.
+public final class Backup {
+  private static final String HEAD = "relais-backup";
+  private static final String HEAD_TEXT = StoreFormat.line(DataDirectory.FORMAT);
+  private static final String STATE = "state/";
+  private static final String HISTORY = DataDirectory.HISTORY + "/";
+  private static final String END = "end";
+  private static final int HEAD_BYTES_MAX = 200;
+  private static final Pattern FILE = Pattern.compile("[A-Za-z0-9._-]+");
+
+  /// Files that change, except while they are lent.
+  public interface Lender {
+    void lend(Reader to) throws IOException;
+  }
+
+  /// Reads files that are lent to it.
+  public interface Reader {
+    void read(List<Path> files) throws IOException;
+  }
+
+  private Backup() {}
+
+  /// Writes a backup of a running node.
+  ///
+  /// @param folder in the data directory, not there; gone afterwards
+  /// @param checkpoint makes it with the files of the tables in it
+  public static void write(Path folder, Consumer<Path> checkpoint, Lender history, OutputStream to)
+      throws IOException {
+    try {
+      PrivateFiles.createFolder(folder); // what the checkpoint makes in it, everybody may read
+      Path copy = folder.resolve("state");
+      var zip = new ZipOutputStream(to);
+      zip.setLevel(Deflater.BEST_SPEED);
+      history.lend(
+          files -> {
+            checkpoint.accept(copy); // now, so that its streams have what the history lacks
+            zip.putNextEntry(new ZipEntry(HEAD));
+            zip.write(HEAD_TEXT.getBytes(US_ASCII));
+            zip.closeEntry();
+            add(files, HISTORY, zip);
+          });
+      try (Stream<Path> files = Files.list(copy)) {
+        add(files.sorted().toList(), STATE, zip);
+      }
+      zip.putNextEntry(new ZipEntry(END)); // a file that is cut short has none
+      zip.closeEntry();
+      zip.finish();
+      zip.flush();
+    } finally {
+      DataDirectory.delete(folder);
+    }
+  }
+
+  private static void add(List<Path> files, String prefix, ZipOutputStream zip) throws IOException {
+    for (Path file : files) {
+      zip.putNextEntry(new ZipEntry(prefix + file.getFileName()));
+      Files.copy(file, zip);
+      zip.closeEntry();
+    }
+  }
+
+  /// Fills a directory that is empty or missing with what a backup has, all of it or nothing.
+  ///
+  /// @throws IOException with a sentence
+  public static void restore(InputStream from, Path into, TableEngine engine) throws IOException {
+    try (DataDirectory directory = DataDirectory.openToFill(into, engine)) {
+      try {
+        directory.complete(extract(from, directory.importing()));
+      } catch (ZipException e) {
+        directory.deleteImport();
+        throw new IOException("The backup is damaged: " + e.getMessage(), e);
+      } catch (IOException | StoreFailure e) {
+        directory.deleteImport();
+        throw e;
+      }
+    }
+  }
+
+  /// @return the format of the tables
+  private static int extract(InputStream from, Path folder) throws IOException {
+    PrivateFiles.createFolder(folder);
+    Path history = folder.resolve(DataDirectory.HISTORY);
+    OptionalInt format;
+    try (var zip = new ZipInputStream(from)) {
+      ZipEntry head = zip.getNextEntry();
+      if (head == null || !head.getName().equals(HEAD)) {
+        throw new IOException("This is not a backup of Relais: it does not begin with " + HEAD);
+      }
+      String said = new String(zip.readNBytes(HEAD_BYTES_MAX), US_ASCII);
+      format = StoreFormat.parse(said);
+      if (format.isEmpty()) {
+        throw new IOException(
+            "The backup has the format '%s', this version of Relais knows '%s'"
+                .formatted(said.strip(), HEAD_TEXT.strip()));
+      }
+      boolean whole = false;
+      for (ZipEntry entry; (entry = zip.getNextEntry()) != null; ) {
+        String name = entry.getName();
+        if (name.equals(END)) {
+          whole = true;
+          break;
+        }
+        boolean isHistory = name.startsWith(HISTORY);
+        String file =
+            isHistory || name.startsWith(STATE) ? name.substring(name.indexOf('/') + 1) : "";
+        if (!FILE.matcher(file).matches() || file.startsWith("..")) {
+          throw new IOException(
+              "The backup contains a file that does not belong to a store: " + name);
+        }
+        Path into = isHistory ? history : folder;
+        PrivateFiles.createFolder(into);
+        try (FileChannel out =
+            PrivateFiles.open(
+                into.resolve(file), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+          zip.transferTo(Channels.newOutputStream(out));
+        }
+      }
+      if (!whole) {
+        throw new IOException("The backup is incomplete: its end is missing");
+      }
+    }
+    if (Files.exists(history)) {
+      PrivateFiles.syncAll(history);
+    }
+    PrivateFiles.syncAll(folder);
+    return format.getAsInt();
+  }
+}

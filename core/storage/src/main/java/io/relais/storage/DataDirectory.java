@@ -1,0 +1,385 @@
+package io.relais.storage;
+
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.TableEngine;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The data directory of a node. While it is open, no other process can use it. It contains the
+/// files `lock` and `format`, and the tables in `state`. Only its owner can read it, or a group
+/// that the owner has chosen.
+///
+/// Owner: the caller that opened it, who must close it after the tables.
+public final class DataDirectory implements AutoCloseable {
+  /// The version of the data on disk, see docs/store.md.
+  public static final int FORMAT = 6;
+
+  /// The file `format` while migrated tables replace the old ones. Earlier versions refuse it.
+  private static final String REPLACING = "relais store format 1, being replaced by format 5\n";
+
+  private static final int FORMAT_BYTES_MAX = 200;
+  private static final String LOCK = "lock";
+
+  /// The folder of the tables during an import.
+  private static final String IMPORTING = "state.importing";
+
+  /// A new file system has this folder.
+  private static final String LOST_AND_FOUND = "lost+found";
+
+  /// The folder in which a backup is created.
+  public static final String BACKUP = "backup";
+
+  /// The folder of the telemetry history.
+  public static final String HISTORY = "history";
+
+  private static final Set<String> OURS =
+      Set.of(
+          LOCK,
+          LOST_AND_FOUND,
+          "format",
+          "format.new",
+          "state",
+          Migration.COPY,
+          BACKUP,
+          "traces",
+          HISTORY,
+          "admin-password",
+          "log",
+          "checkpoints",
+          "checkpoints.sent",
+          "checkpoint.new",
+          "recovery",
+          "recovery.new");
+
+  private final Path path;
+  private final TableEngine engine;
+  private final FileChannel channel;
+  private final @Nullable String notice;
+  private final Migration migration;
+
+  private DataDirectory(
+      Path path, TableEngine engine, FileChannel channel, @Nullable String notice) {
+    this.path = path;
+    this.engine = engine;
+    this.channel = channel;
+    this.notice = notice;
+    this.migration = new Migration(path);
+  }
+
+  /// Opens a data directory, and creates it if necessary.
+  ///
+  /// @throws IOException if another process uses it, if it has an unknown format, or if it cannot
+  ///   be read or written. The message says why
+  public static DataDirectory open(Path path, TableEngine engine) throws IOException {
+    PrivateFiles.createFolder(path);
+    return open(path, engine, "give this node another one with --set data=DIR");
+  }
+
+  /// Keeps earlier versions from opening a data directory. Call it before the directory can get
+  /// records that they cannot read.
+  public static void raiseFormat(Path path) throws IOException {
+    Path file = path.resolve("format");
+    if (!Files.exists(file) || !Files.readString(file).equals(StoreFormat.line(FORMAT))) {
+      PrivateFiles.write(file, StoreFormat.line(FORMAT));
+    }
+  }
+
+  /// @param instead what the user can do if it is in use
+  private static DataDirectory open(Path path, TableEngine engine, String instead)
+      throws IOException {
+    FileChannel channel = lock(path, instead);
+    String notice;
+    try {
+      if (Files.exists(path.resolve(IMPORTING))) {
+        throw new IOException(
+            "An import into the data directory %s was interrupted; run it again, or remove the directory"
+                .formatted(path.toAbsolutePath().normalize()));
+      }
+      var _ = format(path);
+      new Migration(path).discard(); // of a migration that was interrupted
+      delete(path.resolve(BACKUP)); // of a backup that was interrupted
+      // The engine does not sync the folder that contains its own.
+      PrivateFiles.createFolder(path.resolve("state"));
+      notice = close(path);
+      PrivateFiles.sync(path);
+      Path parent = path.toAbsolutePath().getParent();
+      if (parent != null) {
+        PrivateFiles.sync(parent);
+      }
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+    return new DataDirectory(path, engine, channel, notice);
+  }
+
+  /// Opens an existing data directory.
+  ///
+  /// @throws IOException if it does not exist, or for the same reasons as [#open]
+  public static DataDirectory openExisting(Path path, TableEngine engine) throws IOException {
+    boolean isData =
+        Stream.of("format", "state", IMPORTING).anyMatch(name -> Files.exists(path.resolve(name)));
+    if (!isData) {
+      throw new IOException("There is no data of Relais in " + path.toAbsolutePath().normalize());
+    }
+    return open(path, engine, "end it first");
+  }
+
+  /// Opens a missing or empty directory for an import, and deletes what an interrupted import has
+  /// left. Nobody can open it before [#complete].
+  ///
+  /// @throws IOException if it contains something, or if another process uses it. The message says
+  ///   why
+  public static DataDirectory openToFill(Path path, TableEngine engine) throws IOException {
+    PrivateFiles.createFolder(path);
+    requireEmpty(path);
+    FileChannel channel = lock(path, "end it first");
+    var directory = new DataDirectory(path, engine, channel, null);
+    try {
+      requireEmpty(path);
+      directory.deleteImport();
+    } catch (IOException e) {
+      directory.close();
+      throw e;
+    }
+    return directory;
+  }
+
+  private static void requireEmpty(Path path) throws IOException {
+    try (Stream<Path> files = Files.list(path)) {
+      for (Path file : files.toList()) {
+        String name = file.getFileName().toString();
+        boolean isImported = name.equals(HISTORY) && Files.exists(path.resolve(IMPORTING));
+        if (!isImported && !Set.of(LOCK, IMPORTING, LOST_AND_FOUND).contains(name)) {
+          throw new IOException(
+              "The directory %s is not empty (%s is there); an import needs one that is empty or missing"
+                  .formatted(path.toAbsolutePath().normalize(), name));
+        }
+      }
+    }
+  }
+
+  /// The folder of the tables during an import. It can contain the folder of a history.
+  public Path importing() {
+    return path.resolve(IMPORTING);
+  }
+
+  /// Finishes an import. Its tables must be closed.
+  public void complete(int format) throws IOException {
+    Path history = importing().resolve(HISTORY);
+    if (Files.exists(history)) {
+      Files.move(history, path.resolve(HISTORY), StandardCopyOption.ATOMIC_MOVE);
+      PrivateFiles.sync(importing());
+    }
+    Files.move(importing(), state(), StandardCopyOption.ATOMIC_MOVE);
+    PrivateFiles.write(path.resolve("format"), StoreFormat.line(format));
+  }
+
+  /// Deletes everything that a failed import has created.
+  public void deleteImport() throws IOException {
+    delete(path.resolve(HISTORY));
+    delete(importing());
+  }
+
+  /// Deletes a folder and its contents, if it exists.
+  public static void delete(Path folder) throws IOException {
+    if (Files.exists(folder)) {
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  /// Removes the permissions of other users, because the data contains messages and password
+  /// hashes. If the folder contains anything else, its own permissions stay.
+  ///
+  /// @return what was changed, for the log; null: nothing
+  private static @Nullable String close(Path path) {
+    try {
+      boolean isOurs;
+      try (Stream<Path> files = Files.list(path)) {
+        isOurs = files.allMatch(file -> OURS.contains(file.getFileName().toString()));
+      }
+      boolean wasOpen = PrivateFiles.close(path.resolve("state"));
+      return isOurs && PrivateFiles.close(path) || wasOpen
+          ? "All users of this machine could read the data directory %s. Now only its owner can. To let a group read it, use chmod 750 for it and for 'state'"
+              .formatted(path.toAbsolutePath().normalize())
+          : null;
+    } catch (IOException e) { // the owner is somebody else: of a volume, for example
+      return "Others may be able to read the data directory %s, and its mode cannot be changed: %s"
+          .formatted(path.toAbsolutePath().normalize(), e);
+    }
+  }
+
+  private static FileChannel lock(Path path, String instead) throws IOException {
+    Path file = path.resolve(LOCK);
+    FileChannel channel =
+        PrivateFiles.open(
+            file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    try {
+      FileLock lock = channel.tryLock();
+      if (lock != null) {
+        channel.truncate(0);
+        channel.write(
+            ByteBuffer.wrap(
+                (ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)));
+        return channel;
+      }
+    } catch (OverlappingFileLockException e) {
+      channel.close();
+      throw new IOException(inUse(path, "this process", instead), e);
+    } catch (IOException e) {
+      channel.close();
+      throw new IOException(
+          "Cannot write to the data directory %s: %s; check its disk"
+              .formatted(path.toAbsolutePath().normalize(), e.getMessage()),
+          e);
+    }
+    String holder = Files.readString(file).strip();
+    channel.close();
+    String by = holder.isEmpty() ? "another process" : "process " + holder;
+    throw new IOException(inUse(path, by, instead));
+  }
+
+  private static String inUse(Path path, String by, String instead) {
+    return "The data directory %s is in use by %s; %s"
+        .formatted(path.toAbsolutePath().normalize(), by, instead);
+  }
+
+  /// Reads the format, and finishes a migration whose tables were complete.
+  private static int format(Path path) throws IOException {
+    Path file = path.resolve("format");
+    if (!Files.exists(file)) {
+      if (Files.exists(path.resolve("state/CURRENT"))) {
+        throw new IOException(
+            "The data directory %s has a store but no file 'format', which says what it is; restore it from a backup"
+                .formatted(path.toAbsolutePath().normalize()));
+      }
+      PrivateFiles.write(file, StoreFormat.line(StoreFormat.OLDEST)); // see #raiseFormat
+      return StoreFormat.OLDEST;
+    }
+    String said = Files.size(file) > FORMAT_BYTES_MAX ? "?" : Files.readString(file);
+    if (said.equals(REPLACING)) {
+      finishMigration(path);
+      return StoreFormat.OLDEST;
+    }
+    OptionalInt format = StoreFormat.parse(said);
+    if (format.isEmpty()) {
+      throw new IOException(
+          "The data directory %s has the format '%s', this version of Relais knows '%s'; start it with the version that wrote it"
+              .formatted(
+                  path.toAbsolutePath().normalize(),
+                  said.strip(),
+                  StoreFormat.line(FORMAT).strip()));
+    }
+    return format.getAsInt();
+  }
+
+  public int format() throws IOException {
+    return format(path);
+  }
+
+  /// Whether the tables have a format that a node cannot use before [#migrate].
+  public boolean needsMigration() throws IOException {
+    return format() == StoreFormat.FIRST;
+  }
+
+  /// Migrates the tables if they need it. After a crash or an error, nothing is lost, and the next
+  /// call begins again or finishes.
+  ///
+  /// @throws IOException if the disk is full or the tables are damaged. The message says why
+  public void migrate() throws IOException {
+    if (!needsMigration()) {
+      return;
+    }
+    if (hasTables()) {
+      try {
+        migration.prepare(engine);
+      } catch (StoreFailure e) {
+        throw damaged(String.valueOf(e.getMessage()));
+      }
+    }
+    PrivateFiles.write(path.resolve("format"), REPLACING);
+    finishMigration(path);
+  }
+
+  private static void finishMigration(Path path) throws IOException {
+    new Migration(path).replace();
+    PrivateFiles.write(path.resolve("format"), StoreFormat.line(StoreFormat.OLDEST));
+  }
+
+  public TableEngine engine() {
+    return engine;
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /// A warning for the log, if other users could read the data; otherwise null.
+  public @Nullable String notice() {
+    return notice;
+  }
+
+  /// The folder of the tables.
+  public Path state() {
+    return path.resolve("state");
+  }
+
+  /// Whether a node has stored data here.
+  public boolean hasTables() {
+    return engine.hasTables(state());
+  }
+
+  /// Opens the tables, and migrates them first if they need it.
+  ///
+  /// @param cacheBytes size of the cache
+  /// @throws IOException if the log is damaged, except at its end. The message says where
+  public Tables openTables(long cacheBytes) throws IOException {
+    migrate();
+    List<TableEngine.Damage> damages = engine.checkAndCutLog(state());
+    if (!damages.isEmpty()) {
+      throw damaged(damages.getFirst().toString());
+    }
+    return engine.open(state(), cacheBytes);
+  }
+
+  private static IOException damaged(String where) {
+    return new IOException(
+        "The store is damaged: " + where + "; see 'relais store check', or restore a backup");
+  }
+
+  /// Opens existing tables only for reading. If they need a migration, these are the tables of a
+  /// migrated copy, which [#close] deletes.
+  ///
+  /// @throws StoreFailure if they are damaged
+  public Tables openTablesToRead(long cacheBytes) throws IOException {
+    return engine.openToRead(needsMigration() ? migration.prepare(engine) : state(), cacheBytes);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (channel) {
+      if (Files.exists(path.resolve(Migration.COPY)) && needsMigration()) {
+        migration.discard();
+      }
+    }
+  }
+}

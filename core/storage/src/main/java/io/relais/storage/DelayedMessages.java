@@ -1,0 +1,142 @@
+package io.relais.storage;
+
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.Command.Due;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.Cursor;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Messages that are published later (`$delayed/...`). They stay in the tables until then.
+///
+/// Owner: the applier.
+final class DelayedMessages {
+  private final Batch batch;
+  private final Progress progress;
+  private final Usage usage;
+  private final Schedule schedule;
+  private final Sessions sessions;
+  private final Messages messages;
+  private final Set<Long> changed = new HashSet<>(); // ids, in the current batch
+  private int count;
+
+  DelayedMessages(
+      Batch batch,
+      Progress progress,
+      Usage usage,
+      Schedule schedule,
+      Sessions sessions,
+      Messages messages) {
+    this.batch = batch;
+    this.progress = progress;
+    this.usage = usage;
+    this.schedule = schedule;
+    this.sessions = sessions;
+    this.messages = messages;
+  }
+
+  void restore(Meta meta) {
+    count = meta.delayedMessages();
+  }
+
+  int count() {
+    return count;
+  }
+
+  /// The batch has been written.
+  void onWritten() {
+    changed.clear();
+  }
+
+  Outcome delay(Command.Delay c) {
+    StoredSession publisher = sessions.owned(c.clientId(), c.epoch());
+    if (publisher == null && c.epoch() != 0) {
+      return Sessions.moved(c.clientId());
+    }
+    StoredSession receiver = c.receivedId() == 0 ? null : publisher;
+    if (receiver != null && receiver.hasReceived(c.receivedId())) {
+      return Outcome.Appended.DUPLICATE; // [MQTT-4.3.3-10]
+    }
+    int most = usage.limits().delayedMessages();
+    if (count >= most || !usage.hasRoomFor(c.message())) {
+      return new Outcome.Refused(
+          ReasonCode.QUOTA_EXCEEDED,
+          DropReason.STORE_FULL,
+          "The limit of " + most + " delayed messages or of bytes is reached");
+    }
+    if (receiver != null) {
+      sessions.receive(receiver, c.receivedId());
+    }
+    usage.addMessage(c.message().bytes());
+    count++;
+    long id = progress.newNumber();
+    schedule.add(c.dueAtMillis(), id, new Due.DelayedDue(c.dueAtMillis(), id));
+    Keys.number(batch.key, Keys.DELAYED, id);
+    batch.value.clear().u8(c.dueAtMillis());
+    Records.writeMessage(batch.value, c.message());
+    batch.put();
+    changed.add(id);
+    return new Outcome.Appended(0, false, List.of());
+  }
+
+  Outcome drop(Command.DropDelayed c) {
+    byte[] stored = get(c.id());
+    if (stored == null) {
+      return new Outcome.Found(false);
+    }
+    var record = new ByteReader(stored);
+    schedule.remove(record.u8(), c.id());
+    remove(c.id(), Records.readMessage(record));
+    return new Outcome.Found(true);
+  }
+
+  /// Publishes a message whose time has come, unless it has expired.
+  ///
+  /// @return false if it was dropped before
+  boolean publish(Due.DelayedDue due) {
+    byte[] stored = get(due.id());
+    if (stored != null) {
+      Message message = Records.readMessage(new ByteReader(stored, Long.BYTES));
+      if (!message.isExpired(progress.nowMillis())) {
+        messages.publish(message);
+      }
+      remove(due.id(), message);
+    }
+    schedule.remove(due.atMillis(), due.id()); // last, as in Wills.spend
+    return stored != null;
+  }
+
+  /// Where a batch ends must make no difference, so changes of the current one count.
+  private byte @Nullable [] get(long id) {
+    if (changed.contains(id)) {
+      batch.see();
+    }
+    Keys.number(batch.key, Keys.DELAYED, id);
+    return batch.get();
+  }
+
+  private void remove(long id, Message message) {
+    changed.add(id);
+    usage.removeMessage(message.bytes());
+    count--;
+    Keys.number(batch.key, Keys.DELAYED, id);
+    batch.delete();
+  }
+
+  /// See [KeptState#readDelayed].
+  List<DelayedMessage> read(long afterId, int limit) {
+    List<DelayedMessage> found = new ArrayList<>();
+    byte[] from = Keys.number(batch.key, Keys.DELAYED, afterId + 1).copy();
+    try (Cursor cursor = batch.cursor(from, Keys.behind(Keys.DELAYED))) {
+      for (; cursor.isValid() && found.size() < limit; cursor.next()) {
+        long id = new ByteReader(cursor.key(), 1).u8();
+        var record = new ByteReader(cursor.value());
+        found.add(new DelayedMessage(id, record.u8(), Records.readMessage(record)));
+      }
+    }
+    return found;
+  }
+}

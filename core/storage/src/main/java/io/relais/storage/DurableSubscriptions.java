@@ -1,0 +1,352 @@
+package io.relais.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.protocol.TopicTree;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The subscriptions of all persistent sessions, and the filters of streams. For each message, the
+/// applier finds the sessions and shared groups that need it in their queues. Loops only ask
+/// whether there are any ([#qosMax], [#hasQueue]).
+///
+/// Owner: the applier. Any thread reads the tree, and `qosMax`, `queues` and `streams` of a leaf.
+public final class DurableSubscriptions {
+  private static final int CACHED_TOPICS_MAX = 10_000;
+  private static final int CACHED_SIZE_MAX = 1_024; // characters of a topic, and what matches it
+
+  private static final class Leaf {
+    final Subscribers byClient = new Subscribers();
+    @Nullable String exclusiveClient;
+    @Nullable StoredSubscription exclusive;
+    final Map<String, SharedQueue> queues = new ConcurrentHashMap<>(1); // by group
+    volatile int qosMax = -1;
+    volatile List<StoredStream> streams = List.of();
+
+    boolean isEmpty() {
+      return byClient.isEmpty() && exclusive == null && queues.isEmpty() && streams.isEmpty();
+    }
+
+    /// Any thread may call it, since it only reads sizes.
+    int sessions() {
+      return byClient.size() + (exclusiveClient == null ? 0 : 1);
+    }
+
+    void forEach(BiConsumer<String, StoredSubscription> each) {
+      byClient.forEach(each);
+      if (exclusiveClient != null && exclusive != null) {
+        each.accept(exclusiveClient, exclusive);
+      }
+    }
+  }
+
+  /// A session that gets a message, with the combined options of its matching subscriptions.
+  static final class Match {
+    final String clientId;
+    int qos = -1;
+    boolean retainAsPublished;
+    private int[] ids = QueueEntry.NO_IDS;
+    private int idCount;
+
+    // Set by [Messages].
+    @Nullable StoredSession session;
+    boolean hasRoom;
+
+    Match(String clientId) {
+      this.clientId = clientId;
+    }
+
+    void merge(StoredSubscription subscription) {
+      qos = Math.max(qos, subscription.qos());
+      retainAsPublished |= subscription.retainAsPublished();
+      if (subscription.id() != 0) {
+        ids = QueueEntry.withId(ids, idCount++, subscription.id());
+      }
+    }
+
+    int[] ids() {
+      return QueueEntry.firstIds(ids, idCount);
+    }
+  }
+
+  private final TopicTree<Leaf> tree = new TopicTree<>();
+  private final Map<String, List<Leaf>> cached = new HashMap<>();
+  private long cachedVersion;
+  private final AtomicInteger streamCount = new AtomicInteger();
+
+  /// Changes whenever [#qosMax] or [#hasStream] may return something else.
+  public long version() {
+    return tree.version();
+  }
+
+  /// The highest QoS of the matching subscriptions; -1 if there are none. Any thread.
+  public int qosMax(String topic) {
+    int[] most = {-1};
+    tree.match(topic, leaf -> most[0] = Math.max(most[0], leaf.qosMax));
+    return most[0];
+  }
+
+  /// Visits all filters with their number of persistent sessions, in no particular order. The
+  /// numbers may be slightly old. Any thread.
+  ///
+  /// @param visitor gets shared filters with `$share/` and the name of the group
+  public void forEachFilter(ObjIntConsumer<String> visitor) {
+    tree.forEach((filter, leaf) -> tell(filter, leaf, visitor));
+  }
+
+  /// The number of persistent sessions with this subscription. Any thread.
+  public int count(SubscriptionFilter filter) {
+    Leaf leaf = tree.get(filter.filter());
+    if (leaf == null) {
+      return 0;
+    }
+    if (!filter.isShared()) {
+      return leaf.sessions();
+    }
+    SharedQueue queue = leaf.queues.get(key(filter));
+    return queue == null ? 0 : queue.members.size();
+  }
+
+  private static void tell(String filter, Leaf leaf, ObjIntConsumer<String> visitor) {
+    if (leaf.sessions() > 0) {
+      visitor.accept(filter, leaf.sessions());
+    }
+    leaf.queues.forEach(
+        (group, queue) -> visitor.accept(queue.filter.text(), queue.members.size()));
+  }
+
+  /// Whether a shared group has a queue. Any thread.
+  public boolean hasQueue(SubscriptionFilter shared) {
+    return queue(shared) != null;
+  }
+
+  @Nullable SharedQueue queue(SubscriptionFilter shared) {
+    Leaf leaf = tree.get(shared.filter());
+    return leaf == null ? null : leaf.queues.get(key(shared));
+  }
+
+  /// A named queue and a shared group can have the same name. No name contains a slash.
+  private static String key(SubscriptionFilter shared) {
+    String name = requireNonNull(shared.group());
+    return shared.kind() == SubscriptionFilter.Kind.QUEUE ? "/" + name : name;
+  }
+
+  void put(SharedQueue queue) {
+    String filter = queue.filter.filter();
+    Leaf leaf = tree.get(filter);
+    if (leaf == null) {
+      leaf = new Leaf();
+    }
+    leaf.queues.put(key(queue.filter), queue);
+    leaf.qosMax = qosMax(leaf);
+    tree.put(filter, leaf); // changes the version
+  }
+
+  void remove(SharedQueue queue) {
+    String filter = queue.filter.filter();
+    Leaf leaf = tree.get(filter);
+    if (leaf == null) {
+      return;
+    }
+    leaf.queues.remove(key(queue.filter));
+    if (leaf.isEmpty()) {
+      tree.remove(filter);
+    } else {
+      leaf.qosMax = qosMax(leaf);
+      tree.put(filter, leaf);
+    }
+  }
+
+  /// Whether a stream matches a topic. Any thread.
+  public boolean hasStream(String topic) {
+    if (streamCount.get() == 0) {
+      return false;
+    }
+    boolean[] found = {false};
+    tree.match(topic, leaf -> found[0] |= !leaf.streams.isEmpty());
+    return found[0];
+  }
+
+  List<StoredStream> streams(String topic) {
+    List<StoredStream> found = List.of();
+    for (Leaf leaf : leaves(topic)) {
+      found = joined(found, leaf.streams);
+    }
+    return found;
+  }
+
+  private static List<StoredStream> joined(List<StoredStream> one, List<StoredStream> other) {
+    if (one.isEmpty() || other.isEmpty()) {
+      return one.isEmpty() ? other : one;
+    }
+    List<StoredStream> both = new ArrayList<>(one);
+    both.addAll(other);
+    return both;
+  }
+
+  void put(StoredStream stream) {
+    Leaf leaf = Objects.requireNonNullElseGet(tree.get(stream.filter), Leaf::new);
+    leaf.streams = joined(leaf.streams, List.of(stream));
+    streamCount.incrementAndGet();
+    tree.put(stream.filter, leaf); // changes the version
+  }
+
+  void remove(String filter, StoredStream stream) {
+    Leaf leaf = requireNonNull(tree.get(filter));
+    leaf.streams = leaf.streams.stream().filter(one -> one != stream).toList();
+    streamCount.decrementAndGet();
+    if (leaf.isEmpty()) {
+      tree.remove(filter);
+    } else {
+      tree.put(filter, leaf);
+    }
+  }
+
+  /// The queues of shared groups without persistent members.
+  List<SharedQueue> orphaned() {
+    List<SharedQueue> found = new ArrayList<>();
+    tree.forEach(
+        (filter, leaf) ->
+            leaf.queues.values().stream().filter(SharedQueue::isOrphaned).forEach(found::add));
+    return found;
+  }
+
+  /// The queues of shared groups that match a topic, in no particular order.
+  List<SharedQueue> queues(String topic) {
+    List<SharedQueue> found = null;
+    for (Leaf leaf : leaves(topic)) {
+      if (!leaf.queues.isEmpty()) {
+        found = found == null ? new ArrayList<>() : found;
+        found.addAll(leaf.queues.values());
+      }
+    }
+    return found == null ? List.of() : found;
+  }
+
+  void put(String clientId, StoredSubscription subscription) {
+    String filter = subscription.filter().filter();
+    Leaf leaf = tree.get(filter);
+    if (leaf == null) {
+      leaf = new Leaf();
+    }
+    if (subscription.filter().kind() == SubscriptionFilter.Kind.EXCLUSIVE) {
+      leaf.exclusiveClient = clientId;
+      leaf.exclusive = subscription;
+    } else {
+      leaf.byClient.put(clientId, subscription);
+    }
+    refresh(filter, leaf);
+  }
+
+  void remove(String clientId, SubscriptionFilter filter) {
+    Leaf leaf = tree.get(filter.filter());
+    if (leaf == null) {
+      return;
+    }
+    if (filter.kind() != SubscriptionFilter.Kind.EXCLUSIVE) {
+      leaf.byClient.remove(clientId);
+    } else if (clientId.equals(leaf.exclusiveClient)) {
+      leaf.exclusiveClient = null;
+      leaf.exclusive = null;
+    }
+    if (leaf.isEmpty()) {
+      tree.remove(filter.filter());
+    } else {
+      refresh(filter.filter(), leaf);
+    }
+  }
+
+  /// Adds the leaf to the tree again if its `qosMax` has changed, because this changes the version.
+  private void refresh(String filter, Leaf leaf) {
+    int most = qosMax(leaf);
+    if (most != leaf.qosMax) {
+      leaf.qosMax = most;
+      tree.put(filter, leaf);
+    }
+  }
+
+  private static int qosMax(Leaf leaf) {
+    int most = leaf.exclusive == null ? -1 : leaf.exclusive.qos();
+    for (SharedQueue queue : leaf.queues.values()) {
+      most = Math.max(most, queue.qosMax);
+    }
+    return Math.max(most, leaf.byClient.qosMax());
+  }
+
+  private List<Leaf> leaves(String topic) {
+    if (cachedVersion != tree.version() || cached.size() > CACHED_TOPICS_MAX) {
+      cached.clear();
+      cachedVersion = tree.version();
+    }
+    List<Leaf> known = cached.get(topic);
+    if (known != null) {
+      return known;
+    }
+    List<Leaf> found = new ArrayList<>();
+    tree.match(topic, found::add);
+    List<Leaf> leaves = List.copyOf(found);
+    if (topic.length() + leaves.size() <= CACHED_SIZE_MAX) {
+      cached.put(topic, leaves);
+    }
+    return leaves;
+  }
+
+  /// The sessions that get a message, each once and in no particular order. Does not include
+  /// members of shared groups. [MQTT-3.3.4-2]
+  List<Match> match(Message message) {
+    List<Leaf> leaves = leaves(message.topic());
+    if (leaves.isEmpty()) {
+      return List.of();
+    }
+    if (leaves.size() == 1 && leaves.getFirst().exclusive == null) {
+      List<Match> matches = new ArrayList<>();
+      leaves
+          .getFirst()
+          .forEach(
+              (clientId, subscription) -> {
+                if (!isEcho(message, clientId, subscription)) {
+                  var match = new Match(clientId);
+                  match.merge(subscription);
+                  matches.add(match);
+                }
+              });
+      return matches;
+    }
+    Map<String, Match> matches = new HashMap<>();
+    for (Leaf leaf : leaves) {
+      leaf.forEach(
+          (clientId, subscription) -> {
+            if (!isEcho(message, clientId, subscription)) {
+              matches.computeIfAbsent(clientId, Match::new).merge(subscription);
+            }
+          });
+    }
+    return List.copyOf(matches.values());
+  }
+
+  /// The sessions that match a topic, with their matching subscriptions. Does not include shared
+  /// subscriptions.
+  Map<String, List<StoredSubscription>> matching(String topic) {
+    Map<String, List<StoredSubscription>> found = new HashMap<>();
+    for (Leaf leaf : leaves(topic)) {
+      leaf.forEach(
+          (clientId, subscription) ->
+              found.computeIfAbsent(clientId, absent -> new ArrayList<>(1)).add(subscription));
+    }
+    return found;
+  }
+
+  /// [MQTT-3.8.3-3]
+  private static boolean isEcho(Message message, String clientId, StoredSubscription subscription) {
+    return subscription.noLocal() && clientId.equals(message.publisher());
+  }
+}

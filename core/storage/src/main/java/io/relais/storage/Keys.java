@@ -1,0 +1,94 @@
+package io.relais.storage;
+
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.Writes;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/// The keys of the state. The first letter of a key names its table. Changes of the keys change the
+/// format on disk, see docs/internals/store-format.md.
+public final class Keys {
+  public static final char META = (char) Writes.HEAD_KEY; // one record: position, times, counts
+  public static final char LIMITS = 'l'; // one record: the limits as they were last set
+  public static final char NODE = 'n'; // node -> incarnation
+  public static final char USER = 'u'; // user name -> password hash, groups
+  public static final char DOCUMENT = 'a'; // collection, id -> content
+  public static final char SESSION = 's'; // client id -> session
+  public static final char SUBSCRIPTION = 'b'; // client id, filter -> options
+  public static final char WILL = 'w'; // client id -> will
+  public static final char EXCLUSIVE = 'e'; // filter -> holder
+  public static final char QUEUE = 'h'; // queue -> head, next, count, bytes
+  public static final char ENTRY = 'q'; // queue, sequence -> entry
+  public static final char RELEASED = 'x'; // queue, sequence: PUBREC came
+  public static final char GROUP = 'g'; // shared filter -> its queue
+  public static final char ORIGIN =
+      'o'; // queue, sequence -> shared filter that the entry came from
+  public static final char RECEIVED = 'i'; // queue of the session, packet id: QoS 2, inbound
+  public static final char GARBAGE = 'k'; // queue that has ended and still has entries
+  public static final char POOLED = 'p'; // message id -> message that several records refer to
+  public static final char REFERENCES =
+      'c'; // message id -> how many records refer to it, its bytes
+  public static final char RETAINED = 'r'; // topic -> message
+  public static final char DELAYED = 'y'; // number -> time, message
+  public static final char DUE = 'd'; // time, number -> what is due
+  public static final char STREAM = 't'; // stream -> name, filter, offsets, followers
+  public static final char BLOCK =
+      'v'; // stream, offset after the block, log time, bytes -> messages
+
+  private Keys() {}
+
+  public static ByteWriter start(ByteWriter key, char table) {
+    return key.clear().u1(table);
+  }
+
+  public static ByteWriter number(ByteWriter key, char table, long number) {
+    return start(key, table).u8(number);
+  }
+
+  public static ByteWriter pair(ByteWriter key, char table, long first, long second) {
+    return start(key, table).u8(first).u8(second);
+  }
+
+  public static ByteWriter text(ByteWriter key, char table, String text) {
+    return start(key, table).bytes(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public static ByteWriter document(ByteWriter key, String collection, String id) {
+    return start(key, DOCUMENT).sized(collection).bytes(id.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public static ByteWriter subscription(ByteWriter key, String clientId, String filter) {
+    return start(key, SUBSCRIPTION).sized(clientId).bytes(filter.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Uses 0 instead of `/`, because no topic contains it. So a topic comes right before its
+  /// subtopics.
+  public static ByteWriter retained(ByteWriter key, byte[] topic) {
+    start(key, RETAINED);
+    for (byte b : topic) {
+      key.u1(b == '/' ? 0 : b);
+    }
+    return key;
+  }
+
+  /// The first key of a table.
+  public static byte[] first(char table) {
+    return new byte[] {(byte) table};
+  }
+
+  /// The first key after a table.
+  public static byte[] behind(char table) {
+    return new byte[] {(byte) (table + 1)};
+  }
+
+  /// The first key after all keys with this prefix. Its last byte must not be 255.
+  public static byte[] behind(byte[] prefix) {
+    byte[] behind = Arrays.copyOf(prefix, prefix.length);
+    for (int i = behind.length - 1; i >= 0; i--) {
+      if (++behind[i] != 0) {
+        return Arrays.copyOf(behind, i + 1);
+      }
+    }
+    throw new IllegalArgumentException("Nothing is behind a prefix of 255s");
+  }
+}

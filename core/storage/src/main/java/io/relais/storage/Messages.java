@@ -1,0 +1,349 @@
+package io.relais.storage;
+
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.DurableSubscriptions.Match;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Stores messages in the queues of all matching sessions and shared groups, in streams, and as
+/// retained messages. If a limit is reached, it drops older messages. Also removes messages after
+/// clients have acknowledged them.
+///
+/// Owner: the applier.
+final class Messages {
+  private final Usage usage;
+  private final MessagePool pool;
+  private final Queues queues;
+  private final RetainedMessages retained;
+  private final Sessions sessions;
+  private final DurableSubscriptions subscriptions;
+  private final Streams streams;
+  private final Streams replayStreams;
+  private final Effects effects;
+  private final Runnable relief;
+  private long publishedBytes;
+
+  /// @param relief is run after each entry that was dropped
+  Messages(
+      Usage usage,
+      MessagePool pool,
+      Queues queues,
+      RetainedMessages retained,
+      Sessions sessions,
+      DurableSubscriptions subscriptions,
+      Streams streams,
+      Streams replayStreams,
+      Effects effects,
+      Runnable relief) {
+    this.usage = usage;
+    this.pool = pool;
+    this.queues = queues;
+    this.retained = retained;
+    this.sessions = sessions;
+    this.subscriptions = subscriptions;
+    this.streams = streams;
+    this.replayStreams = replayStreams;
+    this.effects = effects;
+    this.relief = relief;
+  }
+
+  Outcome append(Command.Append c) {
+    StoredSession publisher = sessions.owned(c.clientId(), c.epoch());
+    if (publisher == null && c.epoch() != 0) {
+      // The client publishes it again elsewhere. By now it may have published newer ones, too, and
+      // this one must not take the place of what they retained.
+      return Sessions.moved(c.clientId());
+    }
+    if (publisher == null || c.receivedId() == 0) {
+      return keep(c.message(), c.served(), c.arrivalMillis());
+    }
+    if (publisher.hasReceived(c.receivedId())) {
+      return Outcome.Appended.DUPLICATE; // [MQTT-4.3.3-10]
+    }
+    Outcome outcome = keep(c.message(), c.served(), c.arrivalMillis());
+    if (outcome instanceof Outcome.Appended) {
+      sessions.receive(publisher, c.receivedId());
+    }
+    return outcome;
+  }
+
+  /// Publishes a will or a delayed message. It is stored like any other, and the node sends it to
+  /// everybody else.
+  void publish(Message message) {
+    publishedBytes += message.bytes();
+    Outcome outcome = keep(message, List.of(), 0);
+    if (outcome instanceof Outcome.Refused refused) {
+      effects.dropped("", message, refused.cause());
+    }
+    effects.published(
+        message,
+        outcome instanceof Outcome.Appended appended
+            ? appended.groups()
+            : filters(subscriptions.queues(message.topic())));
+  }
+
+  /// See [State#publishedBytes].
+  long publishedBytes() {
+    return publishedBytes;
+  }
+
+  void onBatchEnded() {
+    publishedBytes = 0;
+  }
+
+  // ---- one message
+
+  /// @param served shared groups with a chosen member do not get the message in their queue
+  private Outcome keep(Message message, List<Command.Served> served, long arrivalMillis) {
+    List<Match> matches = subscriptions.match(message);
+    List<SharedQueue> groups =
+        message.qos() == 0 ? List.of() : without(served, subscriptions.queues(message.topic()));
+    if (!usage.hasRoomFor(message)) {
+      // The first ones drop messages to make room. This must be the same on every node.
+      matches = sorted(matches, match -> match.clientId);
+      groups = sorted(groups, group -> group.filter.text());
+    }
+    if (usage.limits().rejectWhenFull()) {
+      String full = firstFull(message, matches, groups);
+      if (full != null) {
+        return new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.QUEUE_FULL, full);
+      }
+    }
+    RetainedMessages.Held before =
+        message.retain() ? retained.held(message.topic(), message.topicBytes()) : null;
+    boolean isRetained = message.retain() && message.payload().length > 0;
+    if (isRetained && !retained.hasRoomFor(message, before)) {
+      return new Outcome.Refused(
+          ReasonCode.QUOTA_EXCEEDED,
+          DropReason.STORE_FULL,
+          "The limit of "
+              + usage.limits().retainedMessages()
+              + " retained messages or of bytes is reached");
+    }
+    // First make room in all queues, because the way a message is stored depends on how many queues
+    // get it.
+    int queued = makeRoom(matches, message);
+    List<SharedQueue> groupsWithRoom = withRoom(groups, message);
+    queued += groupsWithRoom.size();
+    long pooledId = queued + (isRetained ? 1 : 0) > 1 ? pool.add(message) : 0;
+    if (message.retain()) {
+      retained.put(message, pooledId, before);
+    }
+    for (Match match : matches) {
+      deliver(message, pooledId, match);
+    }
+    for (SharedQueue group : groupsWithRoom) {
+      var entry =
+          new QueueEntry(
+              group.queue.next(),
+              message,
+              message.qos(),
+              message.retain(),
+              QueueEntry.NO_IDS,
+              false);
+      queues.add(group.queue, entry, pooledId);
+      effects.offered(group.filter, entry);
+    }
+    record(message, arrivalMillis);
+    return new Outcome.Appended(queued, false, filters(groups));
+  }
+
+  /// Adds a message to the matching streams.
+  void record(Message message, long arrivalMillis) {
+    streams.add(message, arrivalMillis);
+    replayStreams.add(message, arrivalMillis);
+  }
+
+  private static List<SharedQueue> without(List<Command.Served> served, List<SharedQueue> groups) {
+    return served.isEmpty() || groups.isEmpty()
+        ? groups
+        : groups.stream()
+            .filter(group -> served.stream().noneMatch(one -> one.isChosenFor(group.filter)))
+            .toList();
+  }
+
+  private static <T> List<T> sorted(List<T> all, Function<T, String> by) {
+    return all.stream().sorted(Comparator.comparing(by)).toList();
+  }
+
+  private static List<SubscriptionFilter> filters(List<SharedQueue> groups) {
+    return groups.isEmpty() ? List.of() : groups.stream().map(group -> group.filter).toList();
+  }
+
+  private void deliver(Message message, long pooledId, Match match) {
+    StoredSession session = match.session;
+    if (session == null) {
+      return;
+    }
+    int qos = Math.min(message.qos(), match.qos);
+    boolean retain = match.retainAsPublished && message.retain();
+    if (match.hasRoom) {
+      enqueue(session, message, pooledId, qos, retain, match.ids());
+    } else if (qos == 0 && session.owner != null) {
+      effects.queued(
+          session.clientId,
+          session.epoch,
+          new QueueEntry(QueueEntry.NOT_QUEUED, message, 0, retain, match.ids(), false));
+    }
+  }
+
+  private void enqueue(
+      StoredSession session, Message message, long pooledId, int qos, boolean retain, int[] ids) {
+    var entry = new QueueEntry(session.queue.next(), message, qos, retain, ids, false);
+    queues.add(session.queue, entry, pooledId);
+    effects.queued(session.clientId, session.epoch, entry);
+  }
+
+  /// Adds a retained message to a session's queue if there is room.
+  void queueRetained(StoredSession session, RetainedMessages.Found found, int qos, int[] ids) {
+    if (makeRoom(session, found.message())) {
+      // [v3:MQTT-3.3.1-8]
+      enqueue(session, found.message(), retained.pooled(found), qos, true, ids);
+    }
+  }
+
+  /// @return false if the message must wait in its stream until there is room
+  boolean queueReplayed(StoredSession session, Message message, int[] ids) {
+    boolean isFull = isFull(session.queue, message);
+    if (isFull && session.queue.count() == 0) { // it will never fit
+      effects.dropped(session.clientId, message, DropReason.QUEUE_FULL);
+      return true;
+    }
+    if (isFull || !usage.hasRoomFor(message)) {
+      return false;
+    }
+    enqueue(session, message, 0, message.qos(), false, ids);
+    return true;
+  }
+
+  // ---- acknowledgements
+
+  /// The client has sent PUBREL, so its packet ID is free for a new message.
+  Outcome onPubrel(Command.PubrelReceived c) {
+    StoredSession session = sessions.owned(c.clientId(), c.epoch());
+    if (session == null) {
+      return Sessions.moved(c.clientId());
+    }
+    boolean wasReceived = session.hasReceived(c.receivedId());
+    if (wasReceived) {
+      sessions.forgetReceived(session, c.receivedId());
+    }
+    return new Outcome.Found(wasReceived);
+  }
+
+  /// The client has sent PUBREC, so it only gets PUBREL for this entry.
+  Outcome onPubrec(Command.PubrecReceived c) {
+    StoredSession session = sessions.owned(c.clientId(), c.epoch());
+    return session == null
+        ? Sessions.moved(c.clientId())
+        : new Outcome.Found(queues.release(session.queue, c.sequence()));
+  }
+
+  /// Removes entries that the client has acknowledged or will not get.
+  Outcome acknowledge(Command.Acknowledge c) {
+    StoredSession session = sessions.owned(c.clientId(), c.epoch());
+    if (session == null) {
+      return Sessions.moved(c.clientId());
+    }
+    for (long sequence : c.sequences()) {
+      sessions.forgetOrigin(session, sequence);
+      queues.remove(session.queue, sequence);
+    }
+    return Outcome.DONE;
+  }
+
+  // ---- room
+
+  /// @return which queue or limit is full; null: none
+  private @Nullable String firstFull(
+      Message message, List<Match> matches, List<SharedQueue> groups) {
+    if (!usage.hasRoomFor(message)) {
+      return "The limit of " + usage.limits().totalBytes() + " bytes in all is reached";
+    }
+    for (Match match : matches) {
+      StoredSession session = sessions.get(match.clientId);
+      if (session != null
+          && Math.min(message.qos(), match.qos) > 0
+          && isFull(session.queue, message)) {
+        return "The queue of client '" + match.clientId + "' is full";
+      }
+    }
+    for (SharedQueue group : groups) {
+      if (isFull(group.queue, message)) {
+        return "The queue of " + group.filter.text() + " is full";
+      }
+    }
+    return null;
+  }
+
+  private boolean isFull(Queue queue, Message message) {
+    StoreLimits limits = usage.limits();
+    return queue.count() >= limits.queueMessages()
+        || queue.bytes() + message.bytes() + QueueEntry.OVERHEAD_BYTES > limits.queueBytes();
+  }
+
+  /// Finds the session of each match, and makes room in its queue.
+  ///
+  /// @return how many queues have room
+  private int makeRoom(List<Match> matches, Message message) {
+    int count = 0;
+    for (Match match : matches) {
+      StoredSession session = sessions.get(match.clientId);
+      match.session = session;
+      if (session != null && Math.min(message.qos(), match.qos) > 0) {
+        match.hasRoom = makeRoom(session, message);
+        count += match.hasRoom ? 1 : 0;
+      }
+    }
+    return count;
+  }
+
+  private List<SharedQueue> withRoom(List<SharedQueue> groups, Message message) {
+    if (groups.isEmpty()) {
+      return groups;
+    }
+    List<SharedQueue> found = new ArrayList<>();
+    for (SharedQueue group : groups) {
+      if (makeRoom(group.filter.text(), group.queue, 0, message, null)) {
+        found.add(group);
+      }
+    }
+    return found;
+  }
+
+  private boolean makeRoom(StoredSession session, Message message) {
+    return makeRoom(session.clientId, session.queue, session.window, message, session);
+  }
+
+  /// Drops the oldest entries that are not in flight, until there is room for a message.
+  ///
+  /// @param owner the owner of the queue, for reports about dropped messages
+  /// @param session the session of the queue; null: it belongs to a shared group
+  /// @return false if there is no room, and nothing more can be dropped
+  private boolean makeRoom(
+      String owner, Queue queue, int window, Message message, @Nullable StoredSession session) {
+    // Entries below this were sent. The window may have been larger then.
+    long sentBelow = session == null ? 0 : session.sentBelow;
+    while (true) {
+      boolean isFull = isFull(queue, message);
+      if (!isFull && usage.hasRoomFor(message)) {
+        return true;
+      }
+      DropReason reason = isFull ? DropReason.QUEUE_FULL : DropReason.STORE_FULL;
+      QueueEntry oldest = queues.dropOldest(queue, window, sentBelow);
+      if (oldest == null) {
+        effects.dropped(owner, message, reason);
+        return false;
+      }
+      if (session != null) {
+        sessions.forgetOrigin(session, oldest.sequence());
+      }
+      effects.dropped(owner, oldest.message(), reason);
+      relief.run();
+    }
+  }
+}

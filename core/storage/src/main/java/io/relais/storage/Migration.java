@@ -1,0 +1,80 @@
+package io.relais.storage;
+
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.TableEngine;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+
+/// Migrates the tables of a data directory in a copy, so that a crash or a full disk leaves them as
+/// they were. The copy shares the sorted files with the original, and needs room only for the
+/// records that change.
+///
+/// Owner: who holds the [DataDirectory].
+final class Migration {
+  static final String COPY = "state.migrating";
+
+  private static final long CACHE_BYTES = 32 << 20;
+
+  private final Path directory;
+  private final Path state;
+  private final Path copy;
+
+  Migration(Path directory) {
+    this.directory = directory;
+    this.state = directory.resolve("state");
+    this.copy = directory.resolve(COPY);
+  }
+
+  /// Makes the migrated copy, and syncs it.
+  ///
+  /// @return its folder
+  /// @throws StoreFailure if the original is damaged
+  /// @throws IOException if the copy cannot be written
+  Path prepare(TableEngine engine) throws IOException {
+    verifyOriginal(engine);
+    discard();
+    try {
+      PrivateFiles.createFolder(copy);
+      engine.copy(state, copy);
+      engine.checkAndCutLog(copy);
+      try (Tables tables = engine.open(copy, CACHE_BYTES)) {
+        FormatOne.rewrite(tables);
+      }
+      PrivateFiles.syncAll(copy);
+      return copy;
+    } catch (IOException | StoreFailure e) {
+      discard();
+      throw new IOException(
+          "The data directory %s has an old format, and a copy in the new one cannot be made there: %s. Its data is unchanged; make room on the disk or repair it, and try again"
+              .formatted(directory.toAbsolutePath().normalize(), e.getMessage()),
+          e);
+    }
+  }
+
+  private void verifyOriginal(TableEngine engine) throws IOException {
+    List<TableEngine.Damage> damages = engine.checkLog(state);
+    if (!damages.isEmpty()) {
+      throw new StoreFailure(damages.getFirst().toString());
+    }
+    try (Tables original = engine.openToRead(state, CACHE_BYTES)) {
+      original.verify();
+    }
+  }
+
+  /// Replaces the tables with the copy. Can be repeated after a crash.
+  void replace() throws IOException {
+    if (Files.exists(copy)) {
+      DataDirectory.delete(state);
+      Files.move(copy, state, StandardCopyOption.ATOMIC_MOVE);
+    }
+    PrivateFiles.sync(directory);
+  }
+
+  void discard() throws IOException {
+    DataDirectory.delete(copy);
+  }
+}

@@ -1,0 +1,108 @@
+package io.relais.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.Topics;
+import io.relais.spi.Message.UserProperty;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Converts between our messages and those of the published API.
+public final class PublishedMessages {
+  private static final int PROPERTY_BYTES_MAX = 65_535;
+
+  private PublishedMessages() {}
+
+  public static io.relais.spi.Message toSpi(Message message) {
+    Properties properties = PacketDecoder.trustedProperties(message.properties());
+    return io.relais.spi.Message.of(message.topic(), message.payload())
+        .withQos(message.qos())
+        .withRetain(message.retain())
+        .withContentType(properties.string(Property.CONTENT_TYPE))
+        .withResponseTopic(properties.string(Property.RESPONSE_TOPIC))
+        .withCorrelationData(properties.binary(Property.CORRELATION_DATA))
+        .withUserProperties(
+            properties.userProperties().stream()
+                .map(one -> new UserProperty(one.name(), one.value()))
+                .toList());
+  }
+
+  /// @param before the message that it was made of, which gives its expiry and publisher; null:
+  ///   none
+  /// @throws IllegalArgumentException if MQTT cannot carry it, or its payload is too large
+  public static Message fromSpi(
+      io.relais.spi.Message message, @Nullable Message before, int payloadBytesMax) {
+    requireTopic("topic", message.topic());
+    byte[] payload = message.payload();
+    if (payload.length > payloadBytesMax) {
+      throw new IllegalArgumentException(
+          "The payload has %d bytes, the limit is %d (limits.payload-bytes)"
+              .formatted(payload.length, payloadBytesMax));
+    }
+    Properties.Builder properties = Properties.builder();
+    if (before != null
+        && Arrays.equals(payload, before.payload())
+        && PacketDecoder.trustedProperties(before.properties())
+                .intValue(Property.PAYLOAD_FORMAT_INDICATOR, 0)
+            == 1) {
+      properties.add(Property.PAYLOAD_FORMAT_INDICATOR, 1);
+    }
+    return new Message(
+        message.topic(),
+        Message.topicBytes(message.topic()),
+        payload,
+        encode(message, properties),
+        message.qos(),
+        message.retain(),
+        before == null ? 0 : before.expiresAtMillis(),
+        before == null ? null : before.publisher());
+  }
+
+  private static byte[] encode(io.relais.spi.Message message, Properties.Builder properties) {
+    long bytes = 0;
+    String type = message.contentType();
+    if (type != null) {
+      bytes += textBytes(type);
+      properties.add(Property.CONTENT_TYPE, type);
+    }
+    String response = message.responseTopic();
+    if (response != null) {
+      requireTopic("response topic", response);
+      bytes += textBytes(response);
+      properties.add(Property.RESPONSE_TOPIC, response);
+    }
+    byte[] correlation = message.correlationData();
+    if (correlation != null) {
+      bytes += correlation.length;
+      properties.add(Property.CORRELATION_DATA, correlation);
+    }
+    for (UserProperty one : message.userProperties()) {
+      bytes += textBytes(one.name()) + textBytes(one.value());
+      properties.addUser(one.name(), one.value());
+    }
+    if (bytes > PROPERTY_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "The properties have more than %d bytes".formatted(PROPERTY_BYTES_MAX));
+    }
+    return PacketEncoder.properties(properties.build());
+  }
+
+  private static void requireTopic(String what, String topic) {
+    String problem = Topics.problemWithName(topic);
+    if (problem != null) {
+      throw new IllegalArgumentException("The %s is invalid: %s".formatted(what, problem));
+    }
+  }
+
+  /// With its length and the ID of its property.
+  private static long textBytes(String text) {
+    if (text.indexOf('\0') >= 0) {
+      throw new IllegalArgumentException("A property contains the character 0");
+    }
+    return 3L + text.getBytes(UTF_8).length;
+  }
+}

@@ -1,0 +1,262 @@
+package io.relais.storage;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The part of a queue that is in memory: where it begins and ends, and how much it contains. The
+/// entries are in the tables. While a client reads the queue, it also remembers details of the
+/// first entries, because they will soon be acknowledged and deleted.
+///
+/// Owner: the applier. Limits: [#NEAR_MAX] entries near the head.
+public final class Queue {
+  static final long UNKNOWN = -1;
+
+  private static final int NEAR_MAX = 4096;
+  private static final int NEAR_MIN = 8;
+  private static final int[] NO_BYTES = {};
+  private static final long[] NO_IDS = {};
+
+  public final long id;
+  private long head; // no entry has a lower sequence; equals `next` in an empty queue
+  private long next;
+  private int count;
+  private long bytes;
+  private @Nullable TreeMap<Long, Long> holes; // removed behind the head: first, and behind last
+  private @Nullable Set<Long> released;
+  boolean changed; // since the batch began
+
+  // Entries from `writtenHead` to `writtenNext` are in the tables. The others are still in the
+  // batch.
+  long writtenHead;
+  long writtenNext;
+
+  // For the entries from `nearFrom` to `nearTo`: their sizes (0: unknown or deleted), and the IDs
+  // of their pooled messages.
+  private int[] nearBytes = NO_BYTES;
+  private long[] nearPooled = NO_IDS;
+  private long nearFrom;
+  private long nearTo;
+  private boolean isRead;
+
+  /// Where the next entry is dropped if the queue is full. [#UNKNOWN] if something else was deleted
+  /// since the last one, or the window has changed.
+  long dropsFrom = UNKNOWN;
+
+  boolean gone;
+
+  public Queue(long id) {
+    this(id, 0);
+  }
+
+  public Queue(long id, long firstSequence) {
+    this(id, firstSequence, firstSequence, 0, 0);
+  }
+
+  public Queue(long id, long head, long next, int count, long bytes) {
+    this.id = id;
+    this.head = head;
+    this.next = next;
+    this.count = count;
+    this.bytes = bytes;
+    this.writtenHead = head;
+    this.writtenNext = next;
+  }
+
+  void written() {
+    writtenHead = head;
+    writtenNext = next;
+  }
+
+  public long head() {
+    return head;
+  }
+
+  public long next() {
+    return next;
+  }
+
+  public int count() {
+    return count;
+  }
+
+  public long bytes() {
+    return bytes;
+  }
+
+  /// Sets whether a client is reading the queue.
+  void read(boolean isBeingRead) {
+    isRead = isBeingRead;
+    if (!isBeingRead) {
+      nearBytes = NO_BYTES;
+      nearPooled = NO_IDS;
+      nearFrom = nearTo;
+    }
+  }
+
+  /// @param pooledId the ID in the [MessagePool]; 0: the message is in the entry
+  void added(int entryBytes, long pooledId) {
+    noteNear(next, entryBytes, pooledId);
+    next++;
+    count++;
+    bytes += entryBytes;
+  }
+
+  /// An entry was added before the first one. There may be unused sequences between them.
+  void addedFirst(long sequence, int entryBytes) {
+    if (sequence + 1 < head) {
+      TreeMap<Long, Long> all = holes;
+      if (all == null) {
+        all = new TreeMap<>();
+        holes = all;
+      }
+      all.put(sequence + 1, head);
+    }
+    head = sequence;
+    count++;
+    bytes += entryBytes;
+    dropsFrom = UNKNOWN;
+  }
+
+  /// The tables have no entries below this sequence.
+  void startsAt(long sequence) {
+    head = Math.max(head, sequence);
+  }
+
+  /// Whether it is certain that this entry does not exist.
+  boolean isGone(long sequence) {
+    if (sequence < head || sequence >= next) {
+      return true;
+    }
+    if (holes == null) {
+      return false;
+    }
+    Map.Entry<Long, Long> hole = holes.floorEntry(sequence);
+    return hole != null && hole.getValue() > sequence;
+  }
+
+  /// The first possible sequence of an entry, starting at this one.
+  long firstFrom(long sequence) {
+    long from = Math.max(sequence, head);
+    if (holes != null) {
+      Map.Entry<Long, Long> hole = holes.floorEntry(from);
+      if (hole != null && hole.getValue() > from) {
+        return hole.getValue();
+      }
+    }
+    return from;
+  }
+
+  void removed(long sequence, int entryBytes) {
+    count--;
+    bytes -= entryBytes;
+    if (sequence >= nearFrom && sequence < nearTo) {
+      nearBytes[slot(sequence)] = 0;
+    }
+    if (released != null) {
+      released.remove(sequence);
+    }
+    if (count == 0) {
+      head = next;
+      holes = null;
+    } else if (sequence == head) {
+      head++;
+      while (holes != null && !holes.isEmpty() && holes.firstKey() <= head) {
+        Map.Entry<Long, Long> hole = holes.pollFirstEntry();
+        head = Math.max(head, hole.getValue());
+      }
+    } else {
+      addHole(sequence);
+    }
+    if (nearFrom < head) {
+      nearFrom = Math.min(head, nearTo);
+    }
+  }
+
+  private void addHole(long sequence) {
+    TreeMap<Long, Long> all = holes;
+    if (all == null) {
+      all = new TreeMap<>();
+      holes = all;
+    }
+    long from = sequence;
+    long to = sequence + 1;
+    Map.Entry<Long, Long> before = all.lowerEntry(sequence);
+    if (before != null && before.getValue() == sequence) {
+      from = before.getKey();
+    }
+    Long after = all.remove(to);
+    all.put(from, after == null ? to : after);
+  }
+
+  void noteNear(long sequence, int entryBytes, long pooledId) {
+    if (!isRead) {
+      return;
+    }
+    if (nearTo == nearFrom) {
+      nearFrom = sequence;
+      nearTo = sequence;
+    }
+    if (sequence < nearTo || sequence - nearFrom >= NEAR_MAX) {
+      return; // already known, or too far from the head
+    }
+    int needed = (int) (sequence - nearFrom + 1);
+    if (needed > nearBytes.length) {
+      grow(needed);
+    }
+    for (; nearTo < sequence; nearTo++) {
+      nearBytes[slot(nearTo)] = 0;
+    }
+    nearBytes[slot(sequence)] = entryBytes;
+    nearPooled[slot(sequence)] = pooledId;
+    nearTo = sequence + 1;
+  }
+
+  private void grow(int needed) {
+    int size = Math.max(NEAR_MIN, nearBytes.length);
+    while (size < needed) {
+      size *= 2;
+    }
+    int[] moreBytes = new int[size];
+    long[] morePooled = new long[size];
+    for (long i = nearFrom; i < nearTo; i++) {
+      moreBytes[(int) (i & size - 1)] = nearBytes[slot(i)];
+      morePooled[(int) (i & size - 1)] = nearPooled[slot(i)];
+    }
+    nearBytes = moreBytes;
+    nearPooled = morePooled;
+  }
+
+  /// The size of an entry near the head; 0: unknown.
+  int nearBytes(long sequence) {
+    return sequence >= nearFrom && sequence < nearTo ? nearBytes[slot(sequence)] : 0;
+  }
+
+  /// The pooled message of an entry with known [#nearBytes].
+  long nearPooled(long sequence) {
+    return nearPooled[slot(sequence)];
+  }
+
+  private int slot(long sequence) {
+    return (int) (sequence & nearBytes.length - 1);
+  }
+
+  void release(long sequence) {
+    Set<Long> all = released;
+    if (all == null) {
+      all = new HashSet<>(4);
+      released = all;
+    }
+    all.add(sequence);
+  }
+
+  boolean isReleased(long sequence) {
+    return released != null && released.contains(sequence);
+  }
+
+  Set<Long> released() {
+    return released == null ? Set.of() : released;
+  }
+}

@@ -1,0 +1,47 @@
+package io.relais.storage;
+
+import java.util.Arrays;
+
+/// A message in the queue of a session or a shared group. Immutable: do not change its arrays.
+///
+/// @param sequence its position in the queue. It also determines the packet ID
+/// @param qos the lower one of the published and the granted QoS; 0 only with [#NOT_QUEUED]
+/// @param retain the RETAIN flag for the client
+/// @param subscriptionIds the identifiers of the matching subscriptions, may be empty
+/// @param released whether the client has sent PUBREC, so that it only gets PUBREL
+public record QueueEntry(
+    long sequence,
+    Message message,
+    int qos,
+    boolean retain,
+    int[] subscriptionIds,
+    boolean released) {
+  public static final int[] NO_IDS = {};
+
+  /// Adds a subscription identifier to an array. The array may have free space at the end, so not
+  /// every call must copy it. A full array is copied and not changed, because others may use it.
+  ///
+  /// @param count the number of identifiers in `ids`
+  /// @return the same array or a larger copy
+  public static int[] withId(int[] ids, int count, int id) {
+    int[] all = count < ids.length ? ids : Arrays.copyOf(ids, Math.max(4, 2 * count));
+    all[count] = id;
+    return all;
+  }
+
+  /// Returns an array with only the first identifiers.
+  public static int[] firstIds(int[] ids, int count) {
+    return count == ids.length ? ids : Arrays.copyOf(ids, count);
+  }
+
+  /// The sequence of a message that is not in a queue, and is only for a connected client.
+  public static final long NOT_QUEUED = -1;
+
+  /// The memory that an entry needs besides its message, in bytes.
+  public static final int OVERHEAD_BYTES = 56;
+
+  /// The size of the entry that counts against limits.
+  public int bytes() {
+    return OVERHEAD_BYTES + message.bytes();
+  }
+}

@@ -1,0 +1,421 @@
+package io.relais.storage;
+
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.Cursor;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The entries of all queues, for sessions and shared groups. The time to add, read or delete an
+/// entry does not depend on the length of the queue.
+///
+/// After a queue has ended, [#sweep] deletes its entries a few at a time. Until then, they are
+/// called garbage.
+///
+/// Owner: the applier. Limits: the caller must check them.
+public final class Queues {
+  private final Batch batch;
+  private final MessagePool pool;
+  private final List<Queue> changed = new ArrayList<>();
+  private final TreeSet<Long> garbage = new TreeSet<>(); // ids of queues
+  private long count;
+  private long sweptQueue; // the queue that was swept last
+  private long sweptBelow; // nothing of it is left below this sequence
+
+  Queues(Batch batch, MessagePool pool) {
+    this.batch = batch;
+    this.pool = pool;
+  }
+
+  /// @return all queues that have been used, by ID
+  Map<Long, Queue> restore(Restoration tables, long entries) {
+    count = entries;
+    Map<Long, Queue> queues = new HashMap<>();
+    tables.each(
+        Keys.QUEUE,
+        "queues",
+        (key, value) -> {
+          Queue queue = decode(key, value);
+          queues.put(queue.id, queue);
+        });
+    tables.each(
+        Keys.RELEASED,
+        "",
+        (key, value) -> {
+          var parts = new ByteReader(key, 1);
+          Queue queue = queues.get(parts.u8());
+          if (queue != null) {
+            queue.release(parts.u8());
+          }
+        });
+    tables.each(Keys.GARBAGE, "", (key, value) -> garbage.add(new ByteReader(key, 1).u8()));
+    return queues;
+  }
+
+  /// The number of entries, without garbage.
+  long count() {
+    return count;
+  }
+
+  private void note(Queue queue) {
+    if (!queue.changed) {
+      queue.changed = true;
+      changed.add(queue);
+    }
+  }
+
+  /// Adds an entry at the end or at the front.
+  ///
+  /// @param pooledId the ID in the [MessagePool]; 0: the message is stored in the entry
+  void add(Queue queue, QueueEntry entry, long pooledId) {
+    insert(queue, entry, pooledId);
+    count++;
+    pool.refer(pooledId, entry.message());
+  }
+
+  private void insert(Queue queue, QueueEntry entry, long pooledId) {
+    Keys.pair(batch.key, Keys.ENTRY, queue.id, entry.sequence());
+    Message message = entry.message();
+    Records.writeEntry(
+        batch.value.clear(),
+        new Records.EntryHead(
+            entry.qos(), entry.retain(), message.bytes(), pooledId, entry.subscriptionIds()),
+        pooledId == 0 ? message : null);
+    batch.put();
+    if (entry.sequence() == queue.next()) {
+      queue.added(entry.bytes(), pooledId);
+    } else if (entry.sequence() < queue.head()) {
+      queue.addedFirst(entry.sequence(), entry.bytes());
+    } else {
+      throw new IllegalStateException(
+          "An entry goes to the end of the queue, %d, or before its head, %d, not to %d"
+              .formatted(queue.next(), queue.head(), entry.sequence()));
+    }
+    note(queue);
+  }
+
+  /// Removes an entry.
+  ///
+  /// @return false if the entry is not there
+  boolean remove(Queue queue, long sequence) {
+    boolean existed = removeAny(queue, sequence);
+    if (existed) {
+      queue.dropsFrom = Queue.UNKNOWN;
+    }
+    return existed;
+  }
+
+  /// @return false if the entry is not there
+  private boolean removeAny(Queue queue, long sequence) {
+    if (queue.isGone(sequence)) {
+      return false;
+    }
+    int messageBytes = queue.nearBytes(sequence) - QueueEntry.OVERHEAD_BYTES;
+    long pooledId;
+    if (messageBytes > 0) {
+      pooledId = queue.nearPooled(sequence);
+    } else {
+      byte[] stored = get(queue, sequence);
+      if (stored == null) {
+        return false; // removed before the last start
+      }
+      Records.EntryHead head = Records.readEntryHead(new ByteReader(stored));
+      messageBytes = head.messageBytes();
+      pooledId = head.pooledId();
+    }
+    delete(queue, sequence, messageBytes);
+    count--;
+    pool.release(pooledId, messageBytes);
+    return true;
+  }
+
+  private void delete(Queue queue, long sequence, int messageBytes) {
+    Keys.pair(batch.key, Keys.ENTRY, queue.id, sequence);
+    batch.deleteOnce();
+    if (queue.isReleased(sequence)) {
+      Keys.pair(batch.key, Keys.RELEASED, queue.id, sequence);
+      batch.deleteOnce();
+    }
+    queue.removed(sequence, messageBytes + QueueEntry.OVERHEAD_BYTES);
+    note(queue);
+  }
+
+  private byte @Nullable [] get(Queue queue, long sequence) {
+    if (sequence >= queue.writtenNext || sequence < queue.writtenHead) {
+      batch.see();
+    }
+    Keys.pair(batch.key, Keys.ENTRY, queue.id, sequence);
+    return batch.get();
+  }
+
+  /// @return -1 if the entry is not there
+  int qos(Queue queue, long sequence) {
+    byte[] stored = queue.isGone(sequence) ? null : get(queue, sequence);
+    return stored == null ? -1 : Records.readEntryHead(new ByteReader(stored)).qos();
+  }
+
+  /// An entry on its way from one queue to another.
+  record Taken(QueueEntry entry, long pooledId) {}
+
+  /// Takes an entry out of its queue. The caller must [#put] it into another one.
+  ///
+  /// @return null if the entry does not exist
+  @Nullable Taken take(Queue queue, long sequence) {
+    byte[] stored = queue.isGone(sequence) ? null : get(queue, sequence);
+    if (stored == null) {
+      return null;
+    }
+    var record = new ByteReader(stored);
+    Records.EntryHead head = Records.readEntryHead(record);
+    QueueEntry entry = entry(queue, sequence, head, record);
+    delete(queue, sequence, head.messageBytes());
+    queue.dropsFrom = Queue.UNKNOWN;
+    return new Taken(entry, head.pooledId());
+  }
+
+  /// Adds an entry that was taken out of another queue.
+  ///
+  /// @param entry contains the message of the old one
+  void put(Queue queue, QueueEntry entry, Taken taken) {
+    insert(queue, entry, taken.pooledId);
+  }
+
+  /// Records that the client has sent PUBREC for an entry.
+  ///
+  /// @return false if the entry does not exist
+  boolean release(Queue queue, long sequence) {
+    if (queue.isGone(sequence) || queue.nearBytes(sequence) == 0 && get(queue, sequence) == null) {
+      return false;
+    }
+    if (!queue.isReleased(sequence)) {
+      queue.release(sequence);
+      Keys.pair(batch.key, Keys.RELEASED, queue.id, sequence);
+      batch.value.clear();
+      batch.put();
+    }
+    return true;
+  }
+
+  /// Reads a page of entries. It does not see those of the current batch, unless [Batch#see] was
+  /// called.
+  List<QueueEntry> read(Queue queue, long from, int entriesMax, long bytesMax) {
+    List<QueueEntry> page = new ArrayList<>(Math.min(entriesMax, queue.count()));
+    long first = queue.firstFrom(from);
+    if (first >= queue.next() || entriesMax <= 0) {
+      return page;
+    }
+    long size = 0;
+    try (Cursor cursor = entries(queue, first, queue.next())) {
+      while (cursor.isValid() && page.size() < entriesMax && size < bytesMax) {
+        long sequence = sequence(cursor.key());
+        if (queue.isGone(sequence)) { // step over all that were removed
+          cursor.seek(entryKey(queue, queue.firstFrom(sequence)));
+          continue;
+        }
+        QueueEntry entry = decode(queue, sequence, cursor.value());
+        page.add(entry);
+        size += entry.bytes();
+        cursor.next();
+      }
+    }
+    return page;
+  }
+
+  /// The sequence of the first entry. After a restart, [Queue#head] may be lower, because the
+  /// tables do not contain which entries after it were deleted.
+  long first(Queue queue) {
+    if (queue.count() == 0 || queue.head() < queue.writtenHead) {
+      return queue.head();
+    }
+    long first = queue.firstFrom(queue.writtenNext);
+    try (Cursor cursor = entries(queue, queue.head(), queue.writtenNext)) {
+      for (; cursor.isValid(); cursor.next()) {
+        long sequence = sequence(cursor.key());
+        if (!queue.isGone(sequence)) {
+          first = sequence;
+          break;
+        }
+      }
+    }
+    queue.startsAt(first);
+    return first;
+  }
+
+  /// The sequence after the first `window` entries.
+  long endOfWindow(Queue queue, int window) {
+    if (queue.count() <= window) {
+      return queue.next();
+    }
+    int ahead = 0;
+    try (Cursor cursor = entries(queue, queue.head(), queue.writtenNext)) {
+      while (cursor.isValid()) {
+        long sequence = sequence(cursor.key());
+        if (queue.isGone(sequence)) {
+          cursor.seek(entryKey(queue, queue.firstFrom(sequence)));
+        } else if (++ahead > window) {
+          return sequence;
+        } else {
+          cursor.next();
+        }
+      }
+    }
+    long sequence = queue.firstFrom(queue.writtenNext); // those of this batch
+    while (sequence < queue.next() && ++ahead <= window) {
+      sequence = queue.firstFrom(sequence + 1);
+    }
+    return sequence;
+  }
+
+  /// Entries below this sequence may have been sent. While a client is connected, these are all
+  /// that fit into its window.
+  long sentBelow(StoredSession session) {
+    return session.owner == null
+        ? session.sentBelow
+        : Math.max(session.sentBelow, endOfWindow(session.queue, session.window));
+  }
+
+  /// Removes the oldest entry that is not in flight.
+  ///
+  /// @param window how many entries at the head may be in flight
+  /// @param from no entry below this sequence is removed
+  /// @return null if there is none
+  @Nullable QueueEntry dropOldest(Queue queue, int window, long from) {
+    if (queue.count() <= window) {
+      return null;
+    }
+    if (queue.dropsFrom == Queue.UNKNOWN) {
+      if (queue.head() < queue.writtenHead) {
+        batch.see(); // the oldest came to the front in this batch
+      }
+      queue.dropsFrom = Math.max(from, endOfWindow(queue, window));
+    }
+    QueueEntry oldest = firstFrom(queue, queue.dropsFrom);
+    if (oldest == null || !removeAny(queue, oldest.sequence())) {
+      queue.dropsFrom = Queue.UNKNOWN;
+      return null;
+    }
+    queue.dropsFrom = oldest.sequence() + 1;
+    return oldest;
+  }
+
+  private @Nullable QueueEntry firstFrom(Queue queue, long from) {
+    long sequence = queue.firstFrom(from);
+    byte[] stored = queue.isGone(sequence) ? null : get(queue, sequence);
+    if (stored != null) {
+      return decode(queue, sequence, stored);
+    }
+    batch.see(); // it was removed before the last start, and the next one may be in this batch
+    List<QueueEntry> next = read(queue, sequence, 1, Long.MAX_VALUE);
+    return next.isEmpty() ? null : next.getFirst();
+  }
+
+  private Cursor entries(Queue queue, long from, long below) {
+    return batch.cursor(entryKey(queue, from), entryKey(queue, below));
+  }
+
+  private byte[] entryKey(Queue queue, long sequence) {
+    return Keys.pair(batch.key, Keys.ENTRY, queue.id, sequence).copy();
+  }
+
+  private static long sequence(byte[] entryKey) {
+    return new ByteReader(entryKey, 9).u8();
+  }
+
+  private QueueEntry decode(Queue queue, long sequence, byte[] stored) {
+    var record = new ByteReader(stored);
+    return entry(queue, sequence, Records.readEntryHead(record), record);
+  }
+
+  private QueueEntry entry(
+      Queue queue, long sequence, Records.EntryHead head, ByteReader behindHead) {
+    Message message =
+        head.pooledId() == 0 ? Records.readMessage(behindHead) : pool.read(head.pooledId());
+    queue.noteNear(sequence, head.messageBytes() + QueueEntry.OVERHEAD_BYTES, head.pooledId());
+    return new QueueEntry(
+        sequence, message, head.qos(), head.retain(), head.ids(), queue.isReleased(sequence));
+  }
+
+  /// Ends a queue. Its entries are deleted later.
+  void end(Queue queue) {
+    count -= queue.count();
+    Keys.number(batch.key, Keys.QUEUE, queue.id);
+    batch.delete();
+    for (long sequence : queue.released()) {
+      Keys.pair(batch.key, Keys.RELEASED, queue.id, sequence);
+      batch.deleteOnce();
+    }
+    queue.gone = true;
+    if (queue.count() > 0) {
+      garbage.add(queue.id);
+      Keys.number(batch.key, Keys.GARBAGE, queue.id);
+      batch.value.clear();
+      batch.put();
+    }
+  }
+
+  boolean hasGarbage() {
+    return !garbage.isEmpty();
+  }
+
+  /// Deletes entries of ended queues, up to [Command#SWEPT_MAX].
+  void sweep() {
+    if (garbage.isEmpty()) {
+      return;
+    }
+    batch.see(); // entries of this batch are removed too
+    long queueId = garbage.first();
+    byte[] all = Keys.number(batch.key, Keys.ENTRY, queueId).copy();
+    // Continue after the last deleted entry, so that the cursor need not skip everything that was
+    // deleted before.
+    long from = queueId == sweptQueue ? sweptBelow : 0;
+    byte[] first = Keys.pair(batch.key, Keys.ENTRY, queueId, from).copy();
+    int swept = 0;
+    try (Cursor cursor = batch.cursor(first, Keys.behind(all))) {
+      for (; cursor.isValid() && swept < Command.SWEPT_MAX; cursor.next(), swept++) {
+        sweptQueue = queueId;
+        sweptBelow = sequence(cursor.key()) + 1;
+        Records.EntryHead head = Records.readEntryHead(new ByteReader(cursor.value()));
+        pool.release(head.pooledId(), head.messageBytes());
+        batch.key.clear().bytes(cursor.key());
+        batch.deleteOnce();
+      }
+    }
+    if (swept < Command.SWEPT_MAX) {
+      garbage.remove(queueId);
+      Keys.number(batch.key, Keys.GARBAGE, queueId);
+      batch.delete();
+    }
+  }
+
+  /// Writes the records of changed queues to the batch.
+  void flush() {
+    for (Queue queue : changed) {
+      queue.changed = false;
+      queue.written();
+      if (queue.gone) {
+        continue;
+      }
+      Keys.number(batch.key, Keys.QUEUE, queue.id);
+      encode(batch.value.clear(), queue.head(), queue.next(), queue.count(), queue.bytes());
+      batch.put();
+    }
+    changed.clear();
+  }
+
+  /// Writes a record of [Keys#QUEUE].
+  public static void encode(ByteWriter to, long head, long next, int count, long bytes) {
+    to.variable(head).variable(next).variable(count).variable(bytes);
+  }
+
+  /// @param key the key of a record in [Keys#QUEUE]
+  public static Queue decode(byte[] key, byte[] value) {
+    long id = new ByteReader(key, 1).u8();
+    var record = new ByteReader(value);
+    return new Queue(
+        id, record.variable(), record.variable(), record.variableInt(), record.variable());
+  }
+}

@@ -1,0 +1,273 @@
+package io.relais.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.storage.Command.Due;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.Cursor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The retained messages, one for each topic. They are in the tables, sorted by topic. So neither
+/// the startup time nor the memory depends on their number. A search with wildcards skips topics
+/// that cannot match.
+///
+/// Owner: the applier. Limits: [#KNOWN_BYTES_MAX] for the details of recent topics in memory. A
+/// page of a search ends after [#STEPS_MAX] topics or [#PAGE_BYTES_MAX].
+public final class RetainedMessages {
+  private static final long KNOWN_BYTES_MAX = 8 << 20;
+  private static final int KNOWN_OVERHEAD_BYTES = 100; // besides the topic
+  private static final int STEPS_MAX = 20_000;
+  private static final long PAGE_BYTES_MAX = 8 << 20;
+
+  /// The details of a retained message.
+  ///
+  /// @param expiryNumber the number of its expiry in the [Schedule]; 0: it does not expire
+  /// @param pooledId the ID in the [MessagePool]; 0: the message is in the record
+  record Held(int bytes, long expiresAtMillis, long expiryNumber, long pooledId) {}
+
+  /// A page of a search.
+  ///
+  /// @param next the value of `after` for the next page; null: there are no more
+  record Page(List<Found> messages, @Nullable String next) {}
+
+  /// @param expiryNumber see [Held]
+  /// @param pooledId the ID in the [MessagePool]; 0: the message is in the record
+  record Found(Message message, long expiryNumber, long pooledId, long storedAtMillis) {}
+
+  private final Batch batch;
+  private final Progress progress;
+  private final Usage usage;
+  private final MessagePool pool;
+  private final Schedule schedule;
+  private final Map<String, Held> known =
+      new LinkedHashMap<>(); // what this batch changed, and more
+  private long knownBytes;
+  private int count;
+  private long bytes;
+
+  RetainedMessages(
+      Batch batch, Progress progress, Usage usage, MessagePool pool, Schedule schedule) {
+    this.batch = batch;
+    this.progress = progress;
+    this.usage = usage;
+    this.pool = pool;
+    this.schedule = schedule;
+  }
+
+  void restore(Meta meta) {
+    count = meta.retainedMessages();
+    bytes = meta.retainedBytes();
+  }
+
+  int count() {
+    return count;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /// The approximate size of [#known].
+  long knownBytes() {
+    return knownBytes;
+  }
+
+  private static final Held NOTHING = new Held(0, 0, 0, -1);
+
+  /// @return the details of the message; null if there is none
+  @Nullable Held held(String topic, byte[] topicBytes) {
+    Held held = known.get(topic);
+    if (held == null) {
+      Keys.retained(batch.key, topicBytes);
+      byte[] stored = batch.get();
+      held = stored == null ? NOTHING : decodeHeld(stored);
+      know(topic, held);
+    }
+    return held == NOTHING ? null : held;
+  }
+
+  private static Held decodeHeld(byte[] stored) {
+    Records.RetainedHead head = Records.readRetainedHead(new ByteReader(stored));
+    return new Held(
+        head.messageBytes(), head.expiresAtMillis(), head.expiryNumber(), head.pooledId());
+  }
+
+  private void know(String topic, Held held) {
+    if (known.put(topic, held) == null) {
+      knownBytes += knownBytes(topic);
+    }
+  }
+
+  private static long knownBytes(String topic) {
+    return KNOWN_OVERHEAD_BYTES + 2L * topic.length();
+  }
+
+  /// Whether there is room for a retained message.
+  ///
+  /// @param before the current one
+  boolean hasRoomFor(Message message, @Nullable Held before) {
+    return (before != null || count < usage.limits().retainedMessages())
+        && usage.hasRoomFor(message);
+  }
+
+  /// Stores the retained message of a topic. If the payload is empty, it only deletes the old one.
+  ///
+  /// @param pooledId the ID in the [MessagePool]; 0: store the message in the record
+  /// @param before the current one
+  void put(Message message, long pooledId, @Nullable Held before) {
+    if (before != null) {
+      pool.release(before.pooledId, before.bytes);
+      if (before.expiryNumber != 0) {
+        schedule.remove(before.expiresAtMillis, before.expiryNumber);
+      }
+    }
+    if (message.payload().length == 0) { // [MQTT-3.3.1-6] [MQTT-3.3.1-7]
+      if (before != null) {
+        remove(message.topic(), message.topicBytes(), before);
+      }
+      return;
+    }
+    long expiresAt = message.expiresAtMillis();
+    long expiryNumber = expiresAt == 0 ? 0 : progress.newNumber();
+    write(message, expiryNumber, pooledId, progress.nowMillis());
+    pool.refer(pooledId, message);
+    count += before == null ? 1 : 0;
+    bytes += message.bytes() - (before == null ? 0 : before.bytes);
+    if (expiryNumber != 0) {
+      schedule.add(
+          expiresAt,
+          expiryNumber,
+          new Due.RetainedExpired(message.topic(), expiresAt, expiryNumber));
+    }
+  }
+
+  private void write(Message message, long expiryNumber, long pooledId, long storedAtMillis) {
+    Keys.retained(batch.key, message.topicBytes());
+    Records.writeRetained(batch.value.clear(), message, storedAtMillis, expiryNumber, pooledId);
+    batch.put();
+    know(
+        message.topic(),
+        new Held(message.bytes(), message.expiresAtMillis(), expiryNumber, pooledId));
+  }
+
+  /// The ID of a message in the [MessagePool]. Moves the message there if necessary.
+  long pooled(Found found) {
+    if (found.pooledId != 0) {
+      return found.pooledId;
+    }
+    long id = pool.takeOver(found.message);
+    write(found.message, found.expiryNumber, id, found.storedAtMillis);
+    return id;
+  }
+
+  /// Deletes an expired message.
+  ///
+  /// @return false if the topic has another message by now, or none
+  boolean expire(Due.RetainedExpired due) {
+    schedule.remove(due.atMillis(), due.number());
+    byte[] topicBytes = due.topic().getBytes(UTF_8);
+    Held held = held(due.topic(), topicBytes);
+    if (held == null || held.expiryNumber != due.number()) {
+      return false;
+    }
+    pool.release(held.pooledId, held.bytes);
+    remove(due.topic(), topicBytes, held);
+    return true;
+  }
+
+  private void remove(String topic, byte[] topicBytes, Held before) {
+    Keys.retained(batch.key, topicBytes);
+    batch.delete();
+    know(topic, NOTHING);
+    count--;
+    bytes -= before.bytes;
+  }
+
+  /// Forgets the details of the oldest topics. Call it after the batch has been written.
+  void trim() {
+    Iterator<String> oldest = known.keySet().iterator();
+    while (knownBytes > KNOWN_BYTES_MAX) {
+      knownBytes -= knownBytes(oldest.next());
+      oldest.remove();
+    }
+  }
+
+  /// Finds messages whose topics match a filter, in the order of the topics. It does not see
+  /// changes of the current batch, unless [Batch#see] was called.
+  ///
+  /// @param after the last topic of the previous page; null: start with the first
+  Page match(String filter, @Nullable String after, int limit) {
+    var wanted = RetainedFilter.of(filter);
+    List<Found> found = new ArrayList<>();
+    byte[] from =
+        after == null
+            ? wanted.first()
+            : Keys.retained(batch.key, after.getBytes(UTF_8)).u1(0).copy();
+    // With a 0 at the end, this finds the first subtopic, or else the next topic.
+    int steps = 0;
+    long bytes = 0;
+    // The cursor ends after the last key that can match, because there may be many deleted keys
+    // after it.
+    try (Cursor cursor = batch.cursor(from, wanted.behind())) {
+      while (cursor.isValid()) {
+        byte[] key = cursor.key();
+        byte[] goOn = wanted.match(key);
+        if (goOn == RetainedFilter.END) {
+          return new Page(found, null);
+        }
+        if (goOn == null) {
+          if (found.size() >= limit || bytes >= PAGE_BYTES_MAX) {
+            return new Page(found, found.getLast().message.topic());
+          }
+          Found match = decode(cursor.value());
+          if (!match.message.isExpired(progress.nowMillis())) {
+            found.add(match);
+            bytes += match.message.bytes();
+          }
+          cursor.next();
+        } else {
+          cursor.seek(goOn);
+        }
+        if (++steps >= STEPS_MAX) {
+          return new Page(found, topic(key));
+        }
+      }
+    }
+    return new Page(found, null);
+  }
+
+  /// See [KeptState#readRetained].
+  State.RetainedPage read(String filter, @Nullable String after, int limit) {
+    Page page = match(filter, after, limit);
+    List<Message> messages = new ArrayList<>(page.messages.size());
+    long[] storedAtMillis = new long[page.messages.size()];
+    for (Found found : page.messages) {
+      storedAtMillis[messages.size()] = found.storedAtMillis;
+      messages.add(found.message);
+    }
+    return new State.RetainedPage(messages, storedAtMillis, page.next);
+  }
+
+  /// @param key of a record of [Keys#RETAINED]
+  public static String topic(byte[] key) {
+    byte[] topic = Arrays.copyOfRange(key, 1, key.length);
+    for (int i = 0; i < topic.length; i++) {
+      topic[i] = topic[i] == 0 ? (byte) '/' : topic[i];
+    }
+    return new String(topic, UTF_8);
+  }
+
+  private Found decode(byte[] stored) {
+    var record = new ByteReader(stored);
+    Records.RetainedHead head = Records.readRetainedHead(record);
+    Message message =
+        head.pooledId() == 0 ? Records.readMessage(record) : pool.read(head.pooledId());
+    return new Found(message, head.expiryNumber(), head.pooledId(), head.storedAtMillis());
+  }
+}

@@ -1,0 +1,51 @@
+package io.relais.storage;
+
+import io.relais.protocol.SubscriptionFilter;
+
+/// The queue of a shared group with persistent members. Its entries are given to members one by
+/// one, and return if a member leaves. If the last persistent member leaves while messages are
+/// waiting, the queue is *orphaned*: it ends as soon as it is empty. The queue of a `$queue` filter
+/// is *named*: it is never orphaned.
+///
+/// A message that returns gets a new sequence at the front. So a late command for the old sequence
+/// has no effect.
+///
+/// Owner: the applier. Any thread may read the final fields and `qosMax`.
+public final class SharedQueue {
+  /// The first sequence. There is room before it for messages that return.
+  public static final long FIRST_SEQUENCE = 1L << 62;
+
+  final SubscriptionFilter filter;
+  final Queue queue;
+  final Subscribers members = new Subscribers();
+  volatile int qosMax = 2;
+
+  SharedQueue(SubscriptionFilter filter, Queue queue) {
+    this.filter = filter;
+    this.queue = queue;
+    queue.read(true);
+  }
+
+  void put(String clientId, StoredSubscription subscription) {
+    members.put(clientId, subscription);
+    refresh();
+  }
+
+  void remove(String clientId) {
+    members.remove(clientId);
+    refresh();
+  }
+
+  boolean isNamed() {
+    return filter.kind() == SubscriptionFilter.Kind.QUEUE;
+  }
+
+  boolean isOrphaned() {
+    return members.isEmpty() && !isNamed();
+  }
+
+  private void refresh() {
+    // An orphaned queue still takes new messages, so that they keep their order.
+    qosMax = members.isEmpty() ? 2 : members.qosMax();
+  }
+}

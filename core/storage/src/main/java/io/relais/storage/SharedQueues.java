@@ -1,0 +1,341 @@
+package io.relais.storage;
+
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.StoreFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The queues of shared groups. A group gets one when its first persistent member joins. Entries
+/// move from there into the queues of members. If a member leaves before it has acknowledged them,
+/// they return. Named queues begin and end by their own commands.
+///
+/// Owner: the applier.
+final class SharedQueues {
+  private static final long LEFT_READ_BYTES = 64 << 20;
+
+  private final Batch batch;
+  private final Progress progress;
+  private final Queues queues;
+  private final Sessions sessions;
+  private final DurableSubscriptions subscriptions;
+  private final Effects effects;
+  private final Usage usage;
+  private final Runnable relief;
+  private final Map<String, SharedQueue> named = new TreeMap<>(); // by filter
+
+  /// @param relief is run after each entry that has returned
+  SharedQueues(
+      Batch batch,
+      Progress progress,
+      Usage usage,
+      Queues queues,
+      Sessions sessions,
+      DurableSubscriptions subscriptions,
+      Effects effects,
+      Runnable relief) {
+    this.batch = batch;
+    this.progress = progress;
+    this.usage = usage;
+    this.queues = queues;
+    this.sessions = sessions;
+    this.subscriptions = subscriptions;
+    this.effects = effects;
+    this.relief = relief;
+  }
+
+  /// Restores the queues. Members join when their subscriptions are restored.
+  ///
+  /// @param found all queues that have been used, by ID
+  void restore(Restoration tables, Map<Long, Queue> found) {
+    tables.each(
+        Keys.GROUP,
+        "",
+        (key, value) -> {
+          long id = new ByteReader(value).u8();
+          Queue queue = found.get(id);
+          if (queue == null) {
+            queue = new Queue(id, SharedQueue.FIRST_SEQUENCE);
+          }
+          var group = new SharedQueue(Records.filter(Restoration.text(key)), queue);
+          subscriptions.put(group);
+          if (group.isNamed()) {
+            addNamed(group);
+          }
+          effects.sharedQueueBegan(group.filter, group.queue.id);
+        });
+  }
+
+  /// Called after all members have been restored.
+  void onRestored() {
+    for (SharedQueue group : subscriptions.orphaned()) {
+      effects.sharedQueueOrphaned(group.filter, group.queue.next());
+    }
+  }
+
+  /// See [KeptState#readQueue].
+  List<QueueEntry> read(SubscriptionFilter filter, long from, int entriesMax, long bytesMax) {
+    SharedQueue group = subscriptions.queue(filter);
+    return group == null ? List.of() : queues.read(group.queue, from, entriesMax, bytesMax);
+  }
+
+  // ---- named queues
+
+  Outcome open(Command.OpenQueue c) {
+    if (subscriptions.hasQueue(c.filter())) {
+      return Outcome.DONE;
+    }
+    if (named.size() >= c.queuesMax()) {
+      return new Outcome.Refused(
+          ReasonCode.QUOTA_EXCEEDED,
+          DropReason.STORE_FULL,
+          "There are already " + named.size() + " queues (limits.queues)");
+    }
+    if (!usage.hasHeapForSubscription(c.filter())) {
+      return Usage.noMemoryFor("queues");
+    }
+    SharedQueue group = begin(c.filter());
+    subscriptions.put(group);
+    addNamed(group);
+    return Outcome.DONE;
+  }
+
+  private void addNamed(SharedQueue group) {
+    named.put(group.filter.text(), group);
+    usage.addSubscription(group.filter);
+  }
+
+  /// Deletes a named queue that has no members left.
+  Outcome drop(SharedQueue group) {
+    named.remove(group.filter.text());
+    usage.removeSubscription(group.filter);
+    sessions.forgetOrigins(group.filter); // a new queue can have the same filter
+    end(group);
+    return new Outcome.QueueDropped(group.queue.count());
+  }
+
+  List<KeptQueue> named() {
+    return named.values().stream()
+        .map(one -> new KeptQueue(one.filter, one.queue.count(), one.queue.bytes()))
+        .toList();
+  }
+
+  // ---- members
+
+  /// Adds a persistent member, or changes its subscription. Subscriptions with QoS 0 do not count,
+  /// because nothing is stored for them.
+  void join(String clientId, StoredSubscription subscription) {
+    SubscriptionFilter filter = subscription.filter();
+    if (subscription.qos() == 0) {
+      leave(clientId, filter);
+      return;
+    }
+    SharedQueue group = subscriptions.queue(filter);
+    if (group == null) {
+      group = begin(filter);
+    }
+    group.put(clientId, subscription);
+    subscriptions.put(group);
+  }
+
+  /// Adds a member that is already in the tables.
+  void rejoin(String clientId, StoredSubscription subscription) {
+    if (subscription.qos() > 0 && subscriptions.queue(subscription.filter()) == null) {
+      throw new StoreFailure(
+          "The shared group " + subscription.filter().text() + " has lost its queue");
+    }
+    join(clientId, subscription);
+  }
+
+  private SharedQueue begin(SubscriptionFilter filter) {
+    var queue = new Queue(progress.newNumber(), SharedQueue.FIRST_SEQUENCE);
+    Keys.text(batch.key, Keys.GROUP, filter.text());
+    batch.value.clear().u8(queue.id);
+    batch.put();
+    effects.sharedQueueBegan(filter, queue.id);
+    return new SharedQueue(filter, queue);
+  }
+
+  /// Removes a member, if it is one. When the last persistent member leaves, an empty queue ends.
+  void leave(String clientId, SubscriptionFilter filter) {
+    SharedQueue group = subscriptions.queue(filter);
+    if (group == null || group.members.get(clientId) == null) {
+      return;
+    }
+    group.remove(clientId);
+    subscriptions.put(group);
+    endIfDone(group);
+    if (group.isOrphaned() && group.queue.count() > 0) {
+      effects.sharedQueueOrphaned(group.filter, group.queue.next());
+    }
+  }
+
+  private void endIfDone(SharedQueue group) {
+    if (group.isOrphaned() && group.queue.count() == 0) {
+      end(group);
+    }
+  }
+
+  private void end(SharedQueue group) {
+    subscriptions.remove(group);
+    queues.end(group.queue);
+    Keys.text(batch.key, Keys.GROUP, group.filter.text());
+    batch.delete();
+    effects.sharedQueueEnded(group.filter);
+  }
+
+  // ---- entries
+
+  /// @return null if the group has no queue with this ID
+  private @Nullable SharedQueue group(SubscriptionFilter filter, long queue) {
+    SharedQueue group = subscriptions.queue(filter);
+    return group != null && group.queue.id == queue ? group : null;
+  }
+
+  Outcome assign(Command.AssignShared c) {
+    SharedQueue group = group(c.filter(), c.queue());
+    List<Long> sequences = new ArrayList<>(c.entries().size());
+    for (Command.Assignment assignment : c.entries()) {
+      sequences.add(group == null ? Outcome.NO_ENTRY : assign(group, assignment));
+    }
+    if (group != null) {
+      endIfDone(group);
+    }
+    return new Outcome.SharedAssigned(sequences);
+  }
+
+  private long assign(SharedQueue group, Command.Assignment assignment) {
+    StoredSession session = sessions.get(assignment.clientId());
+    boolean isTransient = assignment.epoch() != 0;
+    StoredSubscription member =
+        isTransient ? transientMember(group) : group.members.get(assignment.clientId());
+    if (session == null
+        || session.owner == null
+        || member == null
+        || isTransient && session.epoch != assignment.epoch()) {
+      return Outcome.NO_MEMBER;
+    }
+    Queues.Taken taken = queues.take(group.queue, assignment.sequence());
+    if (taken == null) {
+      return Outcome.NO_ENTRY;
+    }
+    QueueEntry from = taken.entry();
+    var entry =
+        new QueueEntry(
+            session.queue.next(),
+            from.message(),
+            Math.min(from.qos(), member.qos()),
+            from.retain() && member.retainAsPublished(),
+            member.id() == 0 ? QueueEntry.NO_IDS : new int[] {member.id()},
+            false);
+    queues.put(session.queue, entry, taken);
+    sessions.setOrigin(session, entry.sequence(), group.filter);
+    if (!isTransient) { // otherwise its node sends the entry after the outcome
+      effects.queued(session.clientId, session.epoch, entry);
+    }
+    return entry.sequence();
+  }
+
+  /// The entries of transient members have QoS 1, so they always return. Their nodes know the real
+  /// options.
+  private static StoredSubscription transientMember(SharedQueue group) {
+    return new StoredSubscription(group.filter, 1, false, true, 0, 0);
+  }
+
+  /// Returns the entries that a session got from shared groups and did not acknowledge. QoS 2
+  /// messages that may have been sent stay with the session. [MQTT-4.8.2-4] [MQTT-4.8.2-5]
+  ///
+  /// @param ends whether the session ends. Named queues then get their QoS 2 messages back too
+  void takeBack(StoredSession session, boolean ends) {
+    if (session.handedOut().isEmpty()) {
+      return;
+    }
+    long sentBelow = queues.sentBelow(session);
+    // Each entry goes to the front, so start with the newest one to keep their order.
+    for (var handedOut : List.copyOf(session.handedOut().descendingMap().entrySet())) {
+      SharedQueue group = subscriptions.queue(handedOut.getValue());
+      if (group == null) {
+        continue; // there is nobody else
+      }
+      long sequence = handedOut.getKey();
+      if (ends && group.isNamed()
+          || sequence >= sentBelow
+          || queues.qos(session.queue, sequence) != 2) {
+        Queues.Taken taken = queues.take(session.queue, sequence);
+        if (taken != null) {
+          QueueEntry entry = inFront(group, taken.entry().message());
+          queues.put(group.queue, entry, taken);
+          effects.offered(group.filter, entry);
+        }
+      } else if (group.isNamed()) {
+        continue; // it can still return later
+      }
+      sessions.forgetOrigin(session, sequence);
+      relief.run();
+    }
+  }
+
+  /// Creates an entry before all others.
+  private QueueEntry inFront(SharedQueue group, Message message) {
+    long unused = SharedQueue.FIRST_SEQUENCE - progress.newNumber();
+    return new QueueEntry(
+        Math.min(unused, group.queue.head() - 1),
+        message,
+        message.qos(),
+        message.retain(),
+        QueueEntry.NO_IDS,
+        false);
+  }
+
+  Outcome remove(Command.RemoveShared c) {
+    SharedQueue group = group(c.filter(), c.queue());
+    List<Boolean> existed = new ArrayList<>(c.sequences().length);
+    for (long sequence : c.sequences()) {
+      existed.add(group != null && queues.remove(group.queue, sequence));
+    }
+    if (group != null) {
+      endIfDone(group);
+    }
+    return new Outcome.SharedRemoved(existed);
+  }
+
+  Outcome putBack(Command.PutBack c) {
+    SharedQueue group = subscriptions.queue(c.filter());
+    if (group != null) {
+      for (Message message : c.messages().reversed()) { // each goes to the front
+        QueueEntry entry = inFront(group, message);
+        queues.add(group.queue, entry, 0);
+        effects.offered(group.filter, entry);
+      }
+    }
+    return new Outcome.Found(group != null);
+  }
+
+  Outcome end(Command.EndShared c) {
+    SharedQueue group = group(c.filter(), c.queue());
+    if (group == null || !group.isOrphaned()) {
+      return new Outcome.Found(false);
+    }
+    batch.see(); // entries of this batch count too
+    boolean all = group.queue.next() <= c.below();
+    for (QueueEntry entry : queues.read(group.queue, 0, Integer.MAX_VALUE, LEFT_READ_BYTES)) {
+      if (entry.sequence() >= c.below()) {
+        break;
+      }
+      effects.dropped(group.filter.text(), entry.message(), DropReason.NO_MEMBER);
+      if (!all) {
+        queues.remove(group.queue, entry.sequence());
+      }
+    }
+    if (all) {
+      end(group);
+    } else {
+      effects.sharedQueueOrphaned(group.filter, group.queue.next());
+    }
+    return new Outcome.Found(true);
+  }
+}

@@ -1,0 +1,525 @@
+package io.relais.storage;
+
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command.Due;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.Tables;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Everything that survives a restart. Only commands change the state, one after the other. The
+/// result depends only on the commands and their log times, so it is the same on every node.
+///
+/// A batch is any number of [#apply] calls and one [#commit]. After the commit, the changes are
+/// stored as safely as the [Tables] can.
+///
+/// Owner: the applier's thread. Any thread may call [#hasSession], [#clientIds], [#durable],
+/// [#users], [#documents], [#streams], [#replayStreams] and [#sizes]. Limits: [StoreLimits], set by
+/// a command.
+public final class State implements KeptState, AutoCloseable {
+  private final Tables tables;
+  private final Batch batch;
+  private final Progress progress = new Progress();
+  private final Usage usage;
+  private final MessagePool pool;
+  private final Schedule schedule;
+  private final Queues queues;
+  private final RetainedMessages retained;
+  private final Nodes nodes;
+  private final Sessions sessions;
+  private final Wills wills;
+  private final DurableSubscriptions durable = new DurableSubscriptions();
+  private final ExclusiveFilters exclusive;
+  private final Streams streams;
+  private final Streams replayStreams;
+  private final Effects effects;
+  private final Messages messages;
+  private final DelayedMessages delayed;
+  private final SharedQueues sharedQueues;
+  private final Subscriptions subscriptions;
+  private final SessionLifecycle lifecycle;
+  private final Users users;
+  private final Documents documents;
+  private final StateSizes sizes = new StateSizes();
+  private long syncedPosition; // as of the last sync that returned
+  private long wallMillis;
+
+  private State(Tables tables, Effects effects) {
+    this.tables = tables;
+    this.effects = effects;
+    batch = new Batch(tables);
+    usage = new Usage(batch);
+    pool = new MessagePool(batch, progress, usage);
+    schedule = new Schedule(batch);
+    queues = new Queues(batch, pool);
+    retained = new RetainedMessages(batch, progress, usage, pool, schedule);
+    nodes = new Nodes(batch);
+    sessions = new Sessions(batch, usage);
+    wills = new Wills(batch, usage);
+    exclusive = new ExclusiveFilters(batch, usage);
+    streams = new Streams(batch, progress, durable, false);
+    replayStreams = new Streams(batch, progress, durable, true);
+    messages =
+        new Messages(
+            usage,
+            pool,
+            queues,
+            retained,
+            sessions,
+            durable,
+            streams,
+            replayStreams,
+            effects,
+            this::relieve);
+    delayed = new DelayedMessages(batch, progress, usage, schedule, sessions, messages);
+    sharedQueues =
+        new SharedQueues(batch, progress, usage, queues, sessions, durable, effects, this::relieve);
+    subscriptions =
+        new Subscriptions(
+            batch, usage, sessions, durable, sharedQueues, exclusive, retained, messages);
+    lifecycle =
+        new SessionLifecycle(
+            progress,
+            usage,
+            sessions,
+            wills,
+            schedule,
+            queues,
+            sharedQueues,
+            subscriptions,
+            messages,
+            delayed,
+            effects);
+    users = new Users(batch, usage, effects);
+    documents = new Documents(batch, effects);
+  }
+
+  /// Restores the state from the tables.
+  ///
+  /// @param progress is told from time to time what has been restored
+  /// @throws StoreFailure if the tables cannot be read
+  public static State open(Tables tables, Effects effects, Consumer<String> progress) {
+    var state = new State(tables, effects);
+    state.restore(new Restoration(tables, progress));
+    state.publishSizes();
+    return state;
+  }
+
+  /// The [#position] that a state in these tables would have.
+  public static long positionIn(Tables tables) {
+    return metaIn(tables).position();
+  }
+
+  private static Meta metaIn(Tables tables) {
+    byte[] stored = tables.get(Keys.first(Keys.META));
+    return stored == null ? Meta.EMPTY : Meta.read(new ByteReader(stored));
+  }
+
+  private void restore(Restoration from) {
+    Meta meta = metaIn(tables);
+    wallMillis = meta.wallMillis();
+    progress.restore(meta);
+    usage.restore(meta, tables.get(Keys.first(Keys.LIMITS)));
+    documents.limit(usage.limits().collectionBytes());
+    retained.restore(meta);
+    delayed.restore(meta);
+    schedule.restore();
+    nodes.restore(from);
+    users.restore(from);
+    documents.restore(from);
+    exclusive.restore(from);
+    streams.restore(from);
+    replayStreams.restore(from);
+    Map<Long, Queue> found = queues.restore(from, meta.queuedMessages());
+    sessions.restore(from, found);
+    sharedQueues.restore(from, found);
+    subscriptions.restore(from);
+    sharedQueues.onRestored();
+  }
+
+  // ---- commands
+
+  /// Sets the time that wills and delayed messages of the next commands have in streams.
+  public void beginBatch(long wallClockMillis) {
+    streams.beginBatch(wallClockMillis);
+    replayStreams.beginBatch(wallClockMillis);
+  }
+
+  /// Applies one command.
+  ///
+  /// @param logTimeMillis ignored if an earlier command had a later time
+  public Outcome apply(Command command, long logTimeMillis) {
+    relieve(batch.isLong()); // a few commands can change much, such as a message for everybody
+    progress.next(logTimeMillis);
+    return switch (command) {
+      case Command.BeginBatch c -> new Outcome.Begun(!nodes.begin(c));
+      case Command.NodeUp c -> {
+        nodes.put(c.node(), c.incarnation());
+        exclusive.freeBefore(c.node(), c.incarnation());
+        yield Outcome.DONE;
+      }
+      case Command.NodeGone c -> {
+        nodes.remove(c.node());
+        exclusive.freeBefore(c.node(), Long.MAX_VALUE);
+        yield Outcome.DONE;
+      }
+      case Command.Disown c -> lifecycle.disown(c);
+      case Command.SetLimits c -> {
+        usage.limit(c.limits());
+        documents.limit(c.limits().collectionBytes());
+        yield Outcome.DONE;
+      }
+      case Command.Claim c -> lifecycle.claim(c);
+      case Command.LeaveSession c -> lifecycle.leave(c);
+      case Command.EndSession c -> lifecycle.end(c);
+      case Command.Subscribe c -> subscriptions.subscribe(c);
+      case Command.Unsubscribe c -> subscriptions.unsubscribe(c);
+      case Command.Withdraw c -> subscriptions.withdraw(c);
+      case Command.QueueRetained c -> subscriptions.queueRetained(c);
+      case Command.TakeExclusive c ->
+          sessions.isElsewhere(c.clientId(), c.node())
+              ? Sessions.moved(c.clientId())
+              : exclusive.take(c);
+      case Command.DropExclusive c -> {
+        c.filters().forEach(filter -> exclusive.free(c.clientId(), c.node(), filter));
+        yield Outcome.DONE;
+      }
+      case Command.Append c -> messages.append(c);
+      case Command.Delay c -> delayed.delay(c);
+      case Command.DropDelayed c -> delayed.drop(c);
+      case Command.PubrelReceived c -> messages.onPubrel(c);
+      case Command.PubrecReceived c -> messages.onPubrec(c);
+      case Command.Acknowledge c -> messages.acknowledge(c);
+      case Command.AssignShared c -> sharedQueues.assign(c);
+      case Command.RemoveShared c -> sharedQueues.remove(c);
+      case Command.PutBack c -> sharedQueues.putBack(c);
+      case Command.EndShared c -> sharedQueues.end(c);
+      case Command.OpenQueue c -> sharedQueues.open(c);
+      case Command.DropQueue c -> subscriptions.dropQueue(c);
+      case Command.PutUser c -> users.put(c);
+      case Command.ChangeUser c -> users.change(c);
+      case Command.DropUser c -> users.drop(c);
+      case Command.PutDocument c -> documents.put(c);
+      case Command.DropDocument c -> documents.drop(c);
+      case Command.WantStreams c -> streams.want(c.node(), c.streams());
+      case Command.RecordMessage c -> {
+        messages.record(c.message(), c.arrivalMillis());
+        yield Outcome.DONE;
+      }
+      case Command.Followed c -> streams.onFollowed(c);
+      case Command.TrimStreams c -> streams.trim(c);
+      case Command.WantReplayStreams c -> replayStreams.want(c.node(), c.streams());
+      case Command.TrimReplayStreams c -> replayStreams.trim(c);
+      case Command.AdvanceReplay c -> subscriptions.advanceReplay(c);
+      case Command.Fire c -> new Outcome.Found(fire(c.due()));
+      case Command.Sweep c -> {
+        queues.sweep();
+        yield Outcome.DONE;
+      }
+    };
+  }
+
+  /// Bounds the memory of a command that drops or moves any number of entries. It calls this after
+  /// each entry, when the records fit together.
+  private void relieve() {
+    relieve(batch.isOverlong());
+  }
+
+  private void relieve(boolean isLong) {
+    if (effects.isFull()) {
+      write(true); // before any client hears of it
+      effects.flush();
+    } else if (isLong) {
+      write(false);
+    }
+  }
+
+  /// @return false if this has changed since it was scheduled
+  private boolean fire(Due what) {
+    return switch (what) {
+      case Due.WillDue due -> lifecycle.publishWill(due);
+      case Due.SessionExpired due -> lifecycle.expire(due);
+      case Due.DelayedDue due -> delayed.publish(due);
+      case Due.RetainedExpired due -> retained.expire(due);
+    };
+  }
+
+  /// Ends a batch. When this returns, all changes so far are on disk, if the tables store data on
+  /// disk.
+  ///
+  /// @param wallClockMillis is stored, so that a restart knows how much time has passed
+  public void commit(long wallClockMillis) {
+    endBatch(wallClockMillis, true);
+  }
+
+  /// Ends a batch without a sync. It is on disk after a later [#commit].
+  public void commitLater(long wallClockMillis) {
+    endBatch(wallClockMillis, false);
+  }
+
+  private void endBatch(long wallClockMillis, boolean sync) {
+    wallMillis = wallClockMillis;
+    streams.endBatch();
+    replayStreams.endBatch();
+    write(sync);
+    streams.publish();
+    if (replayStreams.publish()) {
+      effects.replayStreamsChanged();
+    }
+    messages.onBatchEnded();
+    publishSizes();
+  }
+
+  private void write(boolean sync) {
+    pool.flush();
+    queues.flush();
+    streams.flush();
+    replayStreams.flush();
+    batch.write(sync, meta().numbers());
+    wills.onWritten();
+    delayed.onWritten();
+    pool.trim();
+    retained.trim();
+    if (sync) {
+      syncedPosition = progress.position();
+    }
+  }
+
+  private Meta meta() {
+    return new Meta(
+        progress.position(),
+        syncedPosition,
+        progress.nowMillis(),
+        wallMillis,
+        progress.lastNumber(),
+        queues.count(),
+        usage.messageBytes() + wills.spentBytes(),
+        retained.count(),
+        retained.bytes(),
+        delayed.count());
+  }
+
+  private void publishSizes() {
+    sizes.sessions = usage.persistentSessions();
+    sizes.subscriptions = subscriptions.count();
+    sizes.heapBytes = usage.heapBytes();
+    sizes.queuedMessages = queues.count();
+    sizes.bytes = usage.messageBytes();
+    sizes.retainedMessages = retained.count();
+    sizes.retainedBytes = retained.bytes();
+    sizes.delayedMessages = delayed.count();
+  }
+
+  // ---- for the applier
+
+  /// The number of commands that were applied, including refused ones.
+  public long position() {
+    return progress.position();
+  }
+
+  /// A hash of the state's counters. Replicas that have applied the same commands have the same
+  /// one. It belongs to the cluster format, so do not change it.
+  public long digest() {
+    long digest = 0;
+    for (long counter :
+        new long[] {
+          progress.position(),
+          progress.nowMillis(),
+          progress.lastNumber(),
+          usage.persistentSessions(),
+          subscriptions.count(),
+          queues.count(),
+          usage.messageBytes(),
+          retained.count(),
+          retained.bytes(),
+          delayed.count()
+        }) {
+      digest = Long.rotateLeft((digest ^ counter) * 0x9E37_79B9_7F4A_7C15L, 29);
+    }
+    return digest;
+  }
+
+  /// The latest log time of a command.
+  public long logTimeMillis() {
+    return progress.nowMillis();
+  }
+
+  /// The system time of the last commit; 0: there was none.
+  public long wallMillis() {
+    return wallMillis;
+  }
+
+  /// What is due at a log time. [Command.Fire] does it. Call this at the start of a batch.
+  public List<Due> due(long logTimeMillis, int most) {
+    return schedule.due(logTimeMillis, most);
+  }
+
+  /// Must be called if not everything from [#due] was done. The next call of [#due] then returns
+  /// the rest again.
+  public void postpone() {
+    schedule.postpone();
+  }
+
+  /// The log time before which nothing is due.
+  public long nextDueMillis() {
+    return schedule.nextMillis();
+  }
+
+  /// The size of the wills and delayed messages that this batch has published. They stay in memory
+  /// until the batch ends, so end it soon if there are many.
+  public long publishedBytes() {
+    return messages.publishedBytes();
+  }
+
+  /// Whether a [Command.Sweep] has something to do.
+  public boolean hasGarbage() {
+    return queues.hasGarbage();
+  }
+
+  /// Whether limits have been set. If not, [StoreLimits#defaults] apply.
+  public boolean hasLimits() {
+    return usage.hasLimits();
+  }
+
+  /// Any thread.
+  public StoreLimits limits() {
+    return usage.limits();
+  }
+
+  /// The last known incarnation of a node; 0: none.
+  public long incarnation(String node) {
+    return nodes.incarnation(node);
+  }
+
+  /// The nodes that have an incarnation. Unlike [#nodes], this does not look at every session.
+  public Set<String> startedNodes() {
+    return Set.copyOf(nodes.names());
+  }
+
+  /// All nodes that have been started or own something.
+  public Set<String> nodes() {
+    Set<String> names = new TreeSet<>(nodes.names());
+    sessions.addOwners(names);
+    exclusive.addNodes(names);
+    return names;
+  }
+
+  /// The clients whose sessions belong to an earlier incarnation of a node. One [Command.Disown]
+  /// can release up to [Command#DISOWNED_MAX] of them.
+  public List<String> ownedBefore(String node, long incarnation) {
+    return sessions.ownedBefore(node, incarnation);
+  }
+
+  // ---- questions
+
+  public boolean hasSession(String clientId) {
+    return sessions.isKept(clientId);
+  }
+
+  public boolean isPersistent(String clientId) {
+    return sessions.isPersistent(clientId);
+  }
+
+  public @Nullable String ownerOf(String clientId) {
+    return sessions.ownerOf(clientId);
+  }
+
+  /// The clients with a session or a will, in no particular order. The set changes with the state.
+  public Set<String> clientIds() {
+    return sessions.clientIds();
+  }
+
+  public DurableSubscriptions durable() {
+    return durable;
+  }
+
+  public Users users() {
+    return users;
+  }
+
+  public Documents documents() {
+    return documents;
+  }
+
+  public Streams streams() {
+    return streams;
+  }
+
+  public Streams replayStreams() {
+    return replayStreams;
+  }
+
+  public StateSizes sizes() {
+    return sizes;
+  }
+
+  /// @return null if there is no session, or only its will
+  @Nullable StoredSession session(String clientId) {
+    StoredSession session = sessions.get(clientId);
+    return session == null || session.ended ? null : session;
+  }
+
+  @Override
+  public @Nullable KeptSession keptSession(String clientId) {
+    StoredSession session = session(clientId);
+    return session == null ? null : session.kept();
+  }
+
+  @Override
+  public List<QueueEntry> readQueue(String clientId, long from, int entriesMax, long bytesMax) {
+    StoredSession session = session(clientId);
+    return session == null ? List.of() : queues.read(session.queue, from, entriesMax, bytesMax);
+  }
+
+  /// Reads a page of a stream, starting with the block that has an offset.
+  public List<StreamBlock> readStream(long stream, long from, long bytesMax) {
+    return (replayStreams.withId(stream) == null ? streams : replayStreams)
+        .read(stream, from, bytesMax);
+  }
+
+  /// Reads a page of a shared queue.
+  public List<QueueEntry> readShared(
+      SubscriptionFilter filter, long from, int entriesMax, long bytesMax) {
+    return sharedQueues.read(filter, from, entriesMax, bytesMax);
+  }
+
+  @Override
+  public RetainedPage readRetained(String filter, @Nullable String after, int limit) {
+    return retained.read(filter, after, limit);
+  }
+
+  /// A page of retained messages.
+  ///
+  /// @param storedAtMillis when each message was stored, in log time
+  /// @param next the value of `after` for the next page; null: there are no more
+  public record RetainedPage(List<Message> messages, long[] storedAtMillis, @Nullable String next) {
+    public static final RetainedPage EMPTY = new RetainedPage(List.of(), new long[0], null);
+  }
+
+  @Override
+  public List<DelayedMessage> readDelayed(long afterId, int limit) {
+    return delayed.read(afterId, limit);
+  }
+
+  @Override
+  public List<KeptQueue> namedQueues() {
+    return sharedQueues.named();
+  }
+
+  @Override
+  public Matching matching(String topic) {
+    return new Matching(
+        durable.matching(topic),
+        durable.queues(topic).stream().map(group -> group.filter).toList());
+  }
+
+  /// Closes the tables. Changes without a commit are lost.
+  @Override
+  public void close() {
+    tables.close();
+  }
+}

@@ -1,0 +1,33 @@
+package io.relais.storage;
+
+import java.util.List;
+import java.util.OptionalInt;
+
+/// The formats of data directories, backups and exports that this version reads.
+public final class StoreFormat {
+  /// The format of the first release. Its tables need a [Migration].
+  static final int FIRST = 1;
+
+  /// The oldest format whose tables can be read as they are. Later ones only add records.
+  static final int OLDEST = 5;
+
+  /// Formats 2 to 4 were never released.
+  public static final List<Integer> KNOWN = List.of(FIRST, OLDEST, DataDirectory.FORMAT);
+
+  private static final String PREFIX = "relais store format ";
+
+  private StoreFormat() {}
+
+  /// The line that names a format in a data directory or a backup.
+  static String line(int format) {
+    return PREFIX + format + "\n";
+  }
+
+  /// @return empty if the line names no known format
+  static OptionalInt parse(String line) {
+    return KNOWN.stream()
+        .mapToInt(Integer::intValue)
+        .filter(format -> line.strip().equals(PREFIX + format))
+        .findFirst();
+  }
+}

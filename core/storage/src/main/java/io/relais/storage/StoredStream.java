@@ -1,0 +1,229 @@
+package io.relais.storage;
+
+import io.relais.storage.StreamState.Position;
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.Cursor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// One stream. The messages of a batch are stored together in blocks, so a message costs little
+/// more than a copy. See [StreamState] for the fields.
+///
+/// Owner: the applier.
+public final class StoredStream {
+  private static final int BLOCK_BYTES = 64 << 10;
+
+  /// What a block needs besides its messages.
+  public static final int BLOCK_OVERHEAD_BYTES = 64;
+
+  private static final int READ_BLOCKS_MAX = 2_000;
+
+  final long id;
+  final String name;
+  final boolean forReplay;
+  String filter;
+  long bytes;
+  private final Batch batch;
+  private long first;
+  private long next;
+  private long oldestMillis;
+
+  // These maps are replaced and never changed, because other threads see them.
+  private Map<String, List<String>> wanted;
+  private Map<String, Position> followers;
+
+  private ByteWriter open = new ByteWriter(256); // the newest block
+  private long openMillis;
+  private StreamBlock.@Nullable Key openKey; // if a part of the open block is stored
+  private long committed; // the value of `next` when the batch began
+
+  StoredStream(Batch batch, StreamState from) {
+    this.batch = batch;
+    id = from.id();
+    name = from.name();
+    forReplay = name.startsWith(Streams.REPLAY);
+    filter = from.filter();
+    first = from.first();
+    next = from.next();
+    bytes = from.bytes();
+    oldestMillis = from.oldestMillis();
+    wanted = from.wanted();
+    followers = from.followers();
+    committed = next;
+  }
+
+  StreamState state() {
+    return new StreamState(id, name, filter, first, next, bytes, oldestMillis, wanted, followers);
+  }
+
+  boolean hasEnded() {
+    return wanted.isEmpty();
+  }
+
+  boolean isGone() {
+    return hasEnded() && first == next;
+  }
+
+  /// A follower that a node adds begins at the end. One that replaces another begins with the
+  /// slowest, so a sink keeps its backlog if it is renamed.
+  ///
+  /// @param names empty: the node does not want the stream
+  void want(String node, List<String> names) {
+    List<String> before = wanted.get(node);
+    long start = before != null && names.containsAll(before) ? next : state().passed();
+    wanted = new TreeMap<>(wanted);
+    if (names.isEmpty()) {
+      wanted.remove(node);
+    } else {
+      wanted.put(node, List.copyOf(names));
+    }
+    Map<String, Position> all = new TreeMap<>();
+    var fresh = new Position(start, start, 0, 0, 0, 0);
+    wanted.values().stream()
+        .flatMap(List::stream)
+        .forEach(one -> all.put(one, followers.getOrDefault(one, fresh)));
+    followers = all;
+  }
+
+  void add(Message message, long arrivalMillis, long nowMillis) {
+    int before = open.length();
+    if (before == 0) {
+      openMillis = nowMillis;
+      bytes += BLOCK_OVERHEAD_BYTES;
+    }
+    if (first == next) {
+      oldestMillis = nowMillis;
+    }
+    StreamBlock.add(open, next++, arrivalMillis, message);
+    bytes += open.length() - before;
+    if (open.length() >= BLOCK_BYTES) {
+      closeBlock();
+    }
+  }
+
+  void onFollowed(Command.Followed c) {
+    Position at = followers.get(c.follower());
+    if (at != null && c.offset() > at.offset() && c.offset() <= next) {
+      followers = new TreeMap<>(followers);
+      followers.put(
+          c.follower(),
+          new Position(
+              at.start(),
+              c.offset(),
+              at.lost(),
+              at.unread() + c.unread(),
+              at.written() + c.written(),
+              at.rejected() + c.rejected()));
+    }
+  }
+
+  /// Deletes blocks of earlier batches while they are passed or beyond a limit.
+  ///
+  /// @return how many it has deleted
+  int trim(long bytesMax, long beforeMillis, int blocksMax) {
+    if (first == committed) {
+      return 0;
+    }
+    long passed = state().passed();
+    int deleted = 0;
+    try (Cursor cursor = blocks(first)) {
+      for (; cursor.isValid(); cursor.next()) {
+        var block = StreamBlock.Key.read(cursor.key());
+        oldestMillis = block.atMillis();
+        boolean stays =
+            block.below() > passed && bytes <= bytesMax && block.atMillis() >= beforeMillis;
+        if (stays || deleted == blocksMax) {
+          break;
+        }
+        delete(block);
+        deleted++;
+        first = block.below();
+        bytes -= block.bytes();
+      }
+    }
+    if (first == committed && first < next) {
+      oldestMillis = openMillis;
+    }
+    if (first > passed) {
+      followers = new TreeMap<>(followers);
+      followers.replaceAll(
+          (_, at) ->
+              at.offset() >= first
+                  ? at
+                  : new Position(
+                      at.start(),
+                      first,
+                      at.lost() + first - at.offset(),
+                      at.unread(),
+                      at.written(),
+                      at.rejected()));
+    }
+    return deleted;
+  }
+
+  /// The first block can begin before `from`, or after it if messages were deleted.
+  List<StreamBlock> read(long from, long bytesMax) {
+    List<StreamBlock> found = new ArrayList<>();
+    long left = bytesMax;
+    try (Cursor cursor = blocks(Math.clamp(from, first, committed))) {
+      for (; cursor.isValid() && left > 0 && found.size() < READ_BLOCKS_MAX; cursor.next()) {
+        byte[] block = cursor.value();
+        found.add(new StreamBlock(block));
+        left -= block.length;
+      }
+    }
+    return found;
+  }
+
+  private Cursor blocks(long from) {
+    return batch.cursor(
+        Keys.pair(batch.key, Keys.BLOCK, id, from + 1).copy(),
+        Keys.pair(batch.key, Keys.BLOCK, id, committed + 1).copy());
+  }
+
+  /// Called before each write. A write within a batch leaves the block open: such writes differ
+  /// between nodes, and the blocks must not.
+  void flush() {
+    storeOpenBlock();
+    Keys.number(batch.key, Keys.STREAM, id);
+    if (isGone()) {
+      batch.delete();
+    } else {
+      state().write(batch.value.clear());
+      batch.put();
+    }
+  }
+
+  void endBatch() {
+    closeBlock();
+    committed = next;
+  }
+
+  private void closeBlock() {
+    storeOpenBlock();
+    openKey = null;
+    open = open.array().length > 4 * BLOCK_BYTES ? new ByteWriter(256) : open.clear();
+  }
+
+  private void storeOpenBlock() {
+    if (open.length() == 0 || openKey != null && openKey.below() == next) {
+      return;
+    }
+    if (openKey != null) {
+      delete(openKey);
+    }
+    openKey =
+        new StreamBlock.Key(id, next, openMillis, (long) open.length() + BLOCK_OVERHEAD_BYTES);
+    openKey.write(batch.key);
+    batch.value.clear().bytes(open.array(), 0, open.length());
+    batch.put();
+  }
+
+  private void delete(StreamBlock.Key block) {
+    block.write(batch.key);
+    batch.deleteOnce();
+  }
+}

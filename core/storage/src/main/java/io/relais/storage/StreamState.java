@@ -1,0 +1,104 @@
+package io.relais.storage;
+
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// A stream at the end of a batch: the messages that matched a filter, numbered from 0 without
+/// gaps.
+///
+/// @param first the offset of the oldest message that is still stored
+/// @param next the offset that the next message will get
+/// @param oldestMillis when the oldest message was stored, in log time
+/// @param wanted the followers that each node wants. Empty: the stream has ended, and is being
+///   deleted
+public record StreamState(
+    long id,
+    String name,
+    String filter,
+    long first,
+    long next,
+    long bytes,
+    long oldestMillis,
+    Map<String, List<String>> wanted,
+    Map<String, Position> followers) {
+  /// How far a follower is, and what it has counted on the way.
+  ///
+  /// @param start the offset at which it began
+  /// @param offset of the first message that it has not finished
+  /// @param lost messages that were deleted before it had finished them
+  /// @param unread messages that it could not read
+  /// @param written points that it has stored
+  /// @param rejected points that it could not store
+  public record Position(
+      long start, long offset, long lost, long unread, long written, long rejected) {}
+
+  /// The offset of the slowest follower.
+  public long passed() {
+    return followers.values().stream().mapToLong(Position::offset).min().orElse(next);
+  }
+
+  public void write(ByteWriter to) {
+    to.sized(name)
+        .sized(filter)
+        .variable(first)
+        .variable(next)
+        .variable(bytes)
+        .variable(oldestMillis);
+    to.variable(wanted.size());
+    wanted.forEach(
+        (node, names) -> {
+          to.sized(node).variable(names.size());
+          names.forEach(to::sized);
+        });
+    to.variable(followers.size());
+    followers.forEach(
+        (follower, at) -> {
+          to.sized(follower).variable(at.start).variable(at.offset).variable(at.lost);
+          to.variable(at.unread).variable(at.written).variable(at.rejected);
+        });
+  }
+
+  public static StreamState read(long id, ByteReader from) {
+    return new StreamState(
+        id,
+        from.string(),
+        from.string(),
+        from.variable(),
+        from.variable(),
+        from.variable(),
+        from.variable(),
+        readMap(from, StreamState::readNames),
+        readMap(from, StreamState::readPosition));
+  }
+
+  private static <T> Map<String, T> readMap(ByteReader from, Function<ByteReader, T> value) {
+    Map<String, T> map = new TreeMap<>();
+    for (int left = from.variableInt(); left > 0; left--) {
+      map.put(from.string(), value.apply(from));
+    }
+    return map;
+  }
+
+  private static List<String> readNames(ByteReader from) {
+    List<String> names = new ArrayList<>();
+    for (int left = from.variableInt(); left > 0; left--) {
+      names.add(from.string());
+    }
+    return names;
+  }
+
+  private static Position readPosition(ByteReader from) {
+    return new Position(
+        from.variable(),
+        from.variable(),
+        from.variable(),
+        from.variable(),
+        from.variable(),
+        from.variable());
+  }
+}

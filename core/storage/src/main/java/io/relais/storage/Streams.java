@@ -1,0 +1,260 @@
+package io.relais.storage;
+
+import io.relais.storage.table.ByteReader;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The streams: lists of messages that followers read at their own speed. A message stays until all
+/// followers have passed it.
+///
+/// The state has two sets of streams with separate limits: one for sinks, and one for clients that
+/// replay. A stream of the second set has only the follower [#REPLAY], which never moves. So its
+/// messages stay until they reach a limit.
+///
+/// Owner: the applier. Any thread may call the public methods. Limits: those of
+/// [Command.TrimStreams]. If the streams are too large together, the largest one loses its oldest
+/// messages. No publisher is refused for that.
+public final class Streams {
+  private static final int TRIMMED_BLOCKS_MAX = 2_000;
+
+  /// The record of this ID holds the limit of bytes.
+  public static final long LIMIT_ID = 0;
+
+  /// The same for the streams that clients can replay.
+  public static final long REPLAY_LIMIT_ID = -1;
+
+  /// The follower of the streams that clients can replay, and the prefix of their names.
+  public static final String REPLAY = "$replay/";
+
+  private final boolean forReplay;
+  private final long limitId;
+
+  private final Batch batch;
+  private final Progress progress;
+  private final DurableSubscriptions subscriptions;
+  private final Map<Long, StoredStream> byId = new TreeMap<>();
+  private final Set<StoredStream> changed = new LinkedHashSet<>();
+  private final Map<Long, StreamState> published = new ConcurrentHashMap<>();
+  private volatile long bytesMax = Long.MAX_VALUE;
+  private long wallMillis;
+
+  Streams(Batch batch, Progress progress, DurableSubscriptions subscriptions, boolean forReplay) {
+    this.forReplay = forReplay;
+    this.limitId = forReplay ? REPLAY_LIMIT_ID : LIMIT_ID;
+    this.batch = batch;
+    this.progress = progress;
+    this.subscriptions = subscriptions;
+  }
+
+  /// All streams, including those that are being deleted.
+  public List<StreamState> all() {
+    return List.copyOf(published.values());
+  }
+
+  public @Nullable StreamState get(String name) {
+    for (StreamState stream : published.values()) {
+      if (stream.name().equals(name) && !stream.wanted().isEmpty()) {
+        return stream;
+      }
+    }
+    return null;
+  }
+
+  /// @return null if the stream does not exist, or is being deleted
+  public @Nullable StreamState withId(long id) {
+    StreamState stream = published.get(id);
+    return stream == null || stream.wanted().isEmpty() ? null : stream;
+  }
+
+  /// The limit for all streams together.
+  public long bytesMax() {
+    return bytesMax;
+  }
+
+  void restore(Restoration from) {
+    from.each(
+        Keys.STREAM,
+        "streams",
+        (key, value) -> {
+          long id = new ByteReader(key, 1).u8();
+          if (id == limitId) {
+            bytesMax = new ByteReader(value).variable();
+          }
+          if (id <= LIMIT_ID) {
+            return;
+          }
+          var stream = new StoredStream(batch, StreamState.read(id, new ByteReader(value)));
+          if (stream.forReplay != forReplay) {
+            return;
+          }
+          byId.put(id, stream);
+          published.put(id, stream.state());
+          if (!stream.hasEnded()) {
+            subscriptions.put(stream);
+          }
+        });
+  }
+
+  Outcome want(String node, List<Command.WantedStream> streams) {
+    Map<String, Command.WantedStream> left = new TreeMap<>();
+    streams.forEach(one -> left.put(one.name(), one));
+    for (StoredStream stream : byId.values()) {
+      if (stream.hasEnded()) {
+        continue;
+      }
+      Command.WantedStream wanted = left.remove(stream.name);
+      stream.want(node, wanted == null ? List.of() : wanted.followers());
+      changed.add(stream);
+      String before = stream.filter;
+      if (stream.hasEnded()) {
+        subscriptions.remove(before, stream);
+      } else if (wanted != null && !wanted.filter().equals(before)) {
+        // In this order, so that loops always find a topic that matches both filters.
+        stream.filter = wanted.filter();
+        subscriptions.put(stream);
+        subscriptions.remove(before, stream);
+      }
+    }
+    left.values().forEach(wanted -> create(node, wanted));
+    return Outcome.DONE;
+  }
+
+  private void create(String node, Command.WantedStream wanted) {
+    if (wanted.id() <= LIMIT_ID || byId.containsKey(wanted.id()) || wanted.followers().isEmpty()) {
+      return;
+    }
+    var stream =
+        new StoredStream(
+            batch,
+            new StreamState(
+                wanted.id(), wanted.name(), wanted.filter(), 0, 0, 0, 0, Map.of(), Map.of()));
+    stream.want(node, wanted.followers());
+    byId.put(stream.id, stream);
+    subscriptions.put(stream);
+    changed.add(stream);
+  }
+
+  /// @param arrivalMillis 0: the time of the batch
+  void add(Message message, long arrivalMillis) {
+    if (byId.isEmpty()) {
+      return;
+    }
+    for (StoredStream stream : subscriptions.streams(message.topic())) {
+      if (stream.forReplay != forReplay) {
+        continue;
+      }
+      stream.add(message, arrivalMillis == 0 ? wallMillis : arrivalMillis, progress.nowMillis());
+      changed.add(stream);
+    }
+  }
+
+  Outcome onFollowed(Command.Followed c) {
+    StoredStream stream = byId.get(c.stream());
+    if (stream != null) {
+      stream.onFollowed(c);
+      stream.trim(Long.MAX_VALUE, 0, TRIMMED_BLOCKS_MAX);
+      changed.add(stream);
+    }
+    return Outcome.DONE;
+  }
+
+  Outcome trim(Command.TrimStreams c) {
+    return trim(c.bytesMax(), _ -> c.oldestMillis());
+  }
+
+  Outcome trim(Command.TrimReplayStreams c) {
+    Map<Long, Long> oldest = new HashMap<>();
+    c.cutoffs().forEach(one -> oldest.put(one.stream(), one.oldestMillis()));
+    return trim(c.bytesMax(), stream -> oldest.getOrDefault(stream.id, 0L));
+  }
+
+  private Outcome trim(long newBytesMax, ToLongFunction<StoredStream> oldestMillis) {
+    bytesMax = newBytesMax;
+    Keys.number(batch.key, Keys.STREAM, limitId);
+    batch.value.clear().variable(newBytesMax);
+    batch.put();
+    int left = TRIMMED_BLOCKS_MAX;
+    for (StoredStream stream : byId.values()) {
+      left -= stream.trim(Long.MAX_VALUE, oldestMillis.applyAsLong(stream), left);
+      changed.add(stream);
+    }
+    return Outcome.DONE;
+  }
+
+  List<StreamBlock> read(long id, long from, long pageBytes) {
+    StoredStream stream = byId.get(id);
+    return stream == null ? List.of() : stream.read(from, pageBytes);
+  }
+
+  // ---- batches
+
+  void beginBatch(long wallClockMillis) {
+    wallMillis = wallClockMillis;
+  }
+
+  /// Called before the last write of a batch.
+  void endBatch() {
+    if (!changed.isEmpty()) {
+      enforceLimit();
+      changed.forEach(StoredStream::endBatch);
+    }
+  }
+
+  /// Each stream may keep an equal share. Larger ones also get what smaller ones do not need.
+  private void enforceLimit() {
+    long total = 0;
+    for (StoredStream stream : byId.values()) {
+      total += stream.bytes;
+    }
+    if (total <= bytesMax) {
+      return;
+    }
+    List<StoredStream> bySize =
+        byId.values().stream()
+            .filter(one -> !one.hasEnded())
+            .sorted(Comparator.comparingLong(one -> one.bytes))
+            .toList();
+    long left = bytesMax;
+    for (int i = 0; i < bySize.size(); i++) {
+      StoredStream stream = bySize.get(i);
+      long share = left / (bySize.size() - i);
+      left -= Math.min(share, stream.bytes);
+      if (stream.bytes > share) {
+        stream.trim(share, 0, TRIMMED_BLOCKS_MAX);
+        changed.add(stream);
+      }
+    }
+  }
+
+  /// Called before each write.
+  void flush() {
+    changed.forEach(StoredStream::flush);
+  }
+
+  /// Called after the last write of a batch.
+  ///
+  /// @return whether any stream has changed
+  boolean publish() {
+    if (changed.isEmpty()) {
+      return false;
+    }
+    for (StoredStream stream : changed) {
+      if (stream.isGone()) {
+        byId.remove(stream.id);
+        published.remove(stream.id);
+      } else {
+        published.put(stream.id, stream.state());
+      }
+    }
+    changed.clear();
+    return true;
+  }
+}

@@ -1,0 +1,164 @@
+package io.relais.storage;
+
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.table.ByteReader;
+import org.jspecify.annotations.Nullable;
+
+/// The limits of the store, and how much all clients together use of them. It counts two sizes: the
+/// bytes of messages and wills, which are in the tables, and the heap that sessions and
+/// subscriptions need. The latter is an estimate from measurements, plus the length of their texts.
+///
+/// Owner: the applier.
+final class Usage {
+  private static final int SESSION_BYTES = 320;
+  private static final int SUBSCRIPTION_BYTES = 300;
+  private static final int LEVEL_BYTES = 90; // a node of the tree
+  private static final int GROUP_BYTES = 300;
+  private static final int EXCLUSIVE_BYTES = 120;
+
+  private final Batch batch;
+  private volatile StoreLimits limits = StoreLimits.defaults();
+  private boolean limited; // by a command, now or before the start
+  private long messageBytes;
+  private long heapBytes;
+  private int persistentSessions;
+
+  Usage(Batch batch) {
+    this.batch = batch;
+  }
+
+  void restore(Meta meta, byte @Nullable [] storedLimits) {
+    messageBytes = meta.bytes();
+    if (storedLimits != null) {
+      limits = StoreLimits.read(new ByteReader(storedLimits));
+      limited = true;
+    }
+  }
+
+  boolean hasLimits() {
+    return limited;
+  }
+
+  StoreLimits limits() {
+    return limits;
+  }
+
+  void limit(StoreLimits newLimits) {
+    limits = newLimits;
+    limited = true;
+    Keys.start(batch.key, Keys.LIMITS);
+    newLimits.write(batch.value.clear());
+    batch.put();
+  }
+
+  // ---- messages and wills
+
+  /// The bytes of all messages and wills. A message counts once, however many records refer to it.
+  long messageBytes() {
+    return messageBytes;
+  }
+
+  void addMessage(int bytes) {
+    messageBytes += bytes;
+  }
+
+  void removeMessage(int bytes) {
+    messageBytes -= bytes;
+  }
+
+  boolean hasRoomFor(Message message) {
+    return messageBytes + message.bytes() <= limits.totalBytes();
+  }
+
+  /// Wills may use a sixteenth more than messages. So clients with wills can still connect and
+  /// receive their messages when the store is full.
+  ///
+  /// @param freed the size of the old will that this one replaces
+  boolean hasRoomForWill(Message message, int freed) {
+    long most = limits.totalBytes() + limits.totalBytes() / 16;
+    return messageBytes - freed + message.bytes() <= most;
+  }
+
+  // ---- sessions and subscriptions
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  int persistentSessions() {
+    return persistentSessions;
+  }
+
+  boolean hasPersistentSessionLeft() {
+    return persistentSessions < limits.sessions();
+  }
+
+  boolean hasHeapForSession(String clientId) {
+    return heapBytes + sessionBytes(clientId) <= limits.heapBytes();
+  }
+
+  boolean hasHeapForSubscription(SubscriptionFilter filter) {
+    return heapBytes + subscriptionBytes(filter) <= limits.heapBytes();
+  }
+
+  boolean hasHeapLeft() {
+    return heapBytes <= limits.heapBytes();
+  }
+
+  void addSession(StoredSession session) {
+    heapBytes += sessionBytes(session.clientId);
+    persistentSessions += session.persistent ? 1 : 0;
+  }
+
+  void removeSession(StoredSession session) {
+    heapBytes -= sessionBytes(session.clientId);
+    persistentSessions -= session.persistent ? 1 : 0;
+  }
+
+  void addSubscription(SubscriptionFilter filter) {
+    heapBytes += subscriptionBytes(filter);
+  }
+
+  void removeSubscription(SubscriptionFilter filter) {
+    heapBytes -= subscriptionBytes(filter);
+  }
+
+  void addExclusive(String filter) {
+    heapBytes += EXCLUSIVE_BYTES + textBytes(filter);
+  }
+
+  void removeExclusive(String filter) {
+    heapBytes -= EXCLUSIVE_BYTES + textBytes(filter);
+  }
+
+  private static long sessionBytes(String clientId) {
+    return SESSION_BYTES + textBytes(clientId);
+  }
+
+  private static long subscriptionBytes(SubscriptionFilter filter) {
+    String text = filter.filter();
+    int levels = 1;
+    for (int slash = text.indexOf('/'); slash >= 0; slash = text.indexOf('/', slash + 1)) {
+      levels++;
+    }
+    String group = filter.group();
+    return SUBSCRIPTION_BYTES
+        + levels * LEVEL_BYTES
+        + 2 * textBytes(text) // once as a whole, once in levels
+        + (group == null ? 0 : GROUP_BYTES + textBytes(group));
+  }
+
+  /// The largest possible size of a text.
+  private static long textBytes(String text) {
+    return 2L * text.length();
+  }
+
+  /// The answer to administrators if there is no room for more users or documents.
+  static Outcome noMemoryFor(String what) {
+    return new Outcome.Refused(
+        ReasonCode.QUOTA_EXCEEDED,
+        DropReason.STORE_FULL,
+        "There is no memory for more " + what + "; remove some, or give the node a larger heap");
+  }
+}

@@ -1,0 +1,122 @@
+package io.relais.storage;
+
+import io.relais.storage.table.ByteReader;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/// The stored users, with their password hashes and groups.
+///
+/// Owner: the applier. Any thread may read them. Limits: [StoreLimits#userBytes] for all users
+/// together.
+public final class Users {
+  public record Kept(String passwordHash, List<String> groups) {
+    public Kept {
+      groups = List.copyOf(groups);
+    }
+
+    long bytes(String username) {
+      long sum = (long) OVERHEAD_BYTES + username.length() + passwordHash.length();
+      for (String group : groups) {
+        sum += GROUP_BYTES + group.length();
+      }
+      return sum;
+    }
+  }
+
+  private static final int OVERHEAD_BYTES = 200;
+  private static final int GROUP_BYTES = 40;
+
+  private final ConcurrentSkipListMap<String, Kept> kept = new ConcurrentSkipListMap<>();
+  private final Batch batch;
+  private final Usage usage;
+  private final Effects effects;
+  private long bytes; // the applier's
+
+  Users(Batch batch, Usage usage, Effects effects) {
+    this.batch = batch;
+    this.usage = usage;
+    this.effects = effects;
+  }
+
+  void restore(Restoration tables) {
+    tables.each(
+        Keys.USER,
+        "users",
+        (key, value) -> keep(Restoration.text(key), Records.user(new ByteReader(value))));
+  }
+
+  /// @return null if the user does not exist
+  public @Nullable String passwordHash(String username) {
+    Kept user = kept.get(username);
+    return user == null ? null : user.passwordHash();
+  }
+
+  /// @return the groups in their original order; empty if the user does not exist
+  public List<String> groups(String username) {
+    Kept user = kept.get(username);
+    return user == null ? List.of() : user.groups();
+  }
+
+  /// A live view of all names, sorted.
+  public NavigableSet<String> names() {
+    return Collections.unmodifiableNavigableSet(kept.navigableKeySet());
+  }
+
+  public boolean isEmpty() {
+    return kept.isEmpty();
+  }
+
+  Outcome put(Command.PutUser c) {
+    return c.isNew() && kept.containsKey(c.username())
+        ? new Outcome.Found(true)
+        : put(c.username(), new Kept(c.passwordHash(), c.groups()));
+  }
+
+  Outcome change(Command.ChangeUser c) {
+    Kept before = kept.get(c.username());
+    if (before == null || c.ofHash() != null && !c.ofHash().equals(before.passwordHash())) {
+      return new Outcome.Found(false);
+    }
+    return put(
+        c.username(),
+        new Kept(
+            c.passwordHash() == null ? before.passwordHash() : c.passwordHash(),
+            c.groups() == null ? before.groups() : c.groups()));
+  }
+
+  private Outcome put(String username, Kept user) {
+    Kept before = kept.get(username);
+    long more = user.bytes(username) - (before == null ? 0 : before.bytes(username));
+    if (more > 0 && bytes + more > usage.limits().userBytes()) {
+      return Usage.noMemoryFor("users");
+    }
+    keep(username, user);
+    Keys.text(batch.key, Keys.USER, username);
+    Records.user(batch.value.clear(), user);
+    batch.put();
+    if (before != null && !before.groups().equals(user.groups())) {
+      effects.userChanged(username);
+    }
+    return new Outcome.Found(before != null);
+  }
+
+  private void keep(String username, Kept user) {
+    Kept before = kept.put(username, user);
+    bytes += user.bytes(username) - (before == null ? 0 : before.bytes(username));
+  }
+
+  Outcome drop(Command.DropUser c) {
+    Kept before = kept.remove(c.username());
+    if (before == null) {
+      return new Outcome.Found(false);
+    }
+    bytes -= before.bytes(c.username());
+    Keys.text(batch.key, Keys.USER, c.username());
+    batch.delete();
+    effects.userChanged(c.username());
+    return new Outcome.Found(true);
+  }
+}

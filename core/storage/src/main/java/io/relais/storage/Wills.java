@@ -1,0 +1,91 @@
+package io.relais.storage;
+
+import io.relais.storage.Command.StoredWill;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.StoreFailure;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The wills of sessions. They are in the tables until they are published. A session only has the
+/// size and the delay of its will in memory.
+///
+/// Owner: the applier. Limits: the wills of the current batch are in memory.
+final class Wills {
+  private final Batch batch;
+  private final Usage usage;
+  private final Map<String, StoredWill> unwritten = new HashMap<>(); // by client id
+  private int spentBytes;
+
+  Wills(Batch batch, Usage usage) {
+    this.batch = batch;
+    this.usage = usage;
+  }
+
+  /// Replaces the will of a session.
+  ///
+  /// @param will null: delete it
+  void put(StoredSession session, @Nullable StoredWill will) {
+    if (will == null) {
+      drop(session);
+      return;
+    }
+    usage.removeMessage(session.willBytes);
+    Keys.text(batch.key, Keys.WILL, session.clientId);
+    Records.writeWill(batch.value.clear(), will);
+    batch.put();
+    unwritten.put(session.clientId, will);
+    session.willBytes = will.message().bytes();
+    usage.addMessage(session.willBytes);
+    session.willDelaySeconds = will.delaySeconds();
+  }
+
+  void drop(StoredSession session) {
+    if (session.willBytes > 0) {
+      usage.removeMessage(session.willBytes);
+      session.willBytes = 0;
+      session.willDelaySeconds = 0;
+      unwritten.remove(session.clientId);
+      Keys.text(batch.key, Keys.WILL, session.clientId);
+      batch.delete();
+    }
+  }
+
+  /// Publishes the will of a session, and deletes it. Its message can take its room. Its record
+  /// goes last, because a crash can end a long command after any entry that it drops.
+  void spend(StoredSession session, Runnable publish) {
+    spentBytes = session.willBytes;
+    usage.removeMessage(spentBytes);
+    publish.run();
+    usage.addMessage(spentBytes);
+    spentBytes = 0;
+    drop(session);
+  }
+
+  /// The size of the will that [#spend] is publishing. It is in the tables, but not in the usage.
+  int spentBytes() {
+    return spentBytes;
+  }
+
+  /// @return null if there is no will
+  @Nullable StoredWill get(StoredSession session) {
+    if (session.willBytes == 0) {
+      return null;
+    }
+    StoredWill will = unwritten.get(session.clientId);
+    if (will != null) {
+      return will;
+    }
+    Keys.text(batch.key, Keys.WILL, session.clientId);
+    byte[] stored = batch.get();
+    if (stored == null) {
+      throw new StoreFailure("Client '" + session.clientId + "' has lost its will");
+    }
+    return Records.readWill(new ByteReader(stored));
+  }
+
+  /// Called after a batch was written. Its wills can then be read from the tables.
+  void onWritten() {
+    unwritten.clear();
+  }
+}

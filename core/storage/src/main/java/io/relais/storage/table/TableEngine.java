@@ -1,0 +1,40 @@
+package io.relais.storage.table;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Keeps [Tables] in a folder. A plugin provides it.
+public interface TableEngine {
+  /// A damaged place in a write-ahead log.
+  record Damage(Path file, long offset) {
+    @Override
+    public String toString() {
+      return "%s at byte %d: the record is damaged, and what was synced after it follows"
+          .formatted(file, offset);
+    }
+  }
+
+  /// Whether a folder contains tables.
+  boolean hasTables(Path folder);
+
+  /// Opens the tables, or creates them.
+  ///
+  /// @throws StoreFailure if they are damaged
+  Tables open(Path folder, long cacheBytes);
+
+  /// Opens existing tables, and changes no file.
+  Tables openToRead(Path folder, long cacheBytes);
+
+  /// Copies tables that nobody has open into an empty folder.
+  void copy(Path from, Path to) throws IOException;
+
+  /// Checks the logs of tables that nobody has open.
+  ///
+  /// @param folder may not exist
+  /// @return the first damage; empty if only the end of the log is incomplete
+  List<Damage> checkLog(Path folder) throws IOException;
+
+  /// Like [#checkLog], but also removes an incomplete end.
+  List<Damage> checkAndCutLog(Path folder) throws IOException;
+}

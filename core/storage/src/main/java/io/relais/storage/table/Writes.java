@@ -1,0 +1,118 @@
+package io.relais.storage.table;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// The changes of one batch, in the format that RocksDB expects: eight bytes for its sequence
+/// number, four for the number of records (little-endian), then the records. Each record has a tag
+/// and a key, and a value unless it deletes the key. Keys and values start with their lengths.
+///
+/// The first record is the *head* with the key [#HEAD_KEY]. It contains the position of the batch,
+/// the last position that was synced, and other numbers. With these, the check of the log can tell
+/// whether the end of a log is only incomplete or damaged.
+///
+/// Owner: the applier.
+public final class Writes {
+  public static final int HEADER = 12;
+  static final int DELETE = 0;
+  public static final int PUT = 1;
+  static final int DELETE_ONCE = 7;
+  private static final int KEPT_MAX = 4 << 20;
+
+  /// The key of the head.
+  public static final byte HEAD_KEY = 'm';
+
+  /// The number of values in the head.
+  public static final int HEAD_NUMBERS = 10;
+
+  /// The position of the head's value.
+  public static final int HEAD_AT = HEADER + 4;
+
+  /// The position of the first record after the head.
+  private static final int FIRST_AT = HEAD_AT + HEAD_NUMBERS * Long.BYTES;
+
+  private ByteWriter bytes = new ByteWriter(64 * 1024);
+  private int count;
+
+  public Writes() {
+    clear();
+  }
+
+  public void clear() {
+    if (bytes.array().length > KEPT_MAX) {
+      bytes = new ByteWriter(64 * 1024);
+    }
+    bytes.clear().u8(0).u2(0).u2(0);
+    bytes.u1(PUT).u1(1).u1(HEAD_KEY).u1(HEAD_NUMBERS * Long.BYTES);
+    for (int i = 0; i < HEAD_NUMBERS; i++) {
+      bytes.u8(0);
+    }
+    count = 1;
+  }
+
+  /// Sets the head: first the position of the batch, then the last synced position, then the other
+  /// numbers.
+  public void head(long... numbers) {
+    if (numbers.length != HEAD_NUMBERS) {
+      throw new IllegalArgumentException("The head has " + HEAD_NUMBERS + " numbers");
+    }
+    var head = new ByteWriter(HEAD_NUMBERS * Long.BYTES);
+    for (long number : numbers) {
+      head.u8(number);
+    }
+    System.arraycopy(head.array(), 0, bytes.array(), HEAD_AT, head.length());
+  }
+
+  public boolean isEmpty() {
+    return count == 1;
+  }
+
+  public int length() {
+    return bytes.length();
+  }
+
+  public void put(ByteWriter key, ByteWriter value) {
+    count++;
+    bytes.u1(PUT).variable(key.length()).bytes(key.array(), 0, key.length());
+    bytes.variable(value.length()).bytes(value.array(), 0, value.length());
+  }
+
+  public void delete(ByteWriter key) {
+    count++;
+    bytes.u1(DELETE).variable(key.length()).bytes(key.array(), 0, key.length());
+  }
+
+  /// Deletes a key that was written exactly once since its last deletion. RocksDB then removes both
+  /// records early, so later reads need not skip them.
+  public void deleteOnce(ByteWriter key) {
+    count++;
+    bytes.u1(DELETE_ONCE).variable(key.length()).bytes(key.array(), 0, key.length());
+  }
+
+  /// Passes all records to a visitor, except the head.
+  ///
+  /// @param from the last returned value; 0: start with the first record
+  /// @return where the next record will begin
+  int forEach(int from, Visitor visitor) {
+    int behind = bytes.array().length - bytes.length(); // room
+    var records = new ByteReader(bytes.array(), Math.max(from, FIRST_AT));
+    while (records.left() > behind) {
+      int tag = records.u1();
+      visitor.onRecord(records.sized(), tag == PUT ? records.sized() : null);
+    }
+    return bytes.length();
+  }
+
+  interface Visitor {
+    /// @param value null: the key is deleted
+    void onRecord(byte[] key, byte @Nullable [] value);
+  }
+
+  public byte[] toByteArray() {
+    byte[] all = Arrays.copyOf(bytes.array(), bytes.length());
+    for (int i = 0; i < 4; i++) {
+      all[8 + i] = (byte) (count >>> 8 * i);
+    }
+    return all;
+  }
+}

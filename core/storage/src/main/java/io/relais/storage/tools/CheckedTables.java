@@ -1,0 +1,198 @@
+package io.relais.storage.tools;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Keys;
+import io.relais.storage.RetainedMessages;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.Cursor;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.Tables;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads tables for a check. What is wrong with one record is noted, and the next one is read.
+///
+/// Owner: one thread, while nothing is written.
+final class CheckedTables {
+  private static final String TABLES = "abcdeghiklmnopqrstuvwxy"; // in their order
+
+  private final Tables tables;
+  private final StoreCheck.Findings found;
+
+  CheckedTables(Tables tables, StoreCheck.Findings found) {
+    this.tables = tables;
+    this.found = found;
+  }
+
+  Tables tables() {
+    return tables;
+  }
+
+  byte @Nullable [] get(ByteWriter key) {
+    return tables.get(key.copy());
+  }
+
+  byte @Nullable [] get(byte[] key) {
+    return tables.get(key);
+  }
+
+  Cursor cursor(char table) {
+    return tables.cursor(Keys.first(table), Keys.behind(table));
+  }
+
+  /// Something is wrong with the record that is being read.
+  private static final class Wrong extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Wrong(String what) {
+      super(what);
+    }
+  }
+
+  /// Does a part of the work. What is wrong there is noted, and the check goes on.
+  ///
+  /// @param where names the part
+  void attempt(String where, Runnable work) {
+    try {
+      work.run();
+    } catch (StoreFailure | Wrong e) {
+      found.damage(where, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// Reads all records of a table.
+  ///
+  /// @param what a record is called
+  void each(char table, String what, BiConsumer<byte[], byte[]> record) {
+    attempt(
+        "the table '%c' (%s)".formatted(table, what),
+        () -> {
+          try (Cursor cursor = cursor(table)) {
+            for (; cursor.isValid(); cursor.next()) {
+              byte[] at = cursor.key();
+              byte[] value = cursor.value();
+              if (at.length > 1 || table == Keys.LIMITS) {
+                attempt(name(what, at), () -> record.accept(at, value));
+              } else {
+                found.damage(name(what, at), "the record has no key");
+              }
+            }
+          }
+        });
+  }
+
+  /// Names a record so that a reader can find it.
+  static String name(String what, byte[] at) {
+    return switch (at[0]) {
+      case Keys.SESSION, Keys.WILL, Keys.NODE, Keys.USER, Keys.GROUP, Keys.EXCLUSIVE ->
+          "%s '%s'".formatted(what, text(at));
+      case Keys.RETAINED -> "%s of '%s'".formatted(what, RetainedMessages.topic(at));
+      case Keys.SUBSCRIPTION -> subscriptionName(what, at);
+      default -> {
+        var name = new StringBuilder(what);
+        int i = 1;
+        for (; at.length - i >= Long.BYTES; i += Long.BYTES) {
+          name.append(i == 1 ? " " : ":").append(new ByteReader(at, i).u8());
+        }
+        if (at.length - i == 2) {
+          name.append(':').append(new ByteReader(at, i).u2());
+        }
+        yield name.toString();
+      }
+    };
+  }
+
+  private static String subscriptionName(String what, byte[] at) {
+    try {
+      var parts = new ByteReader(at, 1);
+      String clientId = parts.string();
+      return "%s '%s' of client '%s'".formatted(what, new String(parts.rest(), UTF_8), clientId);
+    } catch (StoreFailure e) {
+      return what + " " + Arrays.toString(at);
+    }
+  }
+
+  static String text(byte[] at) {
+    return new String(at, 1, at.length - 1, UTF_8);
+  }
+
+  interface Reading<T> {
+    T read(ByteReader from);
+  }
+
+  /// Reads a value that must hold nothing else.
+  static <T> T whole(ByteReader from, Reading<T> parts) {
+    T read = parts.read(from);
+    if (!from.isAtEnd()) {
+      throw new Wrong("%d bytes more than it should have".formatted(from.left()));
+    }
+    return read;
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a dependency
+  static void require(boolean right, String wrong, Object... values) {
+    if (!right) {
+      throw new Wrong(wrong.formatted(values));
+    }
+  }
+
+  /// Reads some numbers of variable length.
+  static int numbers(ByteReader from, int count) {
+    for (int i = 0; i < count; i++) {
+      from.variable();
+    }
+    return count;
+  }
+
+  /// Notes what is wrong, where the rest of the record can still be checked.
+  @SuppressWarnings("AnnotateFormatMethod")
+  void expect(String where, boolean right, String wrong, Object... values) {
+    if (!right) {
+      found.damage(where, wrong.formatted(values));
+    }
+  }
+
+  /// Looks for records that belong to no table.
+  void findUnknown() {
+    attempt(
+        "the tables",
+        () -> {
+          for (int i = 0; i <= TABLES.length(); i++) {
+            byte[] from = i == 0 ? new byte[0] : Keys.behind(TABLES.charAt(i - 1));
+            byte[] below =
+                i == TABLES.length() ? new byte[] {(byte) 255} : Keys.first(TABLES.charAt(i));
+            try (Cursor cursor = tables.cursor(from, below)) {
+              if (cursor.isValid()) {
+                found.damage(
+                    "the record " + Arrays.toString(cursor.key()),
+                    "no table of this format has such a key");
+              }
+            }
+          }
+        });
+  }
+
+  /// Looks for records where there should be none.
+  void findAny() {
+    attempt(
+        "the record of the whole",
+        () -> {
+          try (Cursor cursor = tables.cursor(new byte[0], new byte[] {(byte) 255})) {
+            require(!cursor.isValid(), "it is not there, and other records are");
+          }
+        });
+  }
+
+  static SubscriptionFilter filter(String text) {
+    try {
+      return SubscriptionFilter.parse(text);
+    } catch (MalformedPacket e) {
+      throw new Wrong("'%s' is no filter: %s".formatted(text, e.getMessage()));
+    }
+  }
+}

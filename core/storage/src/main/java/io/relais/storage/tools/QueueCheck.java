@@ -1,0 +1,186 @@
+package io.relais.storage.tools;
+
+import static io.relais.storage.tools.CheckedTables.require;
+import static io.relais.storage.tools.CheckedTables.whole;
+
+import io.relais.storage.Keys;
+import io.relais.storage.Message;
+import io.relais.storage.Queue;
+import io.relais.storage.QueueEntry;
+import io.relais.storage.Queues;
+import io.relais.storage.Records;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.Cursor;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Compares queues with the entries that they have, as a part of [RecordCheck].
+///
+/// Owner: one thread. Limits: the numbers of all queues are in memory.
+final class QueueCheck {
+  /// The session or shared group that a queue belongs to.
+  record Place(String name, boolean isSession) {}
+
+  private final CheckedTables tables;
+  private final StoreCheck.Findings found;
+  private final ByteWriter key = new ByteWriter(64);
+  private final Map<Long, Place> places = new HashMap<>(); // by queue
+  private final Set<Long> gone = new HashSet<>(); // queues whose entries are garbage
+  private final Set<String> holding = new HashSet<>(); // shared groups with entries
+
+  QueueCheck(CheckedTables tables, StoreCheck.Findings found) {
+    this.tables = tables;
+    this.found = found;
+  }
+
+  void addGarbage(long queue) {
+    gone.add(queue);
+  }
+
+  void add(long queue, Place place) {
+    Place other = places.putIfAbsent(queue, place);
+    require(other == null, "its queue %d belongs to %s too", queue, other);
+  }
+
+  void requireSession(long queue) {
+    Place place = places.get(queue);
+    require(place != null && place.isSession(), "queue %d belongs to no session", queue);
+  }
+
+  /// Whether something is in the queue of a shared group. After [#run].
+  boolean hasEntries(String group) {
+    return holding.contains(group);
+  }
+
+  /// Reads the records of queues and the entries side by side.
+  void run() {
+    try (Cursor heads = tables.cursor(Keys.QUEUE);
+        Cursor entries = tables.cursor(Keys.ENTRY)) {
+      while (heads.isValid() || entries.isValid()) {
+        boolean isHead = heads.isValid();
+        if (isHead && entries.isValid()) {
+          isHead =
+              Arrays.compareUnsigned(
+                      heads.key(), 1, heads.key().length, entries.key(), 1, entries.key().length)
+                  <= 0;
+        }
+        byte[] at = isHead ? heads.key() : entries.key();
+        if (at.length < 1 + Long.BYTES) {
+          found.damage("the record " + Arrays.toString(at), "its key is too short");
+          (isHead ? heads : entries).next();
+          continue;
+        }
+        long id = new ByteReader(at, 1).u8();
+        Queue queue = null;
+        if (isHead) {
+          queue = head(heads);
+          heads.next();
+        }
+        queue(id, queue, entries);
+      }
+    }
+  }
+
+  private @Nullable Queue head(Cursor heads) {
+    byte[] at = heads.key();
+    byte[] value = heads.value();
+    Queue[] read = new Queue[1];
+    tables.attempt(
+        CheckedTables.name("queue", at),
+        () -> {
+          whole(new ByteReader(value), from -> CheckedTables.numbers(from, 4));
+          read[0] = Queues.decode(at, value);
+        });
+    return read[0];
+  }
+
+  /// @param queue what its record says; null: it has none that could be read
+  private void queue(long id, @Nullable Queue queue, Cursor entries) {
+    Place place = places.get(id);
+    String where =
+        "queue %d%s".formatted(id, place == null || gone.contains(id) ? "" : " of " + place.name());
+    boolean isGone = gone.contains(id);
+    int count = 0;
+    long size = 0;
+    for (; entries.isValid(); entries.next()) {
+      byte[] at = entries.key();
+      if (at.length < 1 + Long.BYTES || new ByteReader(at, 1).u8() != id) {
+        break;
+      }
+      byte[] value = entries.value();
+      int[] messageBytes = {0};
+      tables.attempt(
+          "entry %s of %s".formatted(CheckedTables.name("", at).strip(), where),
+          () -> messageBytes[0] = entry(at, value, isGone ? null : queue));
+      count++;
+      size += messageBytes[0] + QueueEntry.OVERHEAD_BYTES;
+    }
+    if (isGone) {
+      tables.expect(where, queue == null, "it is to be swept, and still has a record");
+      return;
+    }
+    found.queues++;
+    found.queuedMessages += count;
+    tables.expect(where, place != null, "it belongs to no session and to no group");
+    if (place != null && !place.isSession() && count > 0) {
+      holding.add(place.name());
+    }
+    if (queue == null) {
+      tables.expect(where, count == 0, "it has %d entries and no record", count);
+      return;
+    }
+    tables.expect(
+        where,
+        queue.head() <= queue.next(),
+        "it begins at %d and the next entry gets %d",
+        queue.head(),
+        queue.next());
+    tables.expect(
+        where, queue.count() == count, "%d entries are counted, %d there", queue.count(), count);
+    tables.expect(
+        where, queue.bytes() == size, "%d bytes are counted, %d there", queue.bytes(), size);
+  }
+
+  /// @return the bytes of its message
+  private int entry(byte[] at, byte[] value, @Nullable Queue queue) {
+    require(at.length == 1 + 2 * Long.BYTES, "its key has %d bytes, not 17", at.length);
+    long sequence = new ByteReader(at, 1 + Long.BYTES).u8();
+    var record = new ByteReader(value);
+    Records.EntryHead head = Records.readEntryHead(record);
+    if (head.pooledId() == 0) {
+      Message message = whole(record, Records::readMessage);
+      found.bytes += message.bytes();
+      require(
+          message.bytes() == head.messageBytes(),
+          "it says that its message has %d bytes, and it has %d",
+          head.messageBytes(),
+          message.bytes());
+    } else {
+      require(record.isAtEnd(), "%d bytes more than it should have", record.left());
+      byte[] counted = tables.get(Keys.number(key, Keys.REFERENCES, head.pooledId()));
+      if (counted != null) { // if it is missing, [RecordCheck] finds that
+        var count = new ByteReader(counted);
+        count.variable();
+        long pooledBytes = count.variable();
+        require(
+            pooledBytes == head.messageBytes(),
+            "it says that message %d has %d bytes, and it has %d",
+            head.pooledId(),
+            head.messageBytes(),
+            pooledBytes);
+      }
+    }
+    require(head.qos() == 1 || head.qos() == 2, "its QoS is %d", head.qos());
+    require(
+        queue == null || sequence >= queue.head() && sequence < queue.next(),
+        "it is outside of its queue, which goes from %d to below %d",
+        queue == null ? 0 : queue.head(),
+        queue == null ? 0 : queue.next());
+    return head.messageBytes();
+  }
+}

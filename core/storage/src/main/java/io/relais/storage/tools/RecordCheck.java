@@ -1,0 +1,444 @@
+package io.relais.storage.tools;
+
+import static io.relais.storage.tools.CheckedTables.filter;
+import static io.relais.storage.tools.CheckedTables.require;
+import static io.relais.storage.tools.CheckedTables.text;
+import static io.relais.storage.tools.CheckedTables.whole;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.Command.Due;
+import io.relais.storage.ExclusiveHolder;
+import io.relais.storage.Keys;
+import io.relais.storage.Message;
+import io.relais.storage.Meta;
+import io.relais.storage.Nodes;
+import io.relais.storage.Queue;
+import io.relais.storage.Records;
+import io.relais.storage.ReplayPosition;
+import io.relais.storage.RetainedMessages;
+import io.relais.storage.StoreLimits;
+import io.relais.storage.StoredSession;
+import io.relais.storage.StoredSubscription;
+import io.relais.storage.Users;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.Tables;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/// Reads every record of a state and compares it with the others. Records that refer to another one
+/// must find it, and all counts must be right.
+///
+/// Owner: one thread, while nothing is written. Limits: the client ids of all sessions are in
+/// memory, besides what [QueueCheck] and [PoolReferences] need.
+final class RecordCheck {
+  private final CheckedTables tables;
+  private final StoreCheck.Findings found;
+  private final ByteWriter key = new ByteWriter(64);
+  private final QueueCheck queues;
+  private final Set<String> clients = new HashSet<>();
+  private final Map<String, Integer> members = new HashMap<>(); // by shared filter
+  private Meta meta = Meta.EMPTY;
+
+  RecordCheck(Tables tables, StoreCheck.Findings found) {
+    this.tables = new CheckedTables(tables, found);
+    this.found = found;
+    this.queues = new QueueCheck(this.tables, found);
+  }
+
+  void run() {
+    tables.findUnknown();
+    byte[] stored = tables.get(Keys.start(key, Keys.META));
+    if (stored == null) {
+      tables.findAny();
+      return;
+    }
+    tables.attempt(
+        "the record of the whole", () -> meta = whole(new ByteReader(stored), Meta::read));
+    found.meta = meta;
+    tables.each(
+        Keys.LIMITS, "limits", (at, value) -> whole(new ByteReader(value), StoreLimits::read));
+    tables.each(Keys.NODE, "node", (at, value) -> whole(new ByteReader(value), Nodes.Last::read));
+    tables.each(Keys.USER, "user", this::user);
+    tables.each(Keys.DOCUMENT, "document", this::document);
+    tables.each(Keys.GARBAGE, "queue to be swept", this::garbage);
+    tables.each(Keys.SESSION, "session", this::session);
+    tables.each(Keys.WILL, "will", this::will);
+    tables.each(Keys.GROUP, "group", this::group);
+    tables.each(Keys.SUBSCRIPTION, "subscription", this::subscription);
+    tables.each(Keys.EXCLUSIVE, "exclusive filter", this::exclusive);
+    tables.attempt("the queues", queues::run);
+    members.forEach(this::hasPurpose);
+    tables.each(Keys.RELEASED, "PUBREC", this::released);
+    tables.each(Keys.RECEIVED, "packet id", this::received);
+    tables.each(Keys.ORIGIN, "origin", this::origin);
+    tables.each(Keys.POOLED, "message", this::message);
+    tables.each(Keys.REFERENCES, "count of references", this::count);
+    tables.each(Keys.RETAINED, "retained message", this::retained);
+    tables.each(Keys.DELAYED, "delayed message", this::delayed);
+    tables.each(Keys.DUE, "due", this::due);
+    new StreamCheck(tables).run();
+    tables.attempt("the references to messages", this::references);
+    sums();
+  }
+
+  private void numberOf(long number, String what) {
+    require(
+        number > 0 && number <= meta.lastNumber(),
+        "%s has the number %d, and the last that was given is %d",
+        what,
+        number,
+        meta.lastNumber());
+  }
+
+  // ---- users, sessions and subscriptions
+
+  private void user(byte[] at, byte[] value) {
+    Users.Kept user = whole(new ByteReader(value), Records::user);
+    require(!user.passwordHash().isEmpty(), "it has no hash");
+    require(!user.groups().contains(""), "it is in a group without a name");
+    found.users++;
+  }
+
+  private void document(byte[] at, byte[] value) {
+    var parts = new ByteReader(at, 1);
+    require(!parts.string().isEmpty(), "it is in no collection");
+    require(parts.left() > 0, "it has no id");
+    whole(new ByteReader(value), ByteReader::string);
+  }
+
+  private void garbage(byte[] at, byte[] value) {
+    queues.addGarbage(whole(new ByteReader(at, 1), ByteReader::u8));
+  }
+
+  private void session(byte[] at, byte[] value) {
+    String clientId = text(at);
+    clients.add(clientId);
+    found.sessions++;
+    StoredSession session =
+        whole(new ByteReader(value), from -> StoredSession.read(clientId, from, Queue::new));
+    place(session.queue.id, new QueueCheck.Place("client '" + clientId + "'", true));
+    require(
+        session.epoch > 0 && session.epoch <= meta.position(),
+        "its epoch is %d, and the position is %d",
+        session.epoch,
+        meta.position());
+    require(session.window >= 1, "its window is 0");
+    var willDue = new Due.WillDue(clientId, session.epoch);
+    isDue(session.willAt, willDue, "its will");
+    isDue(session.endAt, new Due.SessionExpired(clientId, session.epoch), "its end");
+    require(
+        session.owner != null || session.endAt.isSet() || session.expirySeconds == Command.NEVER,
+        "nobody is connected, and nothing will end it");
+    require(
+        !session.willAt.isSet() || session.willBytes > 0, "a will is due that it does not have");
+    require(
+        session.willBytes == 0 || tables.get(Keys.text(key, Keys.WILL, clientId)) != null,
+        "its will is not there");
+  }
+
+  private void will(byte[] at, byte[] value) {
+    String clientId = text(at);
+    int size = whole(new ByteReader(value), Records::readWill).message().bytes();
+    found.bytes += size;
+    byte[] stored = tables.get(Keys.text(key, Keys.SESSION, clientId));
+    require(stored != null, "the client has no session");
+    if (stored != null) {
+      StoredSession session = StoredSession.read(clientId, new ByteReader(stored), Queue::new);
+      require(
+          session.willBytes == size,
+          "it has %d bytes, and its session says %d",
+          size,
+          session.willBytes);
+    }
+  }
+
+  private void place(long queue, QueueCheck.Place place) {
+    numberOf(queue, "its queue");
+    queues.add(queue, place);
+  }
+
+  private void isDue(StoredSession.At scheduled, Due what, String whose) {
+    if (!scheduled.isSet()) {
+      return;
+    }
+    require(
+        isScheduled(what, scheduled.millis(), scheduled.number()),
+        "%s is due at %d, and nothing of it is scheduled then",
+        whose,
+        scheduled.millis());
+  }
+
+  private boolean isScheduled(Due what, long atMillis, long number) {
+    byte[] due = tables.get(Keys.pair(key, Keys.DUE, atMillis, number));
+    return due != null && Records.readDue(atMillis, number, new ByteReader(due)).equals(what);
+  }
+
+  private void group(byte[] at, byte[] value) {
+    SubscriptionFilter filter = filter(text(at));
+    require(filter.isShared(), "it is no shared filter");
+    members.put(filter.text(), 0);
+    place(whole(new ByteReader(value), ByteReader::u8), new QueueCheck.Place(filter.text(), false));
+  }
+
+  private void subscription(byte[] at, byte[] value) {
+    found.subscriptions++;
+    var parts = new ByteReader(at, 1);
+    String clientId = parts.string();
+    String text = new String(parts.rest(), UTF_8);
+    SubscriptionFilter filter = filter(text);
+    StoredSubscription subscription =
+        whole(
+            new ByteReader(value),
+            from -> {
+              StoredSubscription read = Records.readSubscription(text, from);
+              if (Records.readOwed(value) != null) {
+                from.string(); // the last topic of the retained messages that it got
+              }
+              return read;
+            });
+    require(clients.contains(clientId), "the client has no session");
+    require(
+        subscription.qos() <= 2 && subscription.retainHandling() <= 2,
+        "its options are no options");
+    switch (filter.kind()) {
+      case PLAIN -> {}
+      case REPLAY -> {
+        String position = Records.readOwed(value);
+        require(
+            position == null || ReplayPosition.parse(position).offset() >= 0,
+            "its offset is negative");
+      }
+      case SHARED, QUEUE -> {
+        if (subscription.qos() > 0) {
+          require(members.containsKey(text), "its group has no queue");
+          members.merge(text, 1, Integer::sum);
+        }
+      }
+      case EXCLUSIVE -> {
+        byte[] holder = tables.get(Keys.text(key, Keys.EXCLUSIVE, filter.filter()));
+        require(
+            holder != null
+                && ExclusiveHolder.read(new ByteReader(holder)).clientId().equals(clientId),
+            "the client does not hold this filter");
+      }
+    }
+  }
+
+  /// A group without persistent members ends when its queue is empty. A named queue stays.
+  private void hasPurpose(String filter, int count) {
+    tables.expect(
+        "group '" + filter + "'",
+        count > 0
+            || queues.hasEntries(filter)
+            || filter(filter).kind() == SubscriptionFilter.Kind.QUEUE,
+        "it has no persistent member, and nothing in its queue");
+  }
+
+  private void exclusive(byte[] at, byte[] value) {
+    String filter = text(at);
+    ExclusiveHolder holder = whole(new ByteReader(value), ExclusiveHolder::read);
+    if (holder.node() == null) {
+      byte[] held =
+          Keys.subscription(key, holder.clientId(), filter("$exclusive/" + filter).text()).copy();
+      require(
+          tables.get(held) != null,
+          "client '%s' holds it, and does not subscribe to it",
+          holder.clientId());
+    }
+  }
+
+  // ---- what belongs to entries
+
+  private void released(byte[] at, byte[] value) {
+    require(value.length == 0, "%d bytes more than it should have", value.length);
+    byte[] entry = at.clone();
+    entry[0] = Keys.ENTRY;
+    require(tables.get(entry) != null, "its entry is not there");
+  }
+
+  private void received(byte[] at, byte[] value) {
+    var parts = new ByteReader(at, 1);
+    queues.requireSession(parts.u8());
+    require(whole(parts, ByteReader::u2) > 0, "0 is no packet id");
+  }
+
+  private void origin(byte[] at, byte[] value) {
+    var parts = new ByteReader(at, 1);
+    long queue = parts.u8();
+    queues.requireSession(queue);
+    long sequence = whole(parts, ByteReader::u8);
+    require(
+        tables.get(Keys.pair(key, Keys.ENTRY, queue, sequence)) != null,
+        "its entry %d in queue %d is not there",
+        sequence,
+        queue);
+    filter(whole(new ByteReader(value), ByteReader::string));
+  }
+
+  // ---- messages
+
+  private void message(byte[] at, byte[] value) {
+    long id = whole(new ByteReader(at, 1), ByteReader::u8);
+    Message message = whole(new ByteReader(value), Records::readMessage);
+    numberOf(id, "it");
+    found.bytes += message.bytes();
+    byte[] counted = tables.get(Keys.number(key, Keys.REFERENCES, id));
+    require(counted != null, "its references are not counted");
+    if (counted != null) {
+      var count = new ByteReader(counted);
+      count.variable();
+      long says = count.variable();
+      require(
+          says == message.bytes(),
+          "its count says that it has %d bytes, and it has %d",
+          says,
+          message.bytes());
+    }
+  }
+
+  private void count(byte[] at, byte[] value) {
+    whole(new ByteReader(value), from -> CheckedTables.numbers(from, 2));
+    byte[] message = at.clone();
+    message[0] = Keys.POOLED;
+    require(tables.get(message) != null, "its message is not there");
+  }
+
+  private void references() {
+    new PoolReferences(tables.tables(), PoolReferences.WINDOW, queue -> true)
+        .count(
+            new PoolReferences.Found() {
+              @Override
+              public void message(long id, int references) {
+                byte[] stored = tables.get(Keys.number(key, Keys.REFERENCES, id));
+                long counted = stored == null ? 0 : new ByteReader(stored).variable();
+                tables.expect(
+                    "message " + id,
+                    counted == references,
+                    "%d references are counted, and %d places refer to it",
+                    counted,
+                    references);
+              }
+
+              @Override
+              public void missing(byte[] from, long id) {
+                found.damage(
+                    CheckedTables.name(
+                        from[0] == Keys.RETAINED ? "retained message" : "entry", from),
+                    "it refers to message " + id + ", which is not there");
+              }
+            });
+  }
+
+  private void retained(byte[] at, byte[] value) {
+    found.retained++;
+    var record = new ByteReader(value);
+    Records.RetainedHead head = Records.readRetainedHead(record);
+    found.retainedBytes += head.messageBytes();
+    Message message;
+    if (head.pooledId() == 0) {
+      message = whole(record, Records::readMessage);
+      found.bytes += message.bytes();
+    } else {
+      require(record.isAtEnd(), "%d bytes more than it should have", record.left());
+      byte[] stored = tables.get(Keys.number(key, Keys.POOLED, head.pooledId()));
+      if (stored == null) {
+        return; // [#references] finds that
+      }
+      message = Records.readMessage(new ByteReader(stored));
+    }
+    String topic = RetainedMessages.topic(at);
+    require(message.topic().equals(topic), "its message is to '%s'", message.topic());
+    require(
+        message.bytes() == head.messageBytes(),
+        "it says that its message has %d bytes, and it has %d",
+        head.messageBytes(),
+        message.bytes());
+    require(
+        message.expiresAtMillis() == head.expiresAtMillis(),
+        "it says that its message expires at %d, and that is %d",
+        head.expiresAtMillis(),
+        message.expiresAtMillis());
+    if (head.expiresAtMillis() != 0) {
+      var expiry = new Due.RetainedExpired(topic, head.expiresAtMillis(), head.expiryNumber());
+      require(
+          isScheduled(expiry, head.expiresAtMillis(), head.expiryNumber()),
+          "it expires at %d, and nothing of it is scheduled then",
+          head.expiresAtMillis());
+    }
+  }
+
+  private void delayed(byte[] at, byte[] value) {
+    found.delayed++;
+    long id = whole(new ByteReader(at, 1), ByteReader::u8);
+    var record = new ByteReader(value);
+    long due = record.u8();
+    found.bytes += whole(record, Records::readMessage).bytes();
+    numberOf(id, "it");
+    byte[] scheduled = tables.get(Keys.pair(key, Keys.DUE, due, id));
+    require(
+        scheduled != null
+            && Records.readDue(due, id, new ByteReader(scheduled)) instanceof Due.DelayedDue,
+        "it is due at %d, and nothing of it is scheduled then",
+        due);
+  }
+
+  private void due(byte[] at, byte[] value) {
+    var parts = new ByteReader(at, 1);
+    long millis = parts.u8();
+    long number = whole(parts, ByteReader::u8);
+    Due due = whole(new ByteReader(value), from -> Records.readDue(millis, number, from));
+    numberOf(number, "it");
+    switch (due) {
+      case Due.WillDue(String clientId, long epoch) -> ofSession(clientId, epoch, millis, number);
+      case Due.SessionExpired(String clientId, long epoch) ->
+          ofSession(clientId, epoch, millis, number);
+      case Due.DelayedDue(long atMillis, long id) ->
+          require(
+              tables.get(Keys.number(key, Keys.DELAYED, id)) != null, "its message is not there");
+      case Due.RetainedExpired(String topic, long atMillis, long own) -> {
+        byte[] retained = tables.get(Keys.retained(key, topic.getBytes(UTF_8)));
+        require(
+            retained != null
+                && Records.readRetainedHead(new ByteReader(retained)).expiryNumber() == own,
+            "the retained message of '%s' does not expect it",
+            topic);
+      }
+    }
+  }
+
+  private void ofSession(String clientId, long epoch, long millis, long number) {
+    byte[] stored = tables.get(Keys.text(key, Keys.SESSION, clientId));
+    require(stored != null, "client '%s' has no session", clientId);
+    if (stored != null) {
+      StoredSession session = StoredSession.read(clientId, new ByteReader(stored), Queue::new);
+      var here = new StoredSession.At(millis, number);
+      require(
+          session.epoch == epoch && (here.equals(session.willAt) || here.equals(session.endAt)),
+          "the session of client '%s' does not expect it",
+          clientId);
+    }
+  }
+
+  private void sums() {
+    sum("messages in queues", meta.queuedMessages(), found.queuedMessages);
+    sum("bytes of all messages", meta.bytes(), found.bytes);
+    sum("retained messages", meta.retainedMessages(), found.retained);
+    sum("bytes of retained messages", meta.retainedBytes(), found.retainedBytes);
+    sum("delayed messages", meta.delayedMessages(), found.delayed);
+  }
+
+  private void sum(String what, long counted, long there) {
+    tables.expect(
+        "the record of the whole",
+        counted == there,
+        "%d %s are counted, %d there",
+        counted,
+        what,
+        there);
+  }
+}

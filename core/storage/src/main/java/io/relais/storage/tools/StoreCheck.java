@@ -1,0 +1,153 @@
+package io.relais.storage.tools;
+
+import io.relais.storage.DataDirectory;
+import io.relais.storage.Meta;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.TableEngine;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Checks a store, from its files up to its records, and tells what it holds. It does not change
+/// the state.
+public final class StoreCheck {
+  /// How many damages are described. The others are only counted.
+  public static final int DAMAGES_MAX = 100;
+
+  private static final long CACHE_BYTES = 32 << 20;
+
+  private StoreCheck() {}
+
+  /// @param where names a file and a position in it, or a record
+  /// @param what is wrong with it
+  public record Damage(String where, String what) {
+    @Override
+    public String toString() {
+      return where + ": " + what;
+    }
+  }
+
+  /// What a store holds, and what is wrong with it.
+  ///
+  /// @param position how many commands were applied
+  /// @param logTimeMillis the latest log time of a command
+  /// @param wallMillis when the last batch was committed; 0: never
+  /// @param queues how many queues have entries or had some
+  /// @param bytes of all messages, each counted once
+  /// @param diskBytes the size of all files
+  /// @param damages the first ones, at most [#DAMAGES_MAX]
+  /// @param damageCount how many there are in all
+  public record Report(
+      int format,
+      long position,
+      long logTimeMillis,
+      long wallMillis,
+      int sessions,
+      int subscriptions,
+      int queues,
+      long queuedMessages,
+      long bytes,
+      int retainedMessages,
+      int delayedMessages,
+      int users,
+      long diskBytes,
+      List<Damage> damages,
+      int damageCount) {
+    public Report {
+      damages = List.copyOf(damages);
+    }
+
+    public boolean isSound() {
+      return damageCount == 0;
+    }
+  }
+
+  /// What was found so far.
+  static final class Findings {
+    final List<Damage> damages = new ArrayList<>();
+    int damageCount;
+    Meta meta = Meta.EMPTY;
+    int sessions;
+    int subscriptions;
+    int queues;
+    long queuedMessages;
+    long bytes; // of all messages and wills
+    int retained;
+    long retainedBytes;
+    int delayed;
+    int users;
+
+    void damage(String where, String what) {
+      if (damageCount++ < DAMAGES_MAX) {
+        damages.add(new Damage(where, what));
+      }
+    }
+
+    Report report(int format, long diskBytes) {
+      return new Report(
+          format,
+          meta.position(),
+          meta.logTimeMillis(),
+          meta.wallMillis(),
+          sessions,
+          subscriptions,
+          queues,
+          queuedMessages,
+          meta.bytes(),
+          retained,
+          delayed,
+          users,
+          diskBytes,
+          damages,
+          damageCount);
+    }
+  }
+
+  /// Checks the logs, the checksums of all files, and the records.
+  ///
+  /// @param directory is held by the caller, so nobody writes to it
+  public static Report check(DataDirectory directory) throws IOException {
+    var found = new Findings();
+    Path state = directory.state();
+    long diskBytes = bytes(directory.path());
+    for (TableEngine.Damage damage : directory.engine().checkLog(state)) {
+      found.damage(
+          "%s at byte %d".formatted(damage.file(), damage.offset()),
+          "the record is damaged, and what was synced after it follows");
+    }
+    if (directory.hasTables()) {
+      try (Tables tables = directory.openTablesToRead(CACHE_BYTES)) {
+        try {
+          tables.verify();
+        } catch (StoreFailure e) {
+          found.damage(state.toString(), String.valueOf(e.getMessage()));
+        }
+        new RecordCheck(tables, found).run();
+      } catch (StoreFailure e) {
+        found.damage(state.toString(), String.valueOf(e.getMessage()));
+      }
+    }
+    return found.report(directory.format(), diskBytes);
+  }
+
+  /// Checks only the records.
+  public static Report check(Tables tables) {
+    var found = new Findings();
+    new RecordCheck(tables, found).run();
+    return found.report(DataDirectory.FORMAT, 0);
+  }
+
+  private static long bytes(Path folder) throws IOException {
+    long sum = 0;
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        sum += Files.size(file);
+      }
+    }
+    return sum;
+  }
+}

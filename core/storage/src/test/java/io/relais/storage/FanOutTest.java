@@ -1,0 +1,227 @@
+package io.relais.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.relais.storage.table.Cursor;
+import io.relais.storage.table.HeapTables;
+import io.relais.storage.table.Tables;
+import io.relais.storage.table.Writes;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// One small command that concerns very many sessions or entries takes little memory.
+class FanOutTest {
+  private static final long NOW = 1_000_000;
+  private static final int MEBIBYTE = 1 << 20;
+
+  /// Notes how much is read, and the largest write.
+  private final class Measured implements Tables {
+    private final Tables tables = new HeapTables();
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+      byte[] value = tables.get(key);
+      readBytes += value == null ? 0 : value.length;
+      return value;
+    }
+
+    @Override
+    public void write(Writes writes, boolean sync) {
+      largestWrite = Math.max(largestWrite, writes.length());
+      tables.write(writes, sync);
+      if (crashes) {
+        throw new IllegalStateException("The process ends here");
+      }
+    }
+
+    @Override
+    public Cursor cursor(byte[] from, byte[] below) {
+      return tables.cursor(from, below);
+    }
+
+    @Override
+    public boolean isDurable() {
+      return false;
+    }
+
+    @Override
+    public long usableBytes() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void reclaim() {}
+
+    @Override
+    public void checkpoint(Path into) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private long readBytes;
+  private int largestWrite;
+  private int dropped;
+  private long held;
+  private long mostHeld;
+  private boolean crashes; // after the next write
+
+  /// Holds offered entries until a flush, as the broker does.
+  private final Effects effects =
+      (Effects)
+          Proxy.newProxyInstance(
+              Effects.class.getClassLoader(),
+              new Class<?>[] {Effects.class},
+              (_, method, arguments) -> {
+                switch (method.getName()) {
+                  case "dropped" -> {
+                    dropped++;
+                    held += crashes ? 5 * MEBIBYTE : 0; // so that the command is split here
+                  }
+                  case "offered" -> held += ((QueueEntry) arguments[1]).bytes();
+                  case "flush" -> held = 0;
+                  default -> {}
+                }
+                mostHeld = Math.max(mostHeld, held);
+                return method.getName().equals("isFull") ? held > 4 * MEBIBYTE : null;
+              });
+
+  private final Tables tables = new Measured();
+  private State state = State.open(tables, effects, _ -> {});
+
+  private void limit(int queueMessages, long queueBytes) {
+    state.apply(
+        new Command.SetLimits(
+            new StoreLimits(
+                queueMessages,
+                queueBytes,
+                false,
+                1,
+                1,
+                Long.MAX_VALUE / 2,
+                10_000,
+                Long.MAX_VALUE / 2)),
+        NOW);
+  }
+
+  private long subscribe(String clientId, String filter) {
+    var claim = new Command.Claim(clientId, "n1", 1, false, true, 3_600, 1, null);
+    long epoch = ((Outcome.Claimed) state.apply(claim, NOW)).epoch();
+    var subscription = new StoredSubscription(Records.filter(filter), 1, false, false, 0, 0);
+    state.apply(new Command.Subscribe(clientId, epoch, List.of(subscription)), NOW);
+    return epoch;
+  }
+
+  private void subscribeAndLeave(int sessions) {
+    for (int i = 0; i < sessions; i++) {
+      long epoch = subscribe("c" + i, "t");
+      state.apply(new Command.LeaveSession("c" + i, epoch, Command.Parting.GOODBYE, -1, 0), NOW);
+    }
+  }
+
+  private void publish(int bytes) {
+    state.apply(
+        new Command.Append(Message.of("t", new byte[bytes], 1, false), null, 0, 0, List.of(), 0),
+        NOW);
+    state.commit(NOW);
+    effects.flush();
+  }
+
+  @Test
+  void full_queues_share_the_large_message_that_they_drop() {
+    limit(10, Long.MAX_VALUE);
+    subscribeAndLeave(1_250);
+    for (int i = 0; i < 10; i++) {
+      publish(i == 1 ? MEBIBYTE : 3);
+    }
+    readBytes = 0;
+
+    publish(3);
+
+    assertThat(dropped).isEqualTo(1_250);
+    assertThat(readBytes).isLessThan(2 * MEBIBYTE);
+  }
+
+  @Test
+  void a_message_that_pushes_out_a_million_entries_is_written_in_parts() {
+    limit(100_000, 200_000);
+    subscribeAndLeave(1_000);
+    for (int i = 0; i < 1_100; i++) {
+      publish(3);
+    }
+
+    publish(199_000);
+
+    assertThat(dropped).isGreaterThan(1_000_000);
+    assertThat(largestWrite).isLessThan(17 * MEBIBYTE);
+    assertThat(state.sizes().queuedMessages()).isEqualTo(1_101_000 - dropped);
+  }
+
+  @Test
+  void the_entries_of_a_dead_node_return_to_their_group_in_parts() {
+    limit(100_000, Long.MAX_VALUE);
+    List<String> members = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      members.add("c" + i);
+      subscribe("c" + i, "$share/g/t");
+    }
+    SharedQueue group = state.durable().queues("t").getFirst();
+    for (int i = 0; i < 40; i++) {
+      publish(MEBIBYTE);
+      var one = new Command.Assignment(group.queue.head(), members.get(i % 4), 0);
+      state.apply(new Command.AssignShared(group.filter, group.queue.id, List.of(one)), NOW);
+    }
+    assertThat(group.queue.count()).isZero();
+
+    state.apply(new Command.Disown("n1", 2, members), NOW);
+    state.commit(NOW);
+
+    assertThat(group.queue.count()).isEqualTo(40);
+    assertThat(largestWrite).isLessThan(6 * MEBIBYTE);
+    assertThat(mostHeld).isLessThan(6 * MEBIBYTE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"delayed message", "will", "delayed will"})
+  void a_crash_within_a_split_command_does_not_lose(String what) {
+    limit(3, Long.MAX_VALUE);
+    subscribeAndLeave(2);
+    for (int i = 0; i < 3; i++) {
+      publish(3);
+    }
+    long smallBytes = state.sizes().bytes() / 3;
+    Message late = Message.of("t", new byte[1_000], 1, false);
+    if (what.equals("delayed message")) {
+      state.apply(new Command.Delay(late, NOW + 1_000, null, 0, 0), NOW);
+    } else {
+      var will = new Command.StoredWill(late, what.equals("will") ? 0 : 1, -1);
+      state.apply(new Command.Claim("mortal", "n1", 1, false, true, 3_600, 1, will), NOW);
+      state.apply(new Command.Disown("n1", 2, List.of("mortal")), NOW);
+    }
+    state.commit(NOW);
+    long later = NOW + 1_800_000;
+
+    crashes = true;
+    assertThatIllegalStateException().isThrownBy(() -> fireWhatIsDue(later));
+    crashes = false;
+    state = State.open(tables, effects, _ -> {});
+    fireWhatIsDue(later);
+    state.commit(later);
+
+    assertThat(state.sizes().queuedMessages()).isEqualTo(6);
+    assertThat(state.sizes().bytes()).isEqualTo(2 * smallBytes + late.bytes());
+  }
+
+  private void fireWhatIsDue(long millis) {
+    state.due(millis, 10).forEach(due -> state.apply(new Command.Fire(due), millis));
+  }
+}

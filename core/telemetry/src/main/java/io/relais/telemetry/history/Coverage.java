@@ -1,0 +1,68 @@
+package io.relais.telemetry.history;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Which messages a history has. The nodes of a cluster compare theirs.
+///
+/// @param parts by the name of the measurement
+public record Coverage(Map<String, Part> parts) {
+  public static final Coverage NONE = new Coverage(Map.of());
+
+  /// @param offset in the stream, up to which it has the messages, except for the gaps
+  public record Part(long stream, long offset, List<Curves.Gap> gaps) {
+    /// Whether it has everything that the other one has, up to its own offset.
+    private boolean includes(Part other) {
+      return gaps.stream()
+          .allMatch(
+              gap ->
+                  other.gaps.stream()
+                      .anyMatch(
+                          wider ->
+                              wider.fromMillis() <= gap.fromMillis()
+                                  && gap.toMillis() <= wider.toMillis()));
+    }
+  }
+
+  /// Whether it has all measurements of the other one, without a gap that the other one lacks.
+  public boolean includes(Coverage other) {
+    return other.parts.entrySet().stream()
+        .allMatch(
+            one -> {
+              Part own = parts.get(one.getKey());
+              return own != null && own.includes(one.getValue());
+            });
+  }
+
+  public void write(DataOutputStream out) throws IOException {
+    out.writeInt(parts.size());
+    for (Map.Entry<String, Part> one : parts.entrySet()) {
+      Part part = one.getValue();
+      out.writeUTF(one.getKey());
+      out.writeLong(part.stream);
+      out.writeLong(part.offset);
+      out.writeInt(part.gaps.size());
+      for (Curves.Gap gap : part.gaps) {
+        out.writeLong(gap.fromMillis());
+        out.writeLong(gap.toMillis());
+      }
+    }
+  }
+
+  public static Coverage read(DataInputStream in) throws IOException {
+    Map<String, Part> parts = new TreeMap<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      List<Curves.Gap> gaps = new ArrayList<>();
+      parts.put(in.readUTF(), new Part(in.readLong(), in.readLong(), gaps));
+      for (int more = in.readInt(); more > 0; more--) {
+        gaps.add(new Curves.Gap(in.readLong(), in.readLong()));
+      }
+    }
+    return new Coverage(parts);
+  }
+}

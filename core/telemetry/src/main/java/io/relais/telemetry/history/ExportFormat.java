@@ -1,0 +1,13 @@
+package io.relais.telemetry.history;
+
+/// The files that the history can export.
+public enum ExportFormat {
+  CSV("FORMAT csv, HEADER"),
+  PARQUET("FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE 32768");
+
+  public final String options;
+
+  ExportFormat(String options) {
+    this.options = options;
+  }
+}

@@ -1,0 +1,14 @@
+package io.relais.telemetry.history;
+
+import java.util.List;
+import java.util.NavigableMap;
+
+/// The columns and series of one rule's points.
+public interface Measurement {
+  String name();
+
+  /// By [Series#key].
+  NavigableMap<String, Series> series();
+
+  List<Column> columns(Column.Kind kind);
+}

@@ -1,0 +1,93 @@
+package io.relais.telemetry.history;
+
+import io.relais.spi.Batch;
+import io.relais.storage.Backup;
+import io.relais.telemetry.rule.Rule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Stands in for the history on a node that has no plugin for it. It is empty.
+public record NoHistory() implements History, History.Settings, Queries {
+  /// For an operator who asks for the history.
+  public static final String MISSING =
+      "This node has no history; add io.relais:relais-history to its class path";
+
+  @Override
+  public History open(@Nullable Path folder, LongSupplier spareBytes, long heapBytes) {
+    return this;
+  }
+
+  @Override
+  public void change(History.Settings settings, List<Rule> rules) {}
+
+  @Override
+  public Queries queries() {
+    return this;
+  }
+
+  @Override
+  public boolean isUsed() {
+    return false;
+  }
+
+  @Override
+  public List<Path> damaged() {
+    return List.of();
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NONE;
+  }
+
+  @Override
+  public void lend(Backup.Reader to) {}
+
+  @Override
+  public void replace(Download download) throws IOException {
+    throw new IOException(MISSING);
+  }
+
+  @Override
+  public boolean hasRoomFor(long bytes) {
+    return false;
+  }
+
+  @Override
+  public void write(Batch batch, Rejections rejections) throws IOException {
+    throw new IOException(MISSING);
+  }
+
+  @Override
+  public List<Measurement> measurements() {
+    return List.of();
+  }
+
+  @Override
+  public Curves curves(Query query) {
+    throw new QueryFailure(MISSING);
+  }
+
+  @Override
+  public Rows sql(String sql) {
+    throw new QueryFailure(MISSING);
+  }
+
+  @Override
+  public Export export(Query query, ExportFormat format) {
+    throw new QueryFailure(MISSING);
+  }
+
+  @Override
+  public Export export(String sql, ExportFormat format) {
+    throw new QueryFailure(MISSING);
+  }
+
+  @Override
+  public int delete(String measurement, TagFilter tags) {
+    return 0;
+  }
+}

@@ -1,0 +1,32 @@
+package io.relais.telemetry.history;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Reads a [History]. A query that is wrong or takes too long throws [QueryFailure].
+///
+/// Owner: any thread that may wait.
+public interface Queries {
+  /// The file of an export. Closing deletes it, and lets the next export begin.
+  interface Export extends Closeable {
+    Path file();
+  }
+
+  /// By name, ignoring case.
+  List<Measurement> measurements() throws IOException;
+
+  Curves curves(Query query) throws IOException;
+
+  Rows sql(String sql) throws IOException;
+
+  Export export(Query query, ExportFormat format) throws IOException;
+
+  Export export(String sql, ExportFormat format) throws IOException;
+
+  /// Deletes series with all their points.
+  ///
+  /// @return how many there were
+  int delete(String measurement, TagFilter tags) throws IOException;
+}

@@ -1,0 +1,56 @@
+package io.relais.telemetry.sink;
+
+import io.relais.spi.Batch;
+import io.relais.spi.Message;
+import io.relais.spi.Point;
+import io.relais.storage.PublishedMessages;
+import io.relais.storage.StreamBlock;
+import io.relais.telemetry.rule.NamedFilter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A [Batch] from the stream of a rule.
+public record StreamBatch(
+    String measurement,
+    long stream,
+    long from,
+    long below,
+    long firstMillis,
+    long lastMillis,
+    List<Point> points,
+    List<Batch.Entry> entries)
+    implements Batch {
+  /// @param filter that of the rule
+  public record Recorded(StreamBlock.Entry stored, NamedFilter filter, List<Point> points)
+      implements Batch.Entry {
+    @Override
+    public long offset() {
+      return stored.offset();
+    }
+
+    @Override
+    public long arrivalMillis() {
+      return stored.arrivalMillis();
+    }
+
+    @Override
+    public @Nullable String clientId() {
+      return stored.message().publisher();
+    }
+
+    @Override
+    public Message message() {
+      return PublishedMessages.toSpi(stored.message());
+    }
+
+    @Override
+    public @Nullable String level(String name) {
+      int position = filter.position(name);
+      if (position < 0) {
+        return null;
+      }
+      String[] levels = stored.message().topic().split("/", -1);
+      return position < levels.length ? levels[position] : ""; // recorded before the filter changed
+    }
+  }
+}

@@ -1,0 +1,67 @@
+# Alert rules for Prometheus. Load them with `rule_files` and scrape /metrics of each node:
+#
+#   scrape_configs:
+#     - job_name: relais
+#       static_configs: [{targets: ["127.0.0.1:18083"]}]
+#
+# From another machine a key is needed (relais ctl keys add --role viewer prometheus): authorization: {credentials_file: ...}.
+groups:
+  - name: relais
+    rules:
+      - alert: RelaisDown
+        expr: up{job="relais"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+          description: Clients of this node cannot connect; what it acknowledged is on its disk.
+      - alert: RelaisRestarted
+        expr: relais_uptime_seconds < 300
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }} started a moment ago"
+      - alert: RelaisDiskNearlyFull
+        expr: relais_disk_full == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses messages that must be kept"
+          description: Less than limits.disk-reserve-bytes is free. Publishers of QoS 1 and 2 get 0x97 until there is room.
+      - alert: RelaisDropsMessages
+        expr: sum by (instance, reason) (rate(relais_messages_dropped_total{reason!="expired"}[5m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} drops {{ $value | humanize }} messages a second ({{ $labels.reason }})"
+          description: The reasons are in docs/guarantees.md; relais ctl clients shows whose queues are long.
+      - alert: RelaisQueuesGrow
+        expr: deriv(relais_messages_queued[30m]) > 0 and relais_messages_queued > 100000
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps {{ $value | humanize }} messages more each second for clients that do not take them"
+      - alert: RelaisHeapNearlyFull
+        expr: relais_heap_used_bytes / relais_heap_max_bytes > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap"
+          description: Raise -Xmx in RELAIS_JVM_OPTIONS, or lower limits.
+      - alert: RelaisRefusesLogins
+        expr: rate(relais_refused_connects_total[5m]) > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses {{ $value | humanize }} log-ins a second"
+      - alert: RelaisAlarm
+        expr: relais_alarm_active > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} raises {{ $labels.name }}"
+          description: relais ctl alarms tells what it is about; the thresholds are in alarms of relais.yaml.
+      - alert: RelaisSyncsSlowly
+        expr: rate(relais_store_sync_seconds_total[5m]) / rate(relais_store_syncs_total[5m]) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync its store"
+          description: Acknowledgements of what must be kept wait for it. Look at the disk.

@@ -1,0 +1,56 @@
+package io.relais.server.log;
+
+import io.relais.server.config.LogLevel;
+import io.relais.server.config.LogLevelsConfiguration;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of Relais that can have their own level. A package comes before the one around it.
+enum Component {
+  LISTENERS("broker.listener"),
+  ACCESS("broker.access"),
+  WEBHOOKS("broker.webhook"),
+  MQTT("broker"),
+  CLUSTER("cluster", "plugins.raft"),
+  TELEMETRY("telemetry", "plugins.history", "plugins.http", "plugins.sql"),
+  CONNECTORS(
+      "connectors",
+      "plugins.bridge",
+      "plugins.kafka",
+      "plugins.rabbitmq",
+      "plugins.redis",
+      "plugins.ldap"),
+  ADMIN("admin");
+
+  private final String packages;
+
+  Component(String... packages) {
+    this.packages = String.join(" ", packages);
+  }
+
+  Stream<String> loggers() {
+    return Stream.of(packages.split(" ")).map(name -> "io.relais." + name);
+  }
+
+  static String of(String logger) {
+    return Stream.of(values())
+        .filter(one -> one.loggers().anyMatch(name -> logger.startsWith(name + ".")))
+        .map(one -> one.name().toLowerCase(Locale.ROOT))
+        .findFirst()
+        .orElse("node");
+  }
+
+  @Nullable LogLevel level(LogLevelsConfiguration levels) {
+    return switch (this) {
+      case LISTENERS -> levels.listeners();
+      case ACCESS -> levels.access();
+      case WEBHOOKS -> levels.webhooks();
+      case MQTT -> levels.mqtt();
+      case CLUSTER -> levels.cluster();
+      case TELEMETRY -> levels.telemetry();
+      case CONNECTORS -> levels.connectors();
+      case ADMIN -> levels.admin();
+    };
+  }
+}

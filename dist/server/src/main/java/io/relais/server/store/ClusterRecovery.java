@@ -1,0 +1,65 @@
+package io.relais.server.store;
+
+import io.relais.cluster.Engines;
+import io.relais.cluster.Recovery;
+import io.relais.cluster.peer.Roster;
+import io.relais.plugins.raft.Raft;
+import io.relais.plugins.rocksdb.RocksEngine;
+import io.relais.server.config.ClusterConfiguration;
+import io.relais.server.config.Configuration;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.table.StoreFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// `relais cluster recover`, see [Recovery].
+public final class ClusterRecovery {
+  private static final long CACHE_BYTES = 32 << 20;
+
+  /// @param others the nodes that must join with empty directories; null: it is a single node now
+  /// @param lastEntry see [Recovery.Result]
+  public record Recovered(
+      String node,
+      @Nullable List<String> others,
+      long lastEntry,
+      List<String> notes,
+      Path kept,
+      StoreFiles.Checked checked) {}
+
+  private ClusterRecovery() {}
+
+  /// @param configuration says who continues; null: the same node with the same members
+  /// @throws IOException with a sentence
+  public static Recovered run(Path path, @Nullable Configuration configuration, Set<Long> skipped)
+      throws IOException {
+    Recovery.Result result;
+    try (var _ = DataDirectory.openExisting(path, new RocksEngine())) {
+      result =
+          Recovery.run(
+              path,
+              configuration == null ? null : target(configuration),
+              skipped,
+              new Engines(new RocksEngine(), CACHE_BYTES, new Raft()));
+    } catch (StoreFailure e) {
+      throw new IOException(e.getMessage() + ". Nothing was changed", e);
+    }
+    String node = result.target().node();
+    Roster members = result.target().members();
+    return new Recovered(
+        node,
+        members == null ? null : members.names().stream().filter(one -> !one.equals(node)).toList(),
+        result.lastEntry(),
+        result.notes(),
+        result.kept(),
+        StoreFiles.check(path));
+  }
+
+  private static Recovery.Target target(Configuration configuration) {
+    String node = configuration.node().id();
+    ClusterConfiguration cluster = configuration.cluster();
+    return new Recovery.Target(node, cluster == null ? null : cluster.founders(node));
+  }
+}

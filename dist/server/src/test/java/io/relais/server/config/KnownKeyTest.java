@@ -1,0 +1,118 @@
+package io.relais.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.node.extension.Plugins;
+import io.relais.spi.SetBy;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+class KnownKeyTest {
+  private static final ConfigurationSchema SCHEMA = new ConfigurationSchema(Plugins.onClassPath());
+
+  @ParameterizedTest
+  @CsvSource({
+    "limits.queue-messages, NOW",
+    "limits.payload-bytes, CONNECT",
+    "limits.flapping.window, NOW",
+    "limits.disk-reserve-bytes, RESTART",
+    "listeners.3.bind, LISTENER",
+    "listeners.3.tls.key, LISTENER",
+    "listeners.3.max-connections, CONNECT",
+    "authentication.jwt.issuer, CONNECT",
+    "mqtt.redirect.to, CONNECT",
+    "mqtt.acknowledge-topics.0.level, RESTART",
+    "log.level, NOW",
+    "admin.bind, RESTART",
+    "store, RESTART",
+  })
+  void a_key_says_when_a_change_takes_effect(String key, Effect effect) {
+    assertThat(SCHEMA.key(key)).map(KnownKey::effect).hasValue(effect);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "limits.queue-message | is not a key; did you mean limits.queue-messages?",
+        "limits | is a section; set its keys, like limits.payload-bytes",
+        "authentication.http | is a section; set its keys, like authentication.http.url",
+        "listeners.0.bind | belongs to an entry of a list; set listeners as a whole",
+        "listeners.first | is not a key",
+        "queue-messages | is not a key; did you mean limits.queue-messages?",
+        "foo | is not a key; keys begin with node, cluster, data, store, listeners",
+        "admin.password | is a secret, which Relais does not store",
+        "data | can only be set in the file, in the environment or with an option",
+        "authorization.rules | is set by PUT /api/v1/authorization/rules",
+        "authorization.rules.0.filter | is set by PUT /api/v1/authorization/rules",
+        "rewrite | is set by PUT /api/v1/rewrite",
+      })
+  void what_the_api_cannot_set_is_said_with_its_reason(String key, String why) {
+    assertThat(SCHEMA.problemWithSetting(key)).startsWith(why);
+  }
+
+  @Test
+  void lists_sections_that_may_be_left_out_and_single_values_can_be_set() {
+    assertThat(SCHEMA.problemWithSetting("listeners")).isNull();
+    assertThat(SCHEMA.problemWithSetting("mqtt.acknowledge-topics")).isNull();
+    assertThat(SCHEMA.problemWithSetting("authentication.http.url")).isNull();
+    assertThat(SCHEMA.problemWithSetting("limits.queue-bytes")).isNull();
+  }
+
+  /// A new key is for administrators alone, until its definition says otherwise.
+  @Test
+  void a_bounded_key_sets_limits_only_and_nobody_what_is_the_files() {
+    Map<SetBy, List<String>> keys =
+        ConfigurationLoader.load(ConfigurationLoader.Sources.none()).settings().stream()
+            .map(Setting::key)
+            .collect(Collectors.groupingBy(key -> SCHEMA.key(key).orElseThrow().setBy()));
+
+    assertThat(keys.get(SetBy.SCOPE)).isNotEmpty().allMatch(key -> key.startsWith("limits."));
+    assertThat(keys.get(SetBy.FILE))
+        .containsExactlyInAnyOrder(
+            "node.id",
+            "data",
+            "store",
+            "listeners.0.password-file",
+            "listeners.1.password-file",
+            "admin.password",
+            "limits.store-cache-bytes",
+            "limits.plugin-timeout",
+            "plugins",
+            "authentication.sql",
+            "authentication.redis",
+            "authentication.ldap");
+    assertThat(SCHEMA.key("webhooks.0.headers.0.value")).map(KnownKey::setBy).hasValue(SetBy.FILE);
+    assertThat(SCHEMA.key("webhooks.0.headers.0.value-file"))
+        .map(KnownKey::setBy)
+        .hasValue(SetBy.FILE);
+    assertThat(SCHEMA.key("webhooks.0.attempts"))
+        .map(KnownKey::setBy)
+        .hasValue(SetBy.ADMINISTRATOR);
+  }
+
+  @Test
+  void secrets_are_found_however_deep_they_lie() {
+    JsonNode hooks =
+        JsonMapper.shared()
+            .readTree(
+                """
+                [{"name": "a", "url": "https://example.com/a/secret?secret",
+                  "headers": [{"name": "X"}, {"name": "Y", "value": "secret"}], "other": "secret"}]
+                """);
+
+    assertThat(SCHEMA.problemWithSetting("webhooks", hooks))
+        .startsWith("cannot include webhooks.0.headers.1.value: it is a secret");
+    assertThat(SCHEMA.shown("webhooks", hooks).toString())
+        .contains("https://example.com/a/...")
+        .contains("\"Y\"")
+        .doesNotContain("secret");
+    assertThat(SCHEMA.shown("no.key", hooks).toString()).doesNotContain("secret");
+  }
+}

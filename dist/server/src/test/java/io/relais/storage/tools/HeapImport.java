@@ -1,0 +1,41 @@
+package io.relais.storage.tools;
+
+import io.relais.storage.Effects;
+import io.relais.storage.State;
+import io.relais.storage.table.HeapTables;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What [StoreImport] does, on the heap. It is in this package to reach [StoreWriter].
+///
+/// Owner: one thread.
+public final class HeapImport {
+  private final HeapTables tables = new HeapTables();
+  private final StoreWriter writer = new StoreWriter(tables);
+
+  public void put(StoredItem item) throws InvalidItem {
+    writer.put(item);
+  }
+
+  /// Checks the store, and opens it as a node would.
+  ///
+  /// @return its items
+  public List<StoredItem> finish() throws InvalidItem {
+    writer.finish();
+    StoreCheck.Report report = StoreCheck.check(tables);
+    if (!report.isSound()) {
+      throw new InvalidItem("the items do not go together: " + report.damages().getFirst());
+    }
+    List<StoredItem> items = new ArrayList<>();
+    StoreReader.read(tables, items::add);
+    var _ = State.open(tables, noEffects(), _ -> {});
+    return items;
+  }
+
+  private static Effects noEffects() {
+    return (Effects)
+        Proxy.newProxyInstance(
+            Effects.class.getClassLoader(), new Class<?>[] {Effects.class}, (_, _, _) -> null);
+  }
+}

@@ -1,8 +1,0 @@
-# The configuration of the container. Clients need a user. `relais config reference` lists all keys.
-data: /var/lib/relais
-listeners:
-  - bind: 0.0.0.0:1883
-  - bind: 0.0.0.0:8083
-    transport: websocket
-admin:
-  bind: 0.0.0.0:18083

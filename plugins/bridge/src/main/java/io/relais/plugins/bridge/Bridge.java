@@ -1,0 +1,66 @@
+package io.relais.plugins.bridge;
+
+import io.relais.connectors.Connector;
+import io.relais.connectors.ConnectorThread;
+import io.relais.connectors.Remote;
+import io.relais.connectors.ServerUrl;
+import io.relais.protocol.ProtocolVersion;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A bridge to another MQTT broker. It is a client with a persistent session at both brokers, and
+/// passes packets between the two connections.
+///
+/// @param clientId at the other broker; null: that of the [BridgeRecord]
+/// @param bridgeBit whether CONNECT in MQTT 3 says that this is a bridge
+/// @param window unacknowledged messages in each direction
+/// @param packetBytesMax what the other broker accepts, if it does not say so itself
+/// @param stateTopic where the other broker retains 1 or 0, for connected or not
+public record Bridge(
+    Remote remote,
+    ProtocolVersion version,
+    @Nullable String clientId,
+    boolean cleanSession,
+    boolean bridgeBit,
+    int keepAliveSeconds,
+    int window,
+    int packetBytesMax,
+    @Nullable String stateTopic,
+    List<TopicMap> out,
+    List<TopicMap> in)
+    implements Connector {
+  /// See [ServerUrl#parse].
+  public static ServerUrl url(String text) {
+    ServerUrl url = ServerUrl.parse(text, "mqtt", 1883, 8883);
+    if (!url.path().isEmpty()) {
+      throw new IllegalArgumentException("has a path; topics have their own key");
+    }
+    return url;
+  }
+
+  @Override
+  public String type() {
+    return "mqtt";
+  }
+
+  @Override
+  public String address() {
+    return remote.url().toString();
+  }
+
+  @Override
+  public void prepare(ConnectorThread thread) throws IOException, InterruptedException {
+    new BridgeConnection(this, thread).prepare();
+    LocalState.tell(this, thread, false); // a crash may have left a 1
+  }
+
+  @Override
+  public void run(ConnectorThread thread) throws IOException, InterruptedException {
+    try {
+      new BridgeConnection(this, thread).run();
+    } finally {
+      LocalState.tell(this, thread, false);
+    }
+  }
+}

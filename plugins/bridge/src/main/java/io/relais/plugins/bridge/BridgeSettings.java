@@ -1,0 +1,133 @@
+package io.relais.plugins.bridge;
+
+import io.relais.connectors.Connector;
+import io.relais.connectors.RemoteKeys;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.Topics;
+import io.relais.server.config.Embedded;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A connection to another MQTT broker.
+public record BridgeSettings(
+    @Key(
+            "The other broker: `mqtt://HOST:PORT`, or `mqtts://HOST:PORT` for TLS. Further `HOST:PORT` after commas are tried in order.")
+        String url,
+    @Key(
+            "Which messages cross the bridge. The first matching entry sets the topic. 1 to 100 entries.")
+        List<BridgeTopic> topics,
+    @Key(value = "MQTT version: `5.0`, `3.1.1` or `3.1`.", defaultValue = "5.0") String protocol,
+    @Key("Client ID at the other broker. Without it, Relais chooses one and keeps it.")
+        @Nullable String clientId,
+    @Key(
+            value = "If true, the other broker keeps no messages while the bridge is down.",
+            defaultValue = "false")
+        boolean cleanSession,
+    @Key(
+            value =
+                "In MQTT 3, tells the other broker that this is a bridge, so that it sends no messages back. Turn it off for brokers that refuse this.",
+            defaultValue = "true")
+        boolean tryPrivate,
+    @Key(value = "Keep alive, 5 to 65535 seconds.", defaultValue = "60s") Duration keepAlive,
+    @Key(
+            value =
+                "Unacknowledged messages in each direction, 1 to 1024. They are in memory. In MQTT 3, Mosquitto silently drops QoS 2 messages above its `max_inflight_messages`.",
+            defaultValue = "20")
+        int maxInflight,
+    @Key(
+            value =
+                "Largest packet that the other broker accepts. Relais rejects larger ones. In MQTT 5, a broker can tell this itself.",
+            defaultValue = "256MiB")
+        int packetBytes,
+    @Key(
+            "Topic at the other broker that retains `1` while the bridge is connected, and `0` otherwise.")
+        @Nullable String stateTopic,
+    @Key("User at the server.") @Nullable String username,
+    @Embedded RemoteKeys access,
+    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    implements Connector.Settings {
+  public BridgeSettings {
+    topics = List.copyOf(topics);
+    Violations violations = new Violations();
+    access.check(violations, Bridge::url);
+    violations.require(
+        !topics.isEmpty(),
+        "topics",
+        "is missing; add an entry like { filter: \"sensors/#\", direction: out }");
+    violations.entries("topics", topics.size(), 100);
+    for (List<TopicMap> maps : List.of(out(topics), in(topics))) {
+      Set<String> seen = new HashSet<>();
+      maps.forEach(
+          map ->
+              violations.require(
+                  seen.add(map.filter()),
+                  "topics",
+                  "has %s twice in one direction".formatted(map.filter())));
+    }
+    violations.require(
+        version(protocol).isPresent(),
+        "protocol",
+        "is '%s'; choose 5.0, 3.1.1 or 3.1".formatted(protocol));
+    access.checkUsername(violations);
+    violations.require(
+        clientId == null || clientId.matches("\\P{Cntrl}{1,1024}"),
+        "client-id",
+        "must have 1 to 1024 characters, and no control characters");
+    violations.range("keep-alive", keepAlive, Duration.ofSeconds(5), Duration.ofSeconds(65_535));
+    violations.range("max-inflight", maxInflight, 1, 1_024);
+    violations.size("packet-bytes", packetBytes, 64, 256 << 20);
+    violations.require(
+        stateTopic == null || Topics.problemWithName(stateTopic) == null,
+        "state-topic",
+        "is empty or contains a wildcard");
+    violations.throwIfAny();
+  }
+
+  private static Optional<ProtocolVersion> version(String label) {
+    return Stream.of(ProtocolVersion.values())
+        .filter(one -> List.of(label, label + ".0").contains(one.label()))
+        .findFirst();
+  }
+
+  private static List<TopicMap> out(List<BridgeTopic> topics) {
+    return topics.stream()
+        .filter(one -> one.direction() != BridgeTopic.Direction.IN)
+        .map(BridgeTopic::outward)
+        .toList();
+  }
+
+  private static List<TopicMap> in(List<BridgeTopic> topics) {
+    return topics.stream()
+        .filter(one -> one.direction() != BridgeTopic.Direction.OUT)
+        .map(one -> one.outward().reversed())
+        .toList();
+  }
+
+  @Override
+  public Connector connector() {
+    return new Bridge(
+        access.remote(Bridge::url),
+        version(protocol).orElseThrow(),
+        clientId,
+        cleanSession,
+        tryPrivate,
+        (int) keepAlive.toSeconds(),
+        maxInflight,
+        packetBytes,
+        stateTopic,
+        out(topics),
+        in(topics));
+  }
+
+  @Override
+  public String toString() {
+    return "BridgeSettings[%s]".formatted(url);
+  }
+}

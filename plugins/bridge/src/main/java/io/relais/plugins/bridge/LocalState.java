@@ -1,0 +1,47 @@
+package io.relais.plugins.bridge;
+
+import io.relais.broker.Administration;
+import io.relais.connectors.ConnectorThread;
+import io.relais.storage.Message;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Retains on this broker whether a bridge is connected, where mosquitto does.
+final class LocalState {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
+  private static final long PATIENCE_SECONDS = 2;
+
+  private LocalState() {}
+
+  /// Does nothing if that is known already, or if another node runs the bridge by now. A store that
+  /// is slow or full must not stop the bridge.
+  static void tell(Bridge bridge, ConnectorThread thread, boolean isConnected)
+      throws InterruptedException {
+    Administration broker = thread.broker().administration();
+    String name = Objects.requireNonNullElse(bridge.clientId(), thread.name());
+    String topic = "$SYS/broker/connection/" + name.replaceAll("[/+#]", "_") + "/state";
+    byte[] state = {(byte) (isConnected ? '1' : '0')};
+    try {
+      if (broker.store().leads()
+          && broker
+              .messages()
+              .retained(topic, null, 1)
+              .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+              .messages()
+              .stream()
+              .noneMatch(one -> Arrays.equals(one.payload(), state))) {
+        broker
+            .messages()
+            .publish(Message.of(topic, state, 1, true))
+            .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      }
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("Cannot publish {}: {}", topic, e.toString());
+    }
+  }
+}

@@ -1,0 +1,342 @@
+package io.relais.plugins.bridge;
+
+import io.relais.connectors.Remote;
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.PacketType;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.Sender;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.util.Locale;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The connection of a bridge to one of its two brokers.
+///
+/// Owner: one thread reads. Any thread may send, which never waits: a thread of the link writes.
+/// Two brokers could otherwise wait for each other to read. Limits: [#UNSENT_PACKETS_MAX]; senders
+/// of messages also keep to a window or call [#awaitRoom].
+final class MqttLink implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MqttLink.class);
+  private static final int UNSENT_PACKETS_MAX = 200_000;
+  private static final int ROOM_BYTES = 4 << 20;
+  private static final int PACKET_OVERHEAD_BYTES = 64;
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  final String name;
+  final ProtocolVersion version;
+
+  /// Below TLS, if there is any. Closing it never waits.
+  final Socket socket = new Socket();
+
+  private final int packetBytesMax;
+  private final BlockingQueue<byte[]> unsent = new LinkedBlockingQueue<>(UNSENT_PACKETS_MAX);
+  private final AtomicLong unsentBytes = new AtomicLong();
+  private final BlockingQueue<Packet> answers = new ArrayBlockingQueue<>(1);
+  private DataInputStream in = new DataInputStream(InputStream.nullInputStream());
+  private Packet.Connack connack = new Packet.Connack(false, ReasonCode.SUCCESS, Properties.NONE);
+  private long queuedPackets; // under the lock
+  private final AtomicLong takenPackets = new AtomicLong(); // by the writer
+  private @Nullable Thread writer;
+  private @Nullable Thread reader;
+  private volatile @Nullable IOException failure;
+  private volatile boolean jammed;
+
+  /// Takes the packets that concern messages.
+  interface Receiver {
+    void accept(Packet packet) throws InterruptedException;
+
+    /// Takes a PUBLISH that breaks the standard. Mosquitto passes those on from any client, and
+    /// sends them again at each connection until they are acknowledged.
+    default void onInvalid(int qos, int packetId, String why) throws InterruptedException {}
+  }
+
+  /// Only the QoS and the packet ID of this PUBLISH are valid.
+  private static final class InvalidMessage extends IOException {
+    final int qos;
+    final int packetId;
+
+    InvalidMessage(int qos, int packetId, String why) {
+      super(why);
+      this.qos = qos;
+      this.packetId = packetId;
+    }
+  }
+
+  /// @param name of the broker, for errors
+  /// @param packetBytesMax a larger PUBLISH is cut off, so that its receiver can reject it
+  MqttLink(String name, ProtocolVersion version, int packetBytesMax) {
+    this.name = name;
+    this.version = version;
+    this.packetBytesMax = packetBytesMax;
+  }
+
+  /// Sends CONNECT and waits for CONNACK.
+  ///
+  /// @param transport [#socket] after it has connected, or TLS over it
+  void open(Socket transport, Packet.Connect connect, int timeoutMillis) throws IOException {
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(timeoutMillis);
+    in = new DataInputStream(new BufferedInputStream(transport.getInputStream(), BUFFER_BYTES));
+    var out = new BufferedOutputStream(transport.getOutputStream(), BUFFER_BYTES);
+    out.write(encode(connect));
+    out.flush();
+    if (!(read() instanceof Packet.Connack answer)) {
+      throw new IOException("it did not answer with CONNACK");
+    }
+    if (answer.reason().isError()) {
+      throw new IOException(
+          "it refused the connection: " + describe(answer.reason(), answer.properties()));
+    }
+    connack = answer;
+    int asked = limit(Property.SERVER_KEEP_ALIVE, 0);
+    int keepAlive =
+        asked == 0 ? connect.keepAliveSeconds() : Math.min(asked, connect.keepAliveSeconds());
+    socket.setSoTimeout(keepAlive * 1_000 + timeoutMillis);
+    writer = start("writes", () -> write(out, TimeUnit.SECONDS.toNanos(keepAlive) / 2));
+  }
+
+  Packet.Connack connack() {
+    return connack;
+  }
+
+  int limit(Property property, int absent) {
+    return connack.properties().intValue(property, absent);
+  }
+
+  static String describe(ReasonCode reason, Properties properties) {
+    String detail = properties.string(Property.REASON_STRING);
+    return reason.name().toLowerCase(Locale.ROOT).replace('_', ' ')
+        + (detail == null ? "" : " (" + Remote.oneLine(detail) + ")");
+  }
+
+  private interface Work {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private Thread start(String what, Work work) {
+    return Thread.ofPlatform()
+        .daemon()
+        .name(Thread.currentThread().getName() + "-" + what)
+        .start(
+            () -> {
+              try {
+                work.run();
+              } catch (IOException e) {
+                fail(String.valueOf(e.getMessage()));
+              } catch (InterruptedException _) {
+                LOG.debug("The link to {} is closed", name);
+              } finally {
+                fail("an internal error occurred; see the log");
+              }
+            });
+  }
+
+  // ---- reading
+
+  void listen(Receiver receiver) {
+    reader =
+        start(
+            "reads",
+            () -> {
+              while (failure == null) {
+                try {
+                  pass(read(), receiver);
+                } catch (InvalidMessage e) {
+                  receiver.onInvalid(e.qos, e.packetId, String.valueOf(e.getMessage()));
+                }
+              }
+            });
+  }
+
+  private void pass(Packet packet, Receiver receiver) throws InterruptedException {
+    switch (packet) {
+      case Packet.Disconnect said ->
+          fail("it ended the connection: " + describe(said.reason(), said.properties()));
+      case Packet.Suback _, Packet.Unsuback _ -> {
+        if (!answers.offer(packet)) {
+          fail("it sent an unexpected " + packet.type());
+        }
+      }
+      default -> receiver.accept(packet);
+    }
+  }
+
+  private Packet read() throws IOException {
+    try {
+      byte[] header = new byte[5];
+      int headerBytes = 0;
+      int length = 0;
+      while (length == 0) {
+        header[headerBytes++] = in.readByte();
+        length = PacketDecoder.frameLength(version, header, 0, headerBytes, Integer.MAX_VALUE);
+      }
+      int kept = Math.min(length - headerBytes, packetBytesMax);
+      byte[] bytes = new byte[1 + PacketEncoder.variableSize(kept) + kept];
+      bytes[0] = header[0];
+      int body = PacketEncoder.writeVariable(bytes, 1, kept);
+      in.readFully(bytes, body, kept);
+      in.skipNBytes((long) length - headerBytes - kept);
+      return decode(bytes, body);
+    } catch (EOFException _) {
+      throw new IOException("it closed the connection");
+    } catch (SocketTimeoutException _) {
+      throw new IOException("it did not answer in time");
+    } catch (MalformedPacket e) {
+      throw new IOException(
+          "it does not speak MQTT %s: %s".formatted(version.label(), e.getMessage()));
+    }
+  }
+
+  private Packet decode(byte[] bytes, int body) throws MalformedPacket, InvalidMessage {
+    int type = bytes[0] >> 4 & 15;
+    if ((type == PacketType.PUBACK.number() || type == PacketType.PUBREC.number())
+        && bytes.length > body + 2
+        && bytes[body + 2] < 0) {
+      // Mosquitto refuses large messages with a code that the standard does not allow here. Such a
+      // message would block the bridge forever.
+      ReasonCode reason = ReasonCode.of(bytes[body + 2] & 0xFF);
+      if (reason != null && !reason.mayStandIn(PacketType.PUBACK)) {
+        return new Packet.Puback(unsignedShort(bytes, body), reason, Properties.NONE);
+      }
+    }
+    try {
+      return PacketDecoder.decode(version, Sender.SERVER, bytes, 0, bytes.length);
+    } catch (MalformedPacket e) {
+      int qos = bytes[0] >> 1 & 3;
+      int idAt = body + 2 + unsignedShort(bytes, body);
+      int packetId = qos == 0 ? 0 : unsignedShort(bytes, idAt);
+      if (type != PacketType.PUBLISH.number() || qos == 3 || qos > 0 && packetId == 0) {
+        throw e;
+      }
+      throw new InvalidMessage(qos, packetId, name + " sent an invalid message: " + e.getMessage());
+    }
+  }
+
+  /// @return 0 if the packet ends before it
+  private static int unsignedShort(byte[] bytes, int at) {
+    return at + 2 > bytes.length ? 0 : Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort(at));
+  }
+
+  /// The answer to SUBSCRIBE or UNSUBSCRIBE; null: it has not come in this time.
+  @Nullable Packet answer(long millis) throws InterruptedException {
+    return answers.poll(millis, TimeUnit.MILLISECONDS);
+  }
+
+  // ---- writing
+
+  /// @return its number for [#hasLeft]
+  long send(Packet packet) {
+    return queue(encode(packet));
+  }
+
+  private synchronized long queue(byte[] bytes) {
+    unsentBytes.addAndGet((long) bytes.length + PACKET_OVERHEAD_BYTES);
+    if (!unsent.offer(bytes)) {
+      fail("it does not read what it is sent");
+    }
+    return ++queuedPackets;
+  }
+
+  /// Whether the writer has begun with a packet. Before that, nobody can have read it.
+  boolean hasLeft(long number) {
+    return number <= takenPackets.get();
+  }
+
+  /// Waits up to a second until a message fits. If that fails, it does not wait again until there
+  /// was room.
+  boolean awaitRoom() throws InterruptedException {
+    jammed = !awaitUnsent(ROOM_BYTES, jammed ? 0 : 1_000);
+    return !jammed;
+  }
+
+  private boolean awaitUnsent(long bytesMax, int millis) throws InterruptedException {
+    for (int i = 0; i < millis && unsentBytes.get() > bytesMax && failure == null; i++) {
+      TimeUnit.MILLISECONDS.sleep(1);
+    }
+    return unsentBytes.get() <= bytesMax;
+  }
+
+  private byte[] encode(Packet packet) {
+    byte[] bytes = new byte[PacketEncoder.size(packet, version)];
+    PacketEncoder.write(packet, version, bytes, 0);
+    return bytes;
+  }
+
+  /// Pings even while it writes, because messages of QoS 0 get no answer.
+  private void write(OutputStream out, long pingNanos) throws IOException, InterruptedException {
+    long dueNanos = System.nanoTime() + pingNanos;
+    while (failure == null) {
+      if (System.nanoTime() - dueNanos >= 0) {
+        out.write(encode(new Packet.Pingreq()));
+        out.flush();
+        dueNanos = System.nanoTime() + pingNanos;
+      }
+      byte[] bytes = unsent.poll(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      if (bytes != null) {
+        takenPackets.incrementAndGet();
+        out.write(bytes);
+        if (unsent.isEmpty()) {
+          out.flush();
+        }
+        unsentBytes.addAndGet(-((long) bytes.length + PACKET_OVERHEAD_BYTES));
+      }
+    }
+  }
+
+  // ---- the end
+
+  /// Only the first reason counts.
+  synchronized void fail(String why) {
+    if (failure == null) {
+      failure = new IOException(name + ": " + why);
+    }
+  }
+
+  void check() throws IOException {
+    IOException found = failure;
+    if (found != null) {
+      throw found;
+    }
+  }
+
+  /// Sends DISCONNECT, and gives the broker a second to read what came before it.
+  void disconnect() throws InterruptedException {
+    send(new Packet.Disconnect(ReasonCode.SUCCESS, Properties.NONE));
+    if (reader != null) {
+      reader.join(1_000);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    fail("the bridge closed the connection");
+    if (writer != null) {
+      writer.interrupt();
+    }
+    if (reader != null) {
+      reader.interrupt();
+    }
+    socket.close();
+  }
+}

@@ -1,0 +1,166 @@
+package io.relais.plugins.history;
+
+import io.relais.spi.Point;
+import io.relais.telemetry.history.Column;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Adds and removes the columns of a measurement, and keeps its view up to date. Names from
+/// payloads appear only in the view.
+///
+/// Owner: the writer of the history. Limits: [#FIELDS_MAX] and [#TAGS_MAX].
+final class Columns {
+  static final int FIELDS_MAX = 200;
+  static final int TAGS_MAX = 32;
+
+  private final Database database;
+  private final StoredMeasurement measurement;
+  private final Map<Column.Kind, Map<String, Column>> byName = new EnumMap<>(Column.Kind.class);
+  private final List<Column> all = new ArrayList<>();
+
+  /// @param stored as [#store] wrote them
+  Columns(Database database, StoredMeasurement measurement, String stored) {
+    this.database = database;
+    this.measurement = measurement;
+    List.of(JsonMapper.shared().readValue(stored, Column[].class)).forEach(this::remember);
+    measurement.setColumns(all);
+  }
+
+  @Nullable Column of(Point.Field field) {
+    return named(kind(field)).get(field.name());
+  }
+
+  boolean hasTags(Point point) {
+    return named(Column.Kind.TAG).keySet().containsAll(point.tags().keySet());
+  }
+
+  /// Adds the columns that these points need, as far as the limits allow.
+  void widen(List<Point> points, Room room) throws SQLException {
+    int before = all.size();
+    for (Point point : points) {
+      for (String tag : point.tags().keySet()) {
+        add(Column.Kind.TAG, tag, room);
+      }
+      for (Point.Field field : point.fields()) {
+        add(kind(field), field.name(), room);
+      }
+    }
+    alter(
+        all.subList(before, all.size()),
+        one ->
+            "ADD COLUMN " + sql(one) + (one.kind() == Column.Kind.TEXT ? " VARCHAR" : " DOUBLE"));
+  }
+
+  private void add(Column.Kind kind, String name, Room room) {
+    if (named(kind).containsKey(name)) {
+      return;
+    }
+    int tags = named(Column.Kind.TAG).size();
+    if (room.columns <= 0
+        || (kind == Column.Kind.TAG ? tags >= TAGS_MAX : all.size() - tags >= FIELDS_MAX)) {
+      return;
+    }
+    var slots = new BitSet();
+    all.forEach(one -> slots.set(one.slot()));
+    remember(new Column(slots.nextClearBit(0), kind, name, label(kind, name)));
+    room.columns--;
+  }
+
+  /// `state`, or if that is taken `state_text`, `state_text_2` and so on.
+  private String label(Column.Kind kind, String name) {
+    Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    taken.add("time");
+    all.forEach(one -> taken.add(one.label()));
+    String label = name;
+    for (int i = 1; taken.contains(label); i++) {
+      label = name + "_" + kind.name().toLowerCase(Locale.ROOT) + (i == 1 ? "" : "_" + i);
+    }
+    return label;
+  }
+
+  /// Removes the columns that no series has any more.
+  void narrow() throws SQLException {
+    Set<Column> unused = new HashSet<>(all);
+    for (StoredSeries series : measurement.series.values()) {
+      series.values().forEach(value -> unused.remove(value.column()));
+      series.tags().keySet().forEach(tag -> unused.remove(named(Column.Kind.TAG).get(tag)));
+    }
+    all.removeAll(unused);
+    unused.forEach(one -> named(one.kind()).remove(one.name()));
+    alter(unused, one -> "DROP COLUMN " + sql(one));
+  }
+
+  private void alter(Collection<Column> changed, Function<Column, String> action)
+      throws SQLException {
+    if (changed.isEmpty()) {
+      return;
+    }
+    database.inTransaction(
+        () -> {
+          for (Column one : changed) {
+            if (one.kind() != Column.Kind.TAG) {
+              database.run("ALTER TABLE " + measurement.points() + " " + action.apply(one));
+              // Another field can get this slot.
+              database.run("DELETE FROM " + measurement.minutes() + " WHERE slot = ?", one.slot());
+              database.run(
+                  "DELETE FROM relais.latest WHERE measurement = ? AND slot = ?",
+                  measurement.id,
+                  one.slot());
+            }
+          }
+          store();
+        });
+    measurement.setColumns(all);
+  }
+
+  private void store() throws SQLException {
+    database.run(
+        "UPDATE relais.measurements SET layout = ? WHERE id = ?",
+        JsonMapper.shared().writeValueAsString(all),
+        measurement.id);
+    database.run(
+        "CREATE OR REPLACE VIEW "
+            + Database.name(measurement.name())
+            + " AS "
+            + measurement.select(all));
+  }
+
+  private void remember(Column column) {
+    all.add(column);
+    named(column.kind()).put(column.name(), column);
+  }
+
+  private Map<String, Column> named(Column.Kind kind) {
+    return byName.computeIfAbsent(kind, _ -> new HashMap<>());
+  }
+
+  private static Column.Kind kind(Point.Field field) {
+    return field.text() == null ? Column.Kind.NUMBER : Column.Kind.TEXT;
+  }
+
+  /// The value of a column in SQL. Tags need the table of series as `s`.
+  static String sql(Column column) {
+    return column.kind() == Column.Kind.TAG
+        ? "json_extract_string(s.tags, "
+            + Database.text("/" + column.name().replace("~", "~0").replace("/", "~1"))
+            + ")"
+        : "c" + column.slot();
+  }
+
+  static String labeled(Column column) {
+    return sql(column) + " AS " + Database.name(column.label());
+  }
+}

@@ -1,0 +1,299 @@
+package io.relais.plugins.history;
+
+import io.relais.storage.PrivateFiles;
+import io.relais.telemetry.history.Curves;
+import io.relais.telemetry.history.ExportFormat;
+import io.relais.telemetry.history.Measurement;
+import io.relais.telemetry.history.Queries;
+import io.relais.telemetry.history.Query;
+import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.Rows;
+import io.relais.telemetry.history.TagFilter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs what users ask of the history. It has threads of its own, because a virtual thread in
+/// native code would block other API calls.
+///
+/// Owner: any thread that may wait. Limits: [#THREADS] queries and one SQL statement run, and
+/// [#WAITING_MAX] wait. One export at a time, with up to [#EXPORT_BYTES_MAX].
+public final class DuckQueries implements Queries {
+  private static final int THREADS = 2;
+  private static final int WAITING_MAX = 64;
+  private static final long EXPORT_BYTES_MAX = 4L << 30;
+
+  /// An export may take this many times as long as a query.
+  private static final int EXPORT_PATIENCE = 12;
+
+  private interface Work<T> {
+    T run(Catalog catalog, Database database) throws SQLException;
+  }
+
+  private final class ExportFile implements Export {
+
+    @Override
+    public Path file() {
+      return file.exports.resolve("export");
+    }
+
+    @Override
+    public void close() throws IOException {
+      try {
+        Files.deleteIfExists(file());
+        Files.deleteIfExists(file.exports);
+      } finally {
+        exporting.release();
+      }
+    }
+  }
+
+  private final HistoryFile file;
+  private final Supplier<Duration> timeout;
+  private final LongSupplier spareBytes;
+  private final Semaphore exporting = new Semaphore(1);
+  private final ExecutorService threads = pool(THREADS);
+  private final ExecutorService sqlThread = pool(1); // so that no statement blocks the charts
+
+  DuckQueries(HistoryFile file, Supplier<Duration> timeout, LongSupplier spareBytes) {
+    this.file = file;
+    this.timeout = timeout;
+    this.spareBytes = spareBytes;
+  }
+
+  private static ExecutorService pool(int size) {
+    // DuckDB recurses over the parts of a statement, and a native stack overflow ends the process.
+    var factory =
+        Thread.ofPlatform().daemon().stackSize(64 << 20).name("relais-query-", 0).factory();
+    return new ThreadPoolExecutor(
+        size, size, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), factory);
+  }
+
+  @Override
+  public List<Measurement> measurements() throws IOException {
+    Catalog open = file.current();
+    if (open != null) {
+      return List.copyOf(open.measurements());
+    }
+    return file.exists()
+        ? read((catalog, _) -> List.<Measurement>copyOf(catalog.measurements()))
+        : List.of();
+  }
+
+  @Override
+  public Curves curves(Query query) throws IOException {
+    if (!file.exists()) {
+      return Curves.NONE;
+    }
+    return read(
+        (catalog, database) -> {
+          MeasurementWriter found = catalog.find(query.measurement());
+          return found == null
+              ? Curves.NONE
+              : new QueryPlan(database, found.measurement, query).curves();
+        });
+  }
+
+  @Override
+  public Rows sql(String sql) throws IOException {
+    return read(sqlThread, (_, database) -> UserSql.run(database, sql), timeout.get(), () -> null);
+  }
+
+  @Override
+  public Export export(Query query, ExportFormat format) throws IOException {
+    return copy(
+        threads,
+        (catalog, database) -> {
+          MeasurementWriter found = catalog.find(query.measurement());
+          if (found == null) {
+            throw new QueryFailure("The history has no measurement '" + query.measurement() + "'");
+          }
+          return new QueryPlan(database, found.measurement, query).table();
+        },
+        format);
+  }
+
+  @Override
+  public Export export(String sql, ExportFormat format) throws IOException {
+    return copy(sqlThread, (_, database) -> UserSql.checked(database, sql), format);
+  }
+
+  private Export copy(ExecutorService on, Work<String> select, ExportFormat format)
+      throws IOException {
+    requireHistory();
+    try {
+      if (!exporting.tryAcquire(timeout.get().toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new IOException("Another export is running; try again later");
+      }
+    } catch (InterruptedException e) {
+      throw stopping(e);
+    }
+    var export = new ExportFile();
+    try {
+      PrivateFiles.createFolder(file.exports);
+      Path to = export.file();
+      Files.deleteIfExists(to); // after a kill
+
+      long bytesMax = Math.min(EXPORT_BYTES_MAX, spareBytes.getAsLong() / 2);
+      read(
+          on,
+          (catalog, database) -> {
+            String rows = select.run(catalog, database);
+            database.run(
+                "COPY (%s) TO %s (%s, USE_TMP_FILE false)"
+                    .formatted(
+                        format == ExportFormat.CSV ? UserSql.withIsoTimes(database, rows) : rows,
+                        Database.text(to.toString()),
+                        format.options));
+            return true;
+          },
+          timeout.get().multipliedBy(EXPORT_PATIENCE),
+          () ->
+              to.toFile().length() > bytesMax
+                  ? "The export is larger than " + (bytesMax >> 20) + " MiB; choose a shorter range"
+                  : null);
+      return export;
+    } catch (IOException | RuntimeException e) {
+      export.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public int delete(String measurement, TagFilter tags) throws IOException {
+    if (!file.exists()) {
+      return 0;
+    }
+    return await(
+        threads,
+        () ->
+            file.write(
+                catalog -> {
+                  MeasurementWriter found = catalog.find(measurement);
+                  return found == null ? 0 : found.delete(tags);
+                }),
+        () -> null,
+        () -> {});
+  }
+
+  private void requireHistory() {
+    if (!file.exists()) {
+      throw new QueryFailure("There is no history yet; add a data rule first");
+    }
+  }
+
+  private <T> T read(Work<T> work) throws IOException {
+    return read(threads, work, timeout.get(), () -> null);
+  }
+
+  /// @param excess says which other limit the work has exceeded; null: none
+  private <T> T read(
+      ExecutorService on, Work<T> work, Duration limit, Supplier<@Nullable String> excess)
+      throws IOException {
+    requireHistory();
+    record Running(Database database, long sinceNanos) {}
+    var running = new AtomicReference<@Nullable Running>();
+
+    return await(
+        on,
+        () -> {
+          Catalog catalog = file.catalog();
+          return file.read(
+              database -> {
+                running.set(new Running(database, System.nanoTime()));
+                return work.run(catalog, database);
+              });
+        },
+        () -> {
+          Running now = running.get();
+          return now != null && System.nanoTime() - now.sinceNanos > limit.toNanos()
+              ? "The query took more than "
+                  + limit.toMillis()
+                  + " ms (telemetry.history.query-timeout); choose a shorter range or fewer series"
+              : excess.get();
+        },
+        () -> Optional.ofNullable(running.get()).ifPresent(now -> now.database.cancel()));
+  }
+
+  /// Runs a task, and cancels it again and again while it exceeds a limit.
+  private <T> T await(
+      ExecutorService on, Callable<T> task, Supplier<@Nullable String> excess, Runnable cancel)
+      throws IOException {
+    String exceeded = null;
+    try {
+      var taken = new AtomicBoolean();
+      long busyNanos = System.nanoTime() + 3 * timeout.get().toNanos();
+      Future<T> answer =
+          on.submit(
+              () -> {
+                if (taken.getAndSet(true)) {
+                  throw busy();
+                }
+                return task.call();
+              });
+      while (true) {
+        try {
+          T found = answer.get(20, TimeUnit.MILLISECONDS);
+          if (exceeded != null) {
+            throw new QueryFailure(exceeded); // it may have ended early
+          }
+          return found;
+        } catch (TimeoutException _) {
+          if (System.nanoTime() - busyNanos > 0 && !taken.getAndSet(true)) {
+            throw busy();
+          }
+          exceeded = exceeded == null ? excess.get() : exceeded;
+          if (exceeded != null) {
+            cancel.run();
+          }
+        }
+      }
+    } catch (RejectedExecutionException _) {
+      throw busy();
+    } catch (InterruptedException e) {
+      cancel.run();
+      throw stopping(e);
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case SQLException failure ->
+            throw new QueryFailure(exceeded == null ? Database.problem(failure) : exceeded);
+        case QueryFailure failure -> throw failure;
+        case IOException failure -> throw failure;
+        case null, default -> throw new IllegalStateException("A query of the history failed", e);
+      }
+    }
+  }
+
+  private static IOException busy() {
+    return new IOException("Too many queries are waiting; try again later");
+  }
+
+  private static IOException stopping(InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return new IOException("The node is stopping", e);
+  }
+
+  void close() {
+    threads.shutdown();
+    sqlThread.shutdown();
+  }
+}

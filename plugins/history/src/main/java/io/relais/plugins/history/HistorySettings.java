@@ -1,0 +1,45 @@
+package io.relais.plugins.history;
+
+import io.relais.server.config.Applies;
+import io.relais.server.config.Effect;
+import io.relais.spi.Key;
+import io.relais.spi.Units;
+import io.relais.spi.Violations;
+import io.relais.telemetry.history.History;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The section `telemetry.history`.
+public record HistorySettings(
+    @Key(
+            value =
+                "When points are deleted, unless their rule has its own retention. `never` keeps them.",
+            defaultValue = "30d")
+        Duration retention,
+    @Key(value = "The most series in all measurements together.", defaultValue = "100000")
+        int series,
+    @Key(
+            value = "Memory for the database, outside of the heap. At least 64MiB.",
+            defaultValue = "256MiB")
+        @Applies(Effect.RESTART)
+        long memoryBytes,
+    @Key(value = "How long a query can take. 1s to 1h.", defaultValue = "10s")
+        Duration queryTimeout)
+    implements History.Settings {
+
+  public HistorySettings {
+    Violations violations = new Violations();
+    violations.range("retention", retention, Duration.ofSeconds(1), Units.NEVER);
+    violations.range("series", series, 1, 10_000_000);
+    violations.size("memory-bytes", memoryBytes, 64 << 20, 1L << 40);
+    violations.range("query-timeout", queryTimeout, Duration.ofSeconds(1), Duration.ofHours(1));
+    violations.throwIfAny();
+  }
+
+  @Override
+  public History open(@Nullable Path folder, LongSupplier spareBytes, long heapBytes) {
+    return new DuckHistory(folder, this, spareBytes, heapBytes);
+  }
+}

@@ -1,0 +1,466 @@
+package io.relais.plugins.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.spi.Point;
+import io.relais.telemetry.history.Curves;
+import io.relais.telemetry.history.ExportFormat;
+import io.relais.telemetry.history.Query;
+import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.Rows;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.sink.StreamBatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HistoryTest {
+  private static final long DAY = 86_400_000;
+  private static final long START = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
+
+  @TempDir Path folder;
+  private final List<String> rejected = new ArrayList<>();
+  private HistorySettings limits =
+      new HistorySettings(Duration.ofDays(30), 10_000, 256 << 20, Duration.ofSeconds(60));
+  private long wall = START + DAY;
+  private long steady;
+  private long spare = Long.MAX_VALUE;
+  private long offset;
+  private DuckHistory history;
+
+  @BeforeEach
+  void open() {
+    history =
+        new DuckHistory(
+            folder, limits, () -> spare, 1L << 30, new RetentionClock(() -> wall, () -> steady));
+    history.change(limits, List.of(Rule.of("plant", "plant/{site}", Rule.HISTORY)));
+  }
+
+  @AfterEach
+  void close() {
+    history.close();
+  }
+
+  private void reopen() {
+    close();
+    open();
+  }
+
+  /// @param fields names and values in turn
+  private static Point point(long millis, String site, Object... fields) {
+    List<Point.Field> all = new ArrayList<>();
+    for (int i = 0; i < fields.length; i += 2) {
+      String name = (String) fields[i];
+      all.add(
+          fields[i + 1] instanceof Number number
+              ? Point.Field.of(name, number.doubleValue())
+              : Point.Field.of(name, (String) fields[i + 1]));
+    }
+    return new Point((START + millis) * 1_000_000, new TreeMap<>(Map.of("site", site)), all);
+  }
+
+  private void write(Point... points) throws IOException {
+    write(List.of(points));
+  }
+
+  private void write(List<Point> points) throws IOException {
+    history.write(
+        new StreamBatch("plant", 7, offset, offset + points.size(), wall, wall, points, List.of()),
+        (count, reason) -> rejected.addAll(Collections.nCopies(count, reason)));
+    offset += points.size();
+    history.maintain();
+  }
+
+  private static TagFilter site(String site) {
+    return new TagFilter(Map.of("site", Set.of(site)));
+  }
+
+  private static Query query(@Nullable String field, String aggregate) {
+    return new Query("plant", field, TagFilter.ALL, START, START + 99 * DAY, aggregate, DAY);
+  }
+
+  private List<Object> values(String field, String aggregate) throws IOException {
+    return history.queries().curves(query(field, aggregate)).series().stream()
+        .flatMap(curve -> curve.points().stream())
+        .map(List::getLast)
+        .toList();
+  }
+
+  private String sql(String sql) throws IOException {
+    return history.queries().sql(sql).rows().toString();
+  }
+
+  private List<Series.Value> latest() throws IOException {
+    return history.queries().measurements().stream()
+        .flatMap(one -> one.series().values().stream())
+        .flatMap(series -> series.latest().stream())
+        .toList();
+  }
+
+  @Test
+  void a_measurement_is_a_table_that_survives_with_its_offset() throws IOException {
+    write(point(1, "lyon", "t", 21.5), point(2_000, "oslo", "t", 3, "door", "open"));
+
+    reopen();
+
+    assertThat(history.queries().sql("FROM plant; -- all").columns())
+        .containsExactly("time", "site", "t", "door");
+    assertThat(sql("SELECT * FROM plant ORDER BY time"))
+        .isEqualTo(
+            "[[2027-01-01T00:00:00.001Z, lyon, 21.5, null], [2027-01-01T00:00:02Z, oslo, 3.0, open]]");
+    assertThat(
+            sql(
+                "SELECT time_bucket(INTERVAL 1 hour, time), count(*), max(t) || ' C' FROM plant WHERE time > now() - INTERVAL 100 years AND time > current_timestamp - INTERVAL 100 years GROUP BY 1"))
+        .isEqualTo("[[2027-01-01T00:00:00Z, 2, 21.5 C]]");
+    assertThat(history.offset("plant", 7)).isEqualTo(2);
+    assertThat(history.offset("plant", 8)).isZero();
+  }
+
+  @Test
+  void summaries_give_the_same_answers_as_points_in_any_order() throws IOException {
+    var random = new Random(1);
+    List<Point> all = new ArrayList<>();
+    for (int i = 0; i < 2.3 * MeasurementWriter.CHUNK_ROWS; i++) {
+      all.add(point(i * 100L, i % 300 == 0 ? "rare" : "s" + i % 3, "t", random.nextInt(9) - 4));
+    }
+    List<Point> arriving = new ArrayList<>(all);
+    Collections.shuffle(arriving, random);
+    for (int at = 0; at < all.size(); at += 50_000) {
+      write(arriving.subList(at, Math.min(all.size(), at + 50_000)));
+    }
+    List<Series.Value> before = latest();
+
+    reopen();
+
+    assertThat(latest()).hasSize(4).isEqualTo(before);
+    assertThat(sql("SELECT chunk FROM relais.measurements")).isEqualTo("[[2]]");
+    for (String site : List.of("s1", "rare")) {
+      long from = START + 60_000 + random.nextInt(1_000_000);
+      long below = from + 40_000_123;
+      Map<Long, List<Double>> steps = new TreeMap<>();
+      for (Point point : all) {
+        long millis = point.timeNanos() / 1_000_000;
+        if (point.tags().containsValue(site) && millis >= from && millis < below) {
+          steps
+              .computeIfAbsent(millis / 300_000 * 300_000, _ -> new ArrayList<>())
+              .add(point.fields().getFirst().number());
+        }
+      }
+      for (String aggregate : List.of("mean", "min", "max", "sum", "count", "last")) {
+        Curves found =
+            history
+                .queries()
+                .curves(new Query("plant", "t", site(site), from, below, aggregate, 300_000));
+        assertThat(found.series().getFirst().points())
+            .as("%s of %s", aggregate, site)
+            .isEqualTo(
+                steps.entrySet().stream()
+                    .map(
+                        step ->
+                            List.<Object>of(step.getKey(), aggregated(aggregate, step.getValue())))
+                    .toList());
+      }
+    }
+    assertThat(history.queries().curves(query("t", "none")).truncated()).isTrue();
+  }
+
+  private static double aggregated(String aggregate, List<Double> values) {
+    var all = values.stream().mapToDouble(one -> one).summaryStatistics();
+    return switch (aggregate) {
+      case "mean" -> all.getAverage();
+      case "min" -> all.getMin();
+      case "max" -> all.getMax();
+      case "sum" -> all.getSum();
+      case "count" -> (double) all.getCount();
+      default -> values.getLast();
+    };
+  }
+
+  @Test
+  void a_field_that_changes_its_type_loses_nothing() throws IOException {
+    write(point(1, "a", "t", "unavailable"), point(2, "a", "t", 20), point(3, "a", "t", 30));
+
+    assertThat(values("t", "none")).containsExactly("unavailable", 20.0, 30.0);
+    assertThat(values("t", "mean")).containsExactly(25.0);
+    assertThat(values("t", "p90")).containsExactly(29.0);
+    assertThat(values("t", "last")).containsExactly(30.0);
+    assertThat(values("other", "mean")).isEmpty();
+    assertThat(sql("SELECT max(t), max(t_number) FROM plant")).isEqualTo("[[unavailable, 30.0]]");
+    assertThat(rejected).isEmpty();
+  }
+
+  @Test
+  void names_and_values_from_payloads_cannot_break_the_tables() throws IOException {
+    List<String> names =
+        List.of(
+            "time", "site", "T", "t", "c1", "series", "\"; DROP TABLE x; --", "'?%s$1", "é😀", "*");
+    for (String name : names) {
+      write(
+          new Point(
+              START * 1_000_000,
+              new TreeMap<>(Map.of(name, name)),
+              List.of(Point.Field.of(name, 1))));
+    }
+    write(point(1, "a", "huge", 1e308), point(2, "a", "huge", 1e308));
+
+    reopen();
+
+    for (String name : names) {
+      assertThat(values(name, "sum")).as(name).containsExactly(1.0);
+    }
+    assertThat(values("huge", "sum")).isEmpty();
+    Rows rows = history.queries().sql("FROM plant");
+    assertThat(rows.rows())
+        .hasSize(12)
+        .allSatisfy(row -> assertThat(row).filteredOn(Objects::nonNull).hasSize(3));
+  }
+
+  @Test
+  void series_and_fields_beyond_the_limits_are_counted_and_block_nothing() throws IOException {
+    write(IntStream.range(0, 10_005).mapToObj(i -> point(i, "s" + i, "t", i)).toList());
+    write(IntStream.range(0, 203).mapToObj(i -> point(i, "s0", "t", 0, "f" + i, 1)).toList());
+
+    assertThat(rejected)
+        .filteredOn(reason -> reason.contains("telemetry.history.series"))
+        .hasSize(5);
+    assertThat(rejected).filteredOn(reason -> reason.contains("too many fields")).hasSize(4);
+    assertThat(sql("SELECT count(t), count(DISTINCT site) FROM plant"))
+        .isEqualTo("[[10203, 10000]]");
+    history.change(
+        limits, List.of(Rule.of("plant", "a", Rule.HISTORY), Rule.of("home", "b", Rule.HISTORY)));
+    history.write(
+        new StreamBatch("home", 8, 0, 1, wall, wall, List.of(point(1, "a", "t", 1)), List.of()),
+        (_, _) -> {});
+    assertThat(sql("SELECT count(*) FROM home"))
+        .as("a small neighbor still has room")
+        .isEqualTo("[[1]]");
+    Curves some = history.queries().curves(query("t", "mean"));
+    assertThat(some.series()).hasSize(100);
+    assertThat(some.truncated()).isTrue();
+  }
+
+  @Test
+  void points_series_and_fields_expire_but_not_because_the_clock_jumps() throws IOException {
+    write(
+        point(0, "old", "gone", 1),
+        point(0, "a", "t", 1),
+        point(20 * DAY, "a", "t", 2),
+        point(-40 * DAY, "a", "t", 0));
+
+    wall += 3_000 * DAY;
+    history.maintain();
+    assertThat(values("t", "none")).containsExactly(1.0, 2.0);
+    wall = START + 31 * DAY;
+    steady = 30 * DAY;
+    history.maintain();
+    write(point(30 * DAY, "a", "fresh", "x"));
+    reopen();
+
+    assertThat(sql("SELECT * EXCLUDE time FROM plant ORDER BY time"))
+        .isEqualTo("[[a, 2.0, null], [a, null, x]]");
+    assertThat(latest()).hasSize(2);
+    assertThat(rejected).singleElement().asString().contains("older than the retention");
+  }
+
+  @Test
+  void deleting_keeps_other_series_and_the_offset() throws IOException {
+    write(point(1, "a", "t", 1), point(2, "b", "t", 2));
+
+    assertThat(history.queries().delete("plant", site("a"))).isOne();
+    assertThat(values("t", "none")).containsExactly(2.0);
+    assertThat(history.queries().delete("plant", TagFilter.ALL)).isOne();
+    reopen();
+
+    assertThat(history.queries().measurements()).isEmpty();
+    assertThat(history.offset("plant", 7)).isEqualTo(2);
+    write(point(3, "a", "t", 3));
+    assertThat(values("t", "none")).containsExactly(3.0);
+  }
+
+  @Test
+  void sql_changes_nothing_and_reads_neither_files_nor_settings() throws IOException {
+    write(point(1, "a", "t", 1));
+    Path secret = Files.writeString(folder.resolve("secret.csv"), "a\n1\n");
+
+    for (String sql :
+        List.of(
+            "DELETE FROM relais.points_1",
+            "COMMIT; DELETE FROM relais.points_1",
+            "SELECT 1; SELECT 2",
+            "SET threads = 9",
+            "CHECKPOINT",
+            "FROM checkpoint()",
+            "FROM enable_logging()",
+            "FROM query('FROM checkpoint()')",
+            "FROM '" + secret + "'",
+            "FROM read_blob('" + folder + "/history.duckdb')",
+            "COPY plant TO 'x.csv'",
+            "ATTACH 'x'",
+            "INSTALL httpfs",
+            "SELECT current_setting('temp_directory')",
+            "FROM pg_settings",
+            "SELECT repeat('x', 2000000000)",
+            "WITH d AS (DELETE FROM relais.points_1 RETURNING *) FROM d",
+            "SELEC",
+            "SHOW temp_directory",
+            "SELECT '1'::JSON::VARIANT",
+            "SELECT 'a'.replace('a', 'aa')",
+            "SELECT " + "nullif(".repeat(30) + "1" + ", 2)".repeat(30),
+            IntStream.range(0, 30)
+                .mapToObj(i -> ", a%d + a%d AS a%d".formatted(i, i, i + 1))
+                .collect(Collectors.joining("", "SELECT 1 AS a0", "")),
+            "SELECT " + "(".repeat(9_000))) {
+      assertThatThrownBy(() -> sql(sql), "%s", sql).isInstanceOf(QueryFailure.class);
+      assertThatThrownBy(() -> history.queries().export(sql, ExportFormat.CSV), "%s", sql)
+          .isInstanceOf(QueryFailure.class);
+    }
+
+    assertThat(sql("SELECT count(*) FROM plant, range(3)")).isEqualTo("[[3]]");
+    assertThat(history.queries().sql("SELECT '" + "x".repeat(9_000) + "' FROM range(5000)"))
+        .matches(Rows::truncated)
+        .matches(found -> found.rows().size() < 1_000);
+    assertThat(
+            sql(
+                """
+    WITH hours AS (SELECT date_trunc('hour', time) AS h, site, round(avg(t), 1) AS t FROM plant
+      WHERE site LIKE 'a%' AND site IN ('a', 'b') AND time BETWEEN DATE '2020-01-01' AND TIMESTAMP '2030-01-01' GROUP BY ALL)
+    SELECT extract(year FROM h), coalesce(t - lag(t) OVER (PARTITION BY site ORDER BY h), -t)::DECIMAL(4, 1) FROM hours
+    """))
+        .isEqualTo("[[2027, -1.0]]");
+    assertThat(sql("SHOW TABLES")).isEqualTo("[[plant]]");
+    assertThat(history.queries().sql("FROM range(1000000000)").truncated()).isTrue();
+  }
+
+  @Test
+  void a_query_ends_at_its_limits_and_the_history_goes_on() throws IOException {
+    write(point(1, "a", "t", 1));
+    assertThatThrownBy(() -> sql("SELECT median(range) FROM range(1000000000)"))
+        .hasMessageContaining("Out of Memory");
+    limits =
+        new HistorySettings(limits.retention(), 10, limits.memoryBytes(), Duration.ofSeconds(1));
+    reopen();
+
+    assertThatThrownBy(() -> sql("SELECT sum(hash(range)) FROM range(1000000000000000)"))
+        .hasMessageContaining("query-timeout");
+    write(point(2, "a", "t", 2));
+
+    assertThat(history.offset("plant", 7)).isEqualTo(2);
+  }
+
+  @Test
+  @Tag("slow")
+  void exports_have_time_tags_and_fields_and_leave_no_file() throws IOException, SQLException {
+    write(point(1, "a,b", "t", 1), point(2, "a,b", "t", 2));
+
+    try (var csv = history.queries().export(query("t", "mean"), ExportFormat.CSV)) {
+      assertThat(csv.file()).hasContent("time,site,t\n2027-01-01T00:00:00Z,\"a,b\",1.5");
+    }
+    try (var parquet = history.queries().export(query(null, "none"), ExportFormat.PARQUET);
+        Database other = Database.open(null, folder, 64 << 20)) {
+      List<Double> found = new ArrayList<>();
+      other.each(
+          "SELECT t FROM read_parquet(?)",
+          row -> found.add(row.getDouble(1)),
+          parquet.file().toString());
+      assertThat(found).containsExactly(1.0, 2.0);
+    }
+    spare = 1 << 20;
+    for (int i = 0; i < 100; i++) { // often enough to meet a deadlock in the cancellation
+      assertThatThrownBy(() -> history.queries().export("FROM range(1000000000)", ExportFormat.CSV))
+          .hasMessageContaining("export is larger");
+    }
+    assertThat(folder.resolve("export")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3 * 4096})
+  void a_damaged_file_is_set_aside_at_the_second_failure_and_the_gap_is_named(int damagedFrom)
+      throws IOException {
+    write(point(1, "a", "t", 1));
+    close();
+    byte[] bytes = Files.readAllBytes(folder.resolve("history.duckdb"));
+    Arrays.fill(bytes, damagedFrom, bytes.length, (byte) 0x55);
+    Files.write(folder.resolve("history.duckdb"), bytes);
+    open();
+
+    assertThatThrownBy(history::maintain).isInstanceOf(IOException.class);
+    assertThat(history.damaged()).isEmpty();
+    assertThatThrownBy(history::maintain).isInstanceOf(IOException.class);
+    write(point(2, "a", "t", 2));
+
+    assertThat(history.damaged().getFirst().resolve("history.duckdb")).hasBinaryContent(bytes);
+    assertThat(values("t", "none")).containsExactly(2.0);
+    assertThat(history.queries().curves(query("t", "none")).gaps())
+        .containsExactly(new Curves.Gap(START, wall));
+  }
+
+  @Test
+  void a_write_that_fails_halfway_leaves_nothing() throws IOException {
+    write(point(1, "a", "t", 1));
+    close();
+
+    try (Database database = Database.open(folder.resolve("history.duckdb"), folder, 64 << 20)) {
+      database.run("ALTER TABLE relais.gaps ADD COLUMN obstacle INTEGER");
+    } catch (SQLException e) {
+      throw new IOException(e);
+    }
+    open();
+    offset += 5; // the gap is written after the points
+    assertThatThrownBy(
+            () -> write(IntStream.range(0, 5_000).mapToObj(i -> point(i, "b", "t", 2)).toList()))
+        .isInstanceOf(IOException.class);
+
+    assertThat(sql("SELECT count(*) FROM relais.points_1")).isEqualTo("[[1]]");
+    assertThat(latest()).hasSize(1);
+    assertThat(history.offset("plant", 7)).isOne();
+  }
+
+  @Test
+  void without_a_rule_no_database_is_created() throws IOException {
+    history.change(limits, List.of());
+
+    history.maintain();
+
+    assertThat(values("t", "mean")).isEmpty();
+    assertThat(history.queries().measurements()).isEmpty();
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void a_point_from_the_future_does_not_stay_the_latest() throws IOException {
+    write(point(DAY + DAY / 2, "a", "t", 1), point(DAY - 1, "a", "t", 2), point(5, "a", "t", 3));
+    assertThat(latest()).extracting(Series.Value::number).containsExactly(2.0);
+
+    wall += 30 * DAY + 60_000;
+    steady = 30 * DAY;
+    history.maintain();
+    reopen();
+
+    assertThat(sql("SELECT count(*) FROM relais.points_1")).isEqualTo("[[0]]");
+  }
+}

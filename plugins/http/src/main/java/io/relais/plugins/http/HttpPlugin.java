@@ -1,0 +1,20 @@
+package io.relais.plugins.http;
+
+import io.relais.spi.Extension;
+import io.relais.spi.Plugin;
+import java.util.List;
+
+/// Sinks over HTTP: InfluxDB, and any service that takes JSON.
+public final class HttpPlugin implements Plugin {
+  @Override
+  public String name() {
+    return "http";
+  }
+
+  @Override
+  public List<Extension> extensions() {
+    return List.of(
+        new Extension("influxdb", "InfluxDB", InfluxSinkSettings.class),
+        new Extension("http", "HTTP", HttpSinkSettings.class));
+  }
+}

@@ -1,0 +1,49 @@
+package io.relais.plugins.http;
+
+import io.relais.server.config.Embedded;
+import io.relais.spi.Key;
+import io.relais.spi.Sink;
+import io.relais.spi.Violations;
+import java.io.IOException;
+
+/// A service that takes batches of points as JSON.
+public record HttpSinkSettings(
+    @Key(
+            value = "Address of the service: `https`, or `http` on this machine.",
+            example = "https://example.com/points")
+        String url,
+    @Embedded HttpKeys http)
+    implements Sink.Settings {
+  public HttpSinkSettings {
+    var violations = new Violations();
+    http.check(violations);
+    violations.throwIfAny();
+  }
+
+  Endpoint endpoint() {
+    return http.endpoint("Bearer");
+  }
+
+  @Override
+  public String address() {
+    return endpoint().address();
+  }
+
+  @Override
+  public Sink open() {
+    return new HttpSink(endpoint());
+  }
+
+  @Override
+  public String test() throws IOException, InterruptedException {
+    try (var sink = new HttpSink(endpoint())) {
+      sink.check("");
+      return address() + " accepted a batch without points.";
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "HttpSinkSettings[%s]".formatted(address());
+  }
+}

@@ -1,0 +1,88 @@
+package io.relais.plugins.http;
+
+import io.relais.server.config.Embedded;
+import io.relais.spi.Key;
+import io.relais.spi.Sink;
+import io.relais.spi.Violations;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A database in InfluxDB.
+public record InfluxSinkSettings(
+    @Key(
+            value = "Address of the server: `https`, or `http` on this machine.",
+            example = "http://127.0.0.1:8086")
+        String url,
+    @Key(value = "Major version of InfluxDB: 1, 2 or 3.", defaultValue = "1", example = "1")
+        int version,
+    @Key(value = "Database, in versions 1 and 3.", example = "plant") @Nullable String database,
+    @Key(value = "Organization, in version 2.", example = "acme") @Nullable String org,
+    @Key(value = "Bucket, in version 2.", example = "plant") @Nullable String bucket,
+    @Embedded HttpKeys http)
+    implements Sink.Settings {
+  public InfluxSinkSettings {
+    var violations = new Violations();
+    violations.require(
+        !url.contains("?") && !url.contains("#"),
+        "url",
+        "has parameters; write only the server's address, like https://example.com:8086");
+    http.check(violations);
+    violations.range("version", version, 1, 3);
+    check(violations, version, "database", database, version != 2);
+    check(violations, version, "org", org, version == 2);
+    check(violations, version, "bucket", bucket, version == 2);
+    violations.require(
+        version == 1 || http.username() == null, "username", notFor(version), "version");
+    violations.require(version != 1 || !http.hasToken(), "token", notFor(version), "version");
+    violations.throwIfAny();
+  }
+
+  private static void check(
+      Violations violations, int version, String key, @Nullable String value, boolean isNeeded) {
+    violations.text(key, value);
+    violations.require(
+        isNeeded == (value != null),
+        key,
+        isNeeded
+            ? "is missing; InfluxDB with version: %d needs it".formatted(version)
+            : notFor(version),
+        "version");
+  }
+
+  private static String notFor(int version) {
+    return "does not apply to InfluxDB with version: " + version;
+  }
+
+  public Endpoint endpoint() {
+    return http.endpoint(version == 2 ? "Token" : "Bearer");
+  }
+
+  /// The database, or in version 2 the bucket.
+  String target() {
+    return Objects.requireNonNull(version == 2 ? bucket : database);
+  }
+
+  @Override
+  public String address() {
+    return endpoint().address() + "/" + target();
+  }
+
+  @Override
+  public Sink open() {
+    return new InfluxSink(this);
+  }
+
+  @Override
+  public String test() throws IOException, InterruptedException {
+    try (var sink = new InfluxSink(this)) {
+      sink.check();
+      return "InfluxDB at %s accepts writes to '%s'.".formatted(endpoint().address(), target());
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "InfluxSinkSettings[%s]".formatted(address());
+  }
+}

@@ -1,0 +1,88 @@
+package io.relais.plugins.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.spi.Point;
+import io.relais.spi.Point.Field;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Writes points in the line protocol of InfluxDB.
+final class Lines {
+  /// Names that already end in `_` match too, so that two names never become the same.
+  private static final Pattern RESERVED =
+      Pattern.compile("(time|_time|_field|_measurement|_value|_start|_stop)_*");
+
+  private Lines() {}
+
+  static byte[] of(String measurement, List<Point> points) {
+    var out = new StringBuilder();
+    for (Point point : points) {
+      escape(out, writable(measurement));
+      for (var tag : point.tags().entrySet()) {
+        escape(out.append(','), key(tag.getKey()));
+        escape(out.append('='), writable(tag.getValue()));
+      }
+      char separator = ' ';
+      for (Field field : point.fields()) {
+        escape(out.append(separator), name(point, field));
+        separator = ',';
+        String text = field.text();
+        if (text == null) {
+          out.append('=').append(field.number());
+        } else {
+          // Some servers split the lines before they look at quotes.
+          out.append("=\"")
+              .append(text.replace("\n", "%0A").replace("\\", "\\\\").replace("\"", "\\\""))
+              .append('"');
+        }
+      }
+      out.append(' ').append(point.timeNanos()).append('\n');
+    }
+    return out.toString().getBytes(UTF_8);
+  }
+
+  /// The name of a field in InfluxDB. Version 3 allows no field with the name of a tag.
+  static String name(Point point, Field field) {
+    return key(point.tags().containsKey(field.name()) ? field.name() + "_field" : field.name());
+  }
+
+  private static String key(String name) {
+    boolean reserved =
+        name.isEmpty()
+            || ((name.startsWith("_") || name.startsWith("time"))
+                && RESERVED.matcher(name).matches());
+    return reserved ? name + "_" : writable(name);
+  }
+
+  /// The protocol has no escape for control characters, and the versions disagree about a backslash
+  /// before punctuation or at the end. These are written as in a URL.
+  private static String writable(String text) {
+    StringBuilder out = null;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c < ' '
+          || (c == '\\'
+              && (i + 1 == text.length() || !Character.isLetterOrDigit(text.charAt(i + 1))))) {
+        if (out == null) {
+          out = new StringBuilder().append(text, 0, i);
+        }
+        out.append('%').append(HexFormat.of().withUpperCase().toHexDigits((byte) c));
+      } else if (out != null) {
+        out.append(c);
+      }
+    }
+    return out == null ? text : out.toString();
+  }
+
+  private static void escape(StringBuilder out, String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == ' ' || c == ',' || c == '=') {
+        out.append('\\');
+      }
+      out.append(c);
+    }
+  }
+}

@@ -1,0 +1,239 @@
+package io.relais.plugins.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.formats.Urls;
+import io.relais.formats.tls.ClientTls;
+import io.relais.telemetry.sink.Sieve;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
+
+/// Sends POST requests to an endpoint, one at a time. It follows no redirects, because they would
+/// take the secrets elsewhere.
+///
+/// Owner: the thread of its sink. Limits: the endpoint's timeout; reads 2 MiB of an answer.
+final class Requests implements AutoCloseable {
+  /// The size of a request that common proxies accept by default.
+  static final int BODY_BYTES = 1_000_000;
+
+  private static final int ANSWER_BYTES_MAX = 2 << 20;
+
+  /// @param json missing if the body is something else, or too long
+  record Answer(int status, String body, JsonNode json) {
+    boolean isSuccess() {
+      return status / 100 == 2;
+    }
+
+    boolean isTooLarge() {
+      return status == 413;
+    }
+
+    /// Whether the content of the request may be at fault.
+    boolean isRefusal() {
+      return status == 400 || status == 422 || isTooLarge();
+    }
+
+    String message() {
+      return json.path("message").asString(json.path("error").asString(""));
+    }
+  }
+
+  private final Endpoint endpoint;
+  private final List<String> secrets = new ArrayList<>(); // of the last request
+  private @Nullable HttpClient client;
+
+  Requests(Endpoint endpoint) {
+    this.endpoint = endpoint;
+  }
+
+  Answer post(URI url, String contentType, byte[] body) throws IOException, InterruptedException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(reachable(url))
+            .header("Content-Type", contentType)
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+    addHeaders(request);
+    var pending = client().sendAsync(request.build(), _ -> new Beginning());
+    try {
+      HttpResponse<byte[]> response =
+          pending.get(endpoint.timeout().toMillis(), TimeUnit.MILLISECONDS);
+      String text = new String(response.body(), UTF_8);
+      return new Answer(response.statusCode(), text, parse(text));
+    } catch (TimeoutException e) {
+      throw new IOException(
+          "%s did not answer within %d ms".formatted(endpoint, endpoint.timeout().toMillis()), e);
+    } catch (ExecutionException e) {
+      close(); // so that the next attempt reads the authorities again
+      throw new IOException("Cannot reach %s: %s".formatted(endpoint, quote(reason(e))), e);
+    } finally {
+      pending.cancel(true);
+    }
+  }
+
+  private URI reachable(URI url) throws IOException {
+    try {
+      return Urls.forHttpClient(url);
+    } catch (UnknownHostException e) {
+      throw new IOException("Cannot reach %s: the host name is unknown".formatted(endpoint), e);
+    }
+  }
+
+  private void addHeaders(HttpRequest.Builder request) throws IOException {
+    secrets.clear();
+    secrets.add(Objects.requireNonNullElse(endpoint.url().getRawQuery(), ""));
+    for (Endpoint.Header header : endpoint.headers()) {
+      String secret = header.secret().read();
+      switch (header) {
+        case Endpoint.Basic basic -> {
+          String encoded =
+              Base64.getEncoder().encodeToString((basic.username() + ":" + secret).getBytes(UTF_8));
+          secrets.addAll(List.of(encoded, secret));
+          request.setHeader("Authorization", "Basic " + encoded);
+        }
+        case Endpoint.Plain plain -> {
+          if (!secret.matches("[\\t -~]*")) {
+            throw new IOException(
+                "The value for %s contains characters that a header cannot have"
+                    .formatted(plain.name()));
+          }
+          secrets.addAll(List.of(secret, secret.substring(secret.indexOf(' ') + 1)));
+          request.setHeader(plain.name(), plain.prefix() + secret);
+        }
+      }
+    }
+    secrets.removeIf(String::isEmpty);
+  }
+
+  private HttpClient client() throws IOException {
+    if (client == null) {
+      HttpClient.Builder builder =
+          HttpClient.newBuilder()
+              .version(HttpClient.Version.HTTP_1_1)
+              .followRedirects(HttpClient.Redirect.NEVER)
+              .connectTimeout(endpoint.timeout());
+      Path ca = endpoint.ca();
+      client =
+          (ca == null ? builder : builder.sslContext(new ClientTls(ca, null, null).context()))
+              .build();
+    }
+    return client;
+  }
+
+  private static JsonNode parse(String body) {
+    try {
+      return JsonMapper.shared().readTree(body);
+    } catch (JacksonException notJson) {
+      return MissingNode.getInstance(); // the status alone decides
+    }
+  }
+
+  /// The JDK's client gives no message for the most common failures.
+  private static String reason(ExecutionException failure) {
+    for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnresolvedAddressException) {
+        return "the host name is unknown";
+      }
+      if (cause.getMessage() != null) {
+        return cause.getMessage();
+      }
+    }
+    return failure.getCause() instanceof ConnectException
+        ? "the connection was refused"
+        : "the connection failed";
+  }
+
+  /// An answer in words for operators.
+  String describe(Answer answer) {
+    String advice =
+        switch (answer.status()) {
+          case 301, 302, 303, 307, 308 ->
+              "; Relais follows no redirects, so set url to the final address";
+          case 401, 403 -> "; check the credentials and their permissions";
+          case 413 -> "; the request is too large";
+          default -> "";
+        };
+    String said = answer.message().isEmpty() ? "" : ": " + quote(answer.message());
+    return "%s answered %d%s%s".formatted(endpoint, answer.status(), said, advice);
+  }
+
+  /// Shortens what a server said, and removes any secrets that it repeats.
+  String quote(String said) {
+    String text = said;
+    for (String secret : secrets) {
+      text = text.replace(secret, "(secret)");
+    }
+    return Sieve.oneLine(text);
+  }
+
+  @Override
+  public void close() {
+    if (client != null) {
+      client.shutdownNow();
+      client = null;
+    }
+  }
+
+  /// Reads a body up to the limit, then hangs up.
+  private static final class Beginning implements HttpResponse.BodySubscriber<byte[]> {
+    private final CompletableFuture<byte[]> body = new CompletableFuture<>();
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private Flow.@Nullable Subscription subscription;
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      this.subscription = subscription;
+      subscription.request(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void onNext(List<ByteBuffer> buffers) {
+      for (ByteBuffer buffer : buffers) {
+        byte[] part = new byte[Math.min(buffer.remaining(), ANSWER_BYTES_MAX - bytes.size())];
+        buffer.get(part);
+        bytes.writeBytes(part);
+      }
+      if (bytes.size() == ANSWER_BYTES_MAX) {
+        onComplete();
+        Objects.requireNonNull(subscription).cancel();
+      }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      body.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onComplete() {
+      body.complete(bytes.toByteArray());
+    }
+
+    @Override
+    public CompletionStage<byte[]> getBody() {
+      return body;
+    }
+  }
+}

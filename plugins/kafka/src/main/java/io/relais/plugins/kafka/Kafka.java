@@ -1,0 +1,111 @@
+package io.relais.plugins.kafka;
+
+import io.relais.connectors.Remote;
+import io.relais.connectors.ServerUrl;
+import io.relais.formats.tls.ClientTls;
+import io.relais.spi.Violations;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/// Creates the clients of a Kafka cluster.
+///
+/// @param sasl applies if there is a user name
+public record Kafka(Remote remote, Sasl sasl) {
+  /// How a client proves its password.
+  public enum Sasl {
+    PLAIN,
+    SCRAM_SHA_256,
+    SCRAM_SHA_512
+  }
+
+  /// See [ServerUrl#parse].
+  public static ServerUrl url(String text) {
+    ServerUrl url = ServerUrl.parse(text, "kafka", 9092, 9093);
+    if (!url.path().isEmpty()) {
+      throw new IllegalArgumentException("has a path; the topic is a separate key");
+    }
+    return url;
+  }
+
+  KafkaProducer<byte[], byte[]> producer(Map<String, ?> more) throws IOException {
+    return new KafkaProducer<>(
+        properties(more), new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  KafkaConsumer<byte[], byte[]> consumer(Map<String, ?> more) throws IOException {
+    return new KafkaConsumer<>(
+        properties(more), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  Admin admin() throws IOException {
+    return Admin.create(properties(Map.of()));
+  }
+
+  private Map<String, Object> properties(Map<String, ?> more) throws IOException {
+    Map<String, Object> all = new HashMap<>();
+    all.put("bootstrap.servers", remote.url().hosts());
+    all.put("request.timeout.ms", remote.timeoutMillis());
+    all.put("default.api.timeout.ms", remote.timeoutMillis());
+    all.put("enable.metrics.push", false);
+    all.put("metric.reporters", "");
+    String username = remote.username();
+    all.put(
+        "security.protocol",
+        (username == null ? "" : "SASL_") + (remote.url().isTls() ? "SSL" : "PLAINTEXT"));
+    if (username != null) {
+      Class<?> module = sasl == Sasl.PLAIN ? PlainLoginModule.class : ScramLoginModule.class;
+      all.put("sasl.mechanism", sasl.name().replace('_', '-'));
+      all.put(
+          "sasl.jaas.config",
+          "%s required username=%s password=%s;"
+              .formatted(module.getName(), quoted(username), quoted(remote.password().read())));
+    }
+    ClientTls tls = remote.tls();
+    if (tls.ca() != null) {
+      all.put("ssl.truststore.type", "PEM");
+      all.put("ssl.truststore.location", tls.ca().toString());
+    }
+    if (tls.certificate() != null && tls.key() != null) {
+      all.put("ssl.keystore.type", "PEM");
+      all.put("ssl.keystore.certificate.chain", Files.readString(tls.certificate()));
+      all.put("ssl.keystore.key", Files.readString(tls.key()));
+    }
+    all.putAll(more);
+    return all;
+  }
+
+  /// The clients give up closing if their thread is interrupted.
+  static void closeUninterrupted(Runnable close) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      close.run();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /// Keeps the text from ending its string. The rest could otherwise name a class to load.
+  private static String quoted(String text) {
+    return '"'
+        + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("\r", "\\r")
+        + '"';
+  }
+
+  static void checkTopic(Violations violations, String topic) {
+    violations.require(
+        topic.matches("[\\w.-]{1,249}"),
+        "topic",
+        "is not the name of a topic in Kafka; use letters, digits, '.', '_' and '-'");
+  }
+}

@@ -1,0 +1,21 @@
+package io.relais.plugins.kafka;
+
+import io.relais.spi.Extension;
+import io.relais.spi.Plugin;
+import java.util.List;
+
+/// Kafka as a sink, a source, or the keeper of a cluster's log.
+public final class KafkaPlugin implements Plugin {
+  @Override
+  public String name() {
+    return "kafka";
+  }
+
+  @Override
+  public List<Extension> extensions() {
+    return List.of(
+        new Extension("kafka", "Kafka", KafkaSinkSettings.class),
+        new Extension("kafka", "Kafka", KafkaSourceSettings.class),
+        new Extension("kafka", "Kafka", KafkaLogSettings.class));
+  }
+}

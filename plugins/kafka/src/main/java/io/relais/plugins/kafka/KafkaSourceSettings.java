@@ -1,0 +1,57 @@
+package io.relais.plugins.kafka;
+
+import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.message.Start;
+import io.relais.server.config.Embedded;
+import io.relais.spi.Key;
+import io.relais.spi.Source;
+import io.relais.spi.Violations;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A topic in Kafka whose records Relais publishes.
+public record KafkaSourceSettings(
+    @Key(
+            value = "Address of the server: `kafka://HOST:PORT`, or `kafkas://` for TLS.",
+            example = "kafka://127.0.0.1:9092")
+        String url,
+    @Key("Topic in Kafka.") String topic,
+    @Key("Consumer group. Without it: `relais-` and the name of the source.")
+        @Nullable String group,
+    @Key(value = "Where a new consumer group begins.", defaultValue = "latest") Start start,
+    @Key(value = "How Kafka checks the password.", defaultValue = "plain") Kafka.Sasl sasl,
+    @Key(RemoteKeys.USERNAME) @Nullable String username,
+    @Embedded RemoteKeys access,
+    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    implements Source.Settings {
+  public KafkaSourceSettings {
+    var violations = new Violations();
+    access.check(violations, Kafka::url);
+    access.checkUsername(violations);
+    Kafka.checkTopic(violations, topic);
+    violations.text("group", group);
+    violations.throwIfAny();
+  }
+
+  @Override
+  public String address() {
+    return Kafka.url(url).toString();
+  }
+
+  @Override
+  public Source open() {
+    return context ->
+        new KafkaSource(
+                new Kafka(access.remote(Kafka::url), sasl),
+                topic,
+                Objects.requireNonNullElse(group, "relais-" + context.name()),
+                start == Start.EARLIEST)
+            .run(context);
+  }
+
+  @Override
+  public String toString() {
+    return "KafkaSourceSettings[%s]".formatted(address());
+  }
+}

@@ -1,0 +1,206 @@
+package io.relais.plugins.ldap;
+
+import com.unboundid.ldap.sdk.Entry;
+import com.unboundid.ldap.sdk.LDAPConnection;
+import com.unboundid.ldap.sdk.LDAPConnectionOptions;
+import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.ResultCode;
+import com.unboundid.ldap.sdk.SearchRequest;
+import com.unboundid.ldap.sdk.SearchResultEntry;
+import com.unboundid.ldap.sdk.SearchScope;
+import com.unboundid.ldap.sdk.extensions.StartTLSExtendedRequest;
+import io.relais.connectors.Remote;
+import io.relais.connectors.ServerUrl;
+import io.relais.connectors.directory.Directory;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLSocketFactory;
+
+/// Users in LDAP. The server checks a password when Relais binds as the user.
+///
+/// @param remote its user is the service account for searches
+public record LdapDirectory(Remote remote, boolean usesStartTls, LdapUsers users)
+    implements Directory {
+  private static final int MESSAGE_BYTES_MAX = 1 << 20;
+  private static final Finding AMBIGUOUS =
+      new Finding.Wrong("the filter matches more than one entry");
+
+  /// The results of a bind that concern the user and not the server. Some servers report a locked
+  /// account with one of the last two.
+  private static final Set<ResultCode> REFUSALS =
+      Set.of(
+          ResultCode.INVALID_CREDENTIALS,
+          ResultCode.NO_SUCH_OBJECT,
+          ResultCode.INVALID_DN_SYNTAX,
+          ResultCode.INAPPROPRIATE_AUTHENTICATION,
+          ResultCode.CONSTRAINT_VIOLATION,
+          ResultCode.UNWILLING_TO_PERFORM);
+
+  /// See [ServerUrl#parse].
+  public static ServerUrl url(String text) {
+    ServerUrl url = ServerUrl.parse(text, "ldap", 389, 636);
+    if (!url.path().isEmpty()) {
+      throw new IllegalArgumentException("has a path; set base-dn or user-dn instead");
+    }
+    return url;
+  }
+
+  @Override
+  public String name() {
+    return "ldap";
+  }
+
+  @Override
+  public Link connect(Remote remote) throws IOException {
+    var options = new LDAPConnectionOptions();
+    options.setUseSynchronousMode(true); // no thread for each connection
+    options.setFollowReferrals(false); // a password goes only to the configured servers
+    options.setBindWithDNRequiresPassword(true);
+    options.setConnectTimeoutMillis(remote.timeoutMillis());
+    options.setResponseTimeoutMillis(remote.timeoutMillis());
+    options.setMaxMessageSize(MESSAGE_BYTES_MAX);
+    SocketFactory sockets = remote.url().isTls() ? tls() : SocketFactory.getDefault();
+    SSLSocketFactory upgrade = usesStartTls ? tls() : null;
+    LDAPException last = null;
+    for (ServerUrl.Address address : remote.url().addresses()) {
+      var connection = new LDAPConnection(sockets, options);
+      try {
+        connection.connect(address.host(), address.port());
+        if (upgrade != null) {
+          ResultCode result =
+              connection
+                  .processExtendedOperation(new StartTLSExtendedRequest(upgrade))
+                  .getResultCode();
+          if (!result.equals(ResultCode.SUCCESS)) {
+            throw new LDAPException(result, "the server refuses StartTLS");
+          }
+        }
+        return new LdapLink(connection);
+      } catch (LDAPException e) {
+        connection.close();
+        last = e;
+      }
+    }
+    throw new IOException(last);
+  }
+
+  private SSLSocketFactory tls() throws IOException {
+    return new LdapTls(remote.tls().context().getSocketFactory(), remote.timeoutMillis());
+  }
+
+  private final class LdapLink implements Link {
+    private final LDAPConnection connection;
+
+    LdapLink(LDAPConnection connection) {
+      this.connection = connection;
+    }
+
+    @Override
+    public Finding ask(String username, String clientId, String password) throws IOException {
+      try {
+        return switch (users) {
+          case LdapUsers.Direct direct -> bindThenRead(direct.dn(username), username, password);
+          case LdapUsers.Search search -> searchThenBind(search, username, password);
+        };
+      } catch (LDAPException e) {
+        throw new IOException(e);
+      }
+    }
+
+    /// The server does not say whether a user is unknown or the password is wrong.
+    private Finding bindThenRead(String dn, String username, String password)
+        throws LDAPException, IOException {
+      if (!bind(dn, password)) {
+        return new Finding.Wrong("unknown user or wrong password");
+      }
+      Entry own = connection.getEntry(dn, attributes());
+      if (own == null || own.getAttributes().isEmpty()) {
+        throw new IOException(
+            "users must be allowed to read %s in their own entry".formatted(users.attributes()));
+      }
+      return hasName(own, username) ? new Finding.Right() : Finding.OTHER_SPELLING;
+    }
+
+    private Finding searchThenBind(LdapUsers.Search search, String username, String password)
+        throws LDAPException, IOException {
+      if (!bind(Objects.requireNonNull(remote.username()), remote.password().read())) {
+        throw new IOException("the service account cannot log in; check username and password");
+      }
+      var request =
+          new SearchRequest(
+              search.baseDn(), SearchScope.SUB, search.filter(username), attributes());
+      request.setSizeLimit(2);
+      request.setTimeLimitSeconds(Math.ceilDiv(remote.timeoutMillis(), 1_000));
+      List<SearchResultEntry> found;
+      try {
+        found = connection.search(request).getSearchEntries();
+      } catch (LDAPException e) {
+        if (e.getResultCode().equals(ResultCode.SIZE_LIMIT_EXCEEDED)) {
+          return AMBIGUOUS;
+        }
+        throw new IOException(
+            "the search below %s failed: %s"
+                .formatted(search.baseDn(), e.getResultCode().getName()));
+      }
+      if (found.size() > 1) {
+        return AMBIGUOUS;
+      }
+      if (found.isEmpty() || !hasName(found.getFirst(), username)) {
+        // This takes a round trip, as for a known user. The client's password is not sent.
+        var _ = bind("cn=" + PROBE + "," + search.baseDn(), password.isEmpty() ? "" : PROBE);
+        return found.isEmpty() ? new Finding.Unknown() : Finding.OTHER_SPELLING;
+      }
+      return bind(found.getFirst().getDN(), password)
+          ? new Finding.Right()
+          : new Finding.Wrong("wrong password");
+    }
+
+    private boolean bind(String dn, String password) throws LDAPException {
+      if (dn.isEmpty() || password.isEmpty()) {
+        return false; // it would be an anonymous bind, which succeeds [RFC 4513, section 5.1]
+      }
+      try {
+        return connection.bind(dn, password).getResultCode().equals(ResultCode.SUCCESS);
+      } catch (LDAPException e) {
+        if (REFUSALS.contains(e.getResultCode())) {
+          return false;
+        }
+        throw e;
+      }
+    }
+
+    private String[] attributes() {
+      return users.attributes().toArray(String[]::new);
+    }
+
+    /// The entry contains only the attributes that were asked for, possibly under other names.
+    private static boolean hasName(Entry entry, String username) {
+      return entry.getAttributes().stream()
+          .anyMatch(one -> List.of(one.getValues()).contains(username));
+    }
+
+    @Override
+    public void probe() throws IOException {
+      try {
+        var _ =
+            switch (users) {
+              case LdapUsers.Direct _ -> connection.bind("", "");
+              case LdapUsers.Search search -> searchThenBind(search, PROBE, "");
+            };
+      } catch (LDAPException e) {
+        // A server that forbids anonymous binds has answered too.
+        if (!REFUSALS.contains(e.getResultCode())) {
+          throw new IOException(e);
+        }
+      }
+    }
+
+    @Override
+    public void close() {
+      connection.close();
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package io.relais.plugins.ldap;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.ServerUrl;
+import io.relais.connectors.directory.Directory;
+import io.relais.server.config.Embedded;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// An LDAP server with users.
+public record LdapSettings(
+    @Key("Address of the server: `ldap://HOST:PORT`, or `ldaps://` for TLS.") String url,
+    @Key(value = "Turns on TLS after connecting to an `ldap://` address.", defaultValue = "false")
+        boolean startTls,
+    @Key(
+            "DN of a user, like `uid=${username},ou=devices,dc=example,dc=com`. Use it instead of `base-dn` if you have no service account.")
+        @Nullable String userDn,
+    @Key("Where the service account searches for users.") @Nullable String baseDn,
+    @Key("Filter of the search. Without it: `(uid=${username})`.") @Nullable String filter,
+    @Key("DN of the service account.") @Nullable String username,
+    @Embedded RemoteKeys access,
+    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
+    implements Directory.Settings {
+  private static final String USUAL_FILTER = "(uid=${username})";
+
+  public LdapSettings {
+    Violations violations = new Violations();
+    access.check(violations, text -> effectiveUrl(text, startTls));
+    if (userDn != null) {
+      violations.parses("user-dn", () -> LdapUsers.Direct.parse(userDn));
+      violations.require(
+          baseDn == null && filter == null && username == null && !access.hasPassword(),
+          "user-dn",
+          "is set together with keys for a search; remove it, or remove base-dn, filter, username and password");
+    } else if (baseDn != null) {
+      violations.require(
+          LdapUsers.Search.isDn(baseDn), "base-dn", "is not like ou=devices,dc=example,dc=com");
+      violations.parses(
+          "filter", () -> LdapUsers.Search.parse(baseDn, requireNonNullElse(filter, USUAL_FILTER)));
+      violations.require(
+          username != null && access.hasPassword(),
+          "base-dn",
+          "needs a service account; set username, and password or password-file");
+    } else {
+      violations.add("base-dn", "is missing; set it or user-dn");
+    }
+    violations.throwIfAny();
+  }
+
+  /// StartTLS protects the connection as well as `ldaps` does.
+  private static ServerUrl effectiveUrl(String text, boolean startTls) {
+    ServerUrl url = LdapDirectory.url(text);
+    if (startTls && url.isTls()) {
+      throw new IllegalArgumentException("already uses TLS; use ldap://, or remove start-tls");
+    }
+    return new ServerUrl(url.scheme(), startTls || url.isTls(), url.addresses(), url.path());
+  }
+
+  @Override
+  public int rank() {
+    return 3;
+  }
+
+  @Override
+  public Directory directory() {
+    LdapUsers users =
+        userDn != null
+            ? LdapUsers.Direct.parse(userDn)
+            : LdapUsers.Search.parse(
+                requireNonNull(baseDn), requireNonNullElse(filter, USUAL_FILTER));
+    return new LdapDirectory(access.remote(LdapDirectory::url), startTls, users);
+  }
+
+  @Override
+  public String toString() {
+    return "LdapSettings[%s]".formatted(url);
+  }
+}

@@ -1,0 +1,63 @@
+package io.relais.plugins.rabbitmq;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Address;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.ShutdownSignalException;
+import io.relais.connectors.Remote;
+import io.relais.connectors.ServerUrl;
+import java.io.IOException;
+import java.util.concurrent.TimeoutException;
+
+/// Opens connections to RabbitMQ.
+public final class RabbitMq {
+  static final int CLOSE_MILLIS = 1_000;
+  private static final int HEARTBEAT_SECONDS = 10;
+
+  private RabbitMq() {}
+
+  /// See [ServerUrl#parse]. The path is the virtual host.
+  public static ServerUrl url(String text) {
+    return ServerUrl.parse(text, "amqp", 5672, 5671);
+  }
+
+  /// The connection does not recover by itself, because that would hide missing confirms.
+  static Connection connect(Remote remote) throws IOException {
+    var factory = new ConnectionFactory();
+    factory.setAutomaticRecoveryEnabled(false);
+    factory.setThreadFactory(Thread.ofPlatform().daemon().name("relais-amqp-", 0).factory());
+    factory.setConnectionTimeout(remote.timeoutMillis());
+    factory.setHandshakeTimeout(remote.timeoutMillis());
+    factory.setChannelRpcTimeout(remote.timeoutMillis());
+    factory.setRequestedHeartbeat(HEARTBEAT_SECONDS);
+    ServerUrl url = remote.url();
+    factory.setVirtualHost(url.path().isEmpty() ? "/" : url.path());
+    if (remote.username() != null) {
+      factory.setUsername(remote.username());
+      factory.setPassword(remote.password().read());
+    }
+    if (url.isTls()) {
+      factory.useSslProtocol(remote.tls().context());
+      factory.enableHostnameVerification();
+    }
+    try {
+      return factory.newConnection(
+          url.addresses().stream().map(one -> new Address(one.host(), one.port())).toList(),
+          "relais");
+    } catch (IOException | TimeoutException | ShutdownSignalException e) {
+      throw failure(remote, e);
+    }
+  }
+
+  /// With the server's own sentence, if there is one.
+  static IOException failure(Remote remote, Exception e) {
+    Throwable signal = e instanceof ShutdownSignalException ? e : e.getCause();
+    return remote.failure(
+        switch (signal instanceof ShutdownSignalException shutdown ? shutdown.getReason() : null) {
+          case AMQP.Channel.Close close -> new IOException(close.getReplyText());
+          case AMQP.Connection.Close close -> new IOException(close.getReplyText());
+          case null, default -> e;
+        });
+  }
+}

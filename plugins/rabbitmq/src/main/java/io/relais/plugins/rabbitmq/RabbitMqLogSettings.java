@@ -1,0 +1,40 @@
+package io.relais.plugins.rabbitmq;
+
+import io.relais.cluster.log.LogServer;
+import io.relais.connectors.RemoteKeys;
+import io.relais.server.config.Embedded;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// A stream queue of RabbitMQ that keeps the log of a cluster.
+public record RabbitMqLogSettings(
+    @Key(
+            value = "Address of the server: `amqp://HOST:PORT`, or `amqps://` for TLS.",
+            example = "amqp://127.0.0.1:5672")
+        String url,
+    @Key(value = "Stream queue in RabbitMQ.", defaultValue = "relais-log") String queue,
+    @Key(RemoteKeys.USERNAME) @Nullable String username,
+    @Embedded RemoteKeys access,
+    @Key(value = RemoteKeys.LOG_TIMEOUT, defaultValue = "5s") Duration timeout)
+    implements LogServer.Settings {
+  public RabbitMqLogSettings {
+    var violations = new Violations();
+    access.checkForLog(violations, RabbitMq::url);
+    access.checkUsername(violations);
+    violations.text("queue", queue);
+
+    violations.throwIfAny();
+  }
+
+  @Override
+  public LogServer server() {
+    return new RabbitMqLog(access.remote(RabbitMq::url), queue);
+  }
+
+  @Override
+  public String toString() {
+    return "RabbitMqLogSettings[%s]".formatted(url);
+  }
+}

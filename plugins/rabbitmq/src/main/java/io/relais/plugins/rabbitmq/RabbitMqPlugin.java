@@ -1,0 +1,21 @@
+package io.relais.plugins.rabbitmq;
+
+import io.relais.spi.Extension;
+import io.relais.spi.Plugin;
+import java.util.List;
+
+/// RabbitMQ as a sink, a source, or the keeper of a cluster's log.
+public final class RabbitMqPlugin implements Plugin {
+  @Override
+  public String name() {
+    return "rabbitmq";
+  }
+
+  @Override
+  public List<Extension> extensions() {
+    return List.of(
+        new Extension("rabbitmq", "RabbitMQ", RabbitMqSinkSettings.class),
+        new Extension("rabbitmq", "RabbitMQ", RabbitMqSourceSettings.class),
+        new Extension("rabbitmq", "RabbitMQ", RabbitMqLogSettings.class));
+  }
+}

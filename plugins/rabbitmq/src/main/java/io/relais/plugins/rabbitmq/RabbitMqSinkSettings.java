@@ -1,0 +1,108 @@
+package io.relais.plugins.rabbitmq;
+
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ShutdownSignalException;
+import io.relais.connectors.Remote;
+import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.message.Envelope;
+import io.relais.connectors.message.Packing;
+import io.relais.connectors.message.Template;
+import io.relais.server.config.Embedded;
+import io.relais.server.config.NewKey;
+import io.relais.spi.Key;
+import io.relais.spi.Sink;
+import io.relais.spi.Violations;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// An exchange or a queue of RabbitMQ.
+@NewKey
+public record RabbitMqSinkSettings(
+    @Key(
+            value = "Address of the server: `amqp://HOST:PORT`, or `amqps://` for TLS.",
+            example = "amqp://127.0.0.1:5672")
+        String url,
+    @Key(value = "Exchange. Without it and `queue`: `amq.topic`.", example = "amq.topic")
+        @Nullable String exchange,
+    @Key(
+            value =
+                "Routing key. It can contain the named levels of the rule, `{topic}`, `{client}` and `{rule}`. Without it: `{topic}`.",
+            example = "{topic}")
+        @Nullable String key,
+    @Key(value = "Queue. Use it instead of `exchange` and `key`.", example = "readings")
+        @Nullable String queue,
+    @Key(value = Packing.MEANING, defaultValue = "message", example = "message") Packing format,
+    @Key(RemoteKeys.USERNAME) @Nullable String username,
+    @Embedded RemoteKeys access,
+    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    implements Sink.Settings {
+  public RabbitMqSinkSettings {
+    var violations = new Violations();
+    access.check(violations, RabbitMq::url);
+    access.checkUsername(violations);
+    violations.text("queue", queue);
+    violations.text("exchange", exchange);
+    Template.check(violations, "key", key);
+    violations.require(
+        queue == null || exchange == null && key == null && queue.matches("[^{}]*"),
+        "queue",
+        "names one queue; to route messages, set exchange and key instead");
+    violations.throwIfAny();
+  }
+
+  Remote remote() {
+    return access.remote(RabbitMq::url);
+  }
+
+  /// Empty: the default exchange, where the routing key names a queue.
+  String exchangeName() {
+    return queue == null ? Objects.requireNonNullElse(exchange, "amq.topic") : "";
+  }
+
+  Template routingKey() {
+    return new Template(queue == null ? Objects.requireNonNullElse(key, "{topic}") : queue);
+  }
+
+  @Override
+  public List<String> levels() {
+    return Envelope.levels(key);
+  }
+
+  @Override
+  public String address() {
+    return remote().url() + " (" + (queue != null ? queue : exchangeName()) + ")";
+  }
+
+  @Override
+  public Sink open() {
+    return new RabbitMqSink(this);
+  }
+
+  @Override
+  public String test() throws IOException {
+    Connection connection = RabbitMq.connect(remote());
+    try {
+      if (queue != null) {
+        connection.createChannel().queueDeclarePassive(queue);
+      } else {
+        connection.createChannel().exchangeDeclarePassive(exchangeName());
+      }
+      return "RabbitMQ %s has the %s"
+          .formatted(
+              connection.getServerProperties().get("version"),
+              queue != null ? "queue " + queue : "exchange " + exchangeName());
+    } catch (IOException | ShutdownSignalException e) {
+      throw RabbitMq.failure(remote(), e);
+    } finally {
+      connection.abort(RabbitMq.CLOSE_MILLIS);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "RabbitMqSinkSettings[%s]".formatted(address());
+  }
+}

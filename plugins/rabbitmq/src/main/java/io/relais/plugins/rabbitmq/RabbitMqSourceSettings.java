@@ -1,0 +1,45 @@
+package io.relais.plugins.rabbitmq;
+
+import io.relais.connectors.RemoteKeys;
+import io.relais.server.config.Embedded;
+import io.relais.spi.Key;
+import io.relais.spi.Source;
+import io.relais.spi.Violations;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// A queue of RabbitMQ whose messages Relais publishes.
+public record RabbitMqSourceSettings(
+    @Key(
+            value = "Address of the server: `amqp://HOST:PORT`, or `amqps://` for TLS.",
+            example = "amqp://127.0.0.1:5672")
+        String url,
+    @Key("Queue in RabbitMQ.") String queue,
+    @Key(RemoteKeys.USERNAME) @Nullable String username,
+    @Embedded RemoteKeys access,
+    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    implements Source.Settings {
+  public RabbitMqSourceSettings {
+    var violations = new Violations();
+    access.check(violations, RabbitMq::url);
+    access.checkUsername(violations);
+    violations.text("queue", queue);
+
+    violations.throwIfAny();
+  }
+
+  @Override
+  public String address() {
+    return RabbitMq.url(url).toString();
+  }
+
+  @Override
+  public Source open() {
+    return new RabbitMqSource(access.remote(RabbitMq::url), queue);
+  }
+
+  @Override
+  public String toString() {
+    return "RabbitMqSourceSettings[%s]".formatted(address());
+  }
+}

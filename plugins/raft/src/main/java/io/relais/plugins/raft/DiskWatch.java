@@ -1,0 +1,122 @@
+package io.relais.plugins.raft;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Notices a disk that hangs. Its node still sends heartbeats, so as the leader it would stop the
+/// cluster for good. It then asks a follower to take over, if the followers are a majority without
+/// it and their disks work.
+///
+/// Owner: the thread that watches the log. It takes no lock of Ratis, because the holder may be
+/// waiting for the disk. Any thread may call [#onSync] and [#waited].
+final class DiskWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
+  private static final Duration WRITE_MAX = Duration.ofSeconds(2);
+  private static final Duration APPLY_MAX = Duration.ofSeconds(5);
+  private static final Duration REMEMBERED = Duration.ofSeconds(5);
+
+  /// Measures how long an index has stood still although it should move.
+  private static final class Standstill {
+    private long index;
+    private long sinceNanos;
+
+    Duration look(long at, long wanted, long nowNanos) {
+      if (at != index || wanted <= at || sinceNanos == 0) {
+        index = at;
+        sinceNanos = nowNanos;
+      }
+      return Duration.ofNanos(nowNanos - sinceNanos);
+    }
+  }
+
+  private final PromptRpc.Followers followers;
+  private final Standstill written = new Standstill();
+  private final Standstill writtenByOthers = new Standstill();
+  private final Standstill applied = new Standstill();
+  private volatile long syncing = -1;
+  private volatile Duration waited = Duration.ZERO;
+  private long waitedAtNanos;
+  private long askedNanos = System.nanoTime() - WRITE_MAX.toNanos();
+
+  DiskWatch(PromptRpc.Followers followers) {
+    this.followers = followers;
+  }
+
+  /// The log begins to sync its entries up to this one.
+  void onSync(long index) {
+    syncing = index;
+  }
+
+  /// The longest wait for the disk in the last seconds.
+  Duration waited() {
+    return waited;
+  }
+
+  void look(RaftServer.Division division) {
+    long now = System.nanoTime();
+    long synced = division.getRaftLog().getFlushIndex();
+    Duration wait = written.look(synced, syncing, now);
+    if (wait.compareTo(waited) >= 0 || now - waitedAtNanos > REMEMBERED.toNanos()) {
+      waited = wait;
+      waitedAtNanos = now;
+    }
+    List<FollowerInfo> best = division.getInfo().isLeader() ? bestMajority(division) : List.of();
+    long ofOthers = best.isEmpty() ? -1 : best.getLast().getMatchIndex();
+    long committed = Math.min(ofOthers, division.getRaftLog().getLastCommittedIndex());
+    Duration unwritten = writtenByOthers.look(synced, ofOthers, now);
+    Duration unapplied = applied.look(division.getInfo().getLastAppliedIndex(), committed, now);
+    if ((unwritten.compareTo(WRITE_MAX) > 0 || unapplied.compareTo(APPLY_MAX) > 0)
+        && now - askedNanos > WRITE_MAX.toNanos()) {
+      askedNanos = now;
+      Thread.ofVirtual().name("relais-hand-over").start(() -> handOver(division, best.getFirst()));
+    }
+  }
+
+  /// The followers that have most of the log, as many as a majority needs; empty if there are
+  /// fewer.
+  private List<FollowerInfo> bestMajority(RaftServer.Division division) {
+    var voters = division.getRaftConf().getCurrentPeers();
+    int majority = voters.size() / 2 + 1;
+    record Match(FollowerInfo follower, long index) {} // the index moves while this sorts
+    List<FollowerInfo> best =
+        followers.all().stream()
+            .filter(one -> voters.stream().anyMatch(voter -> voter.getId().equals(one.getId())))
+            .filter(one -> one.getLastRpcResponseTime().elapsedTimeMs() < WRITE_MAX.toMillis())
+            .map(one -> new Match(one, one.getMatchIndex()))
+            .sorted(Comparator.comparingLong(Match::index).reversed())
+            .limit(majority)
+            .map(Match::follower)
+            .toList();
+    return best.size() < majority ? List.of() : best;
+  }
+
+  private static void handOver(RaftServer.Division division, FollowerInfo to) {
+    var request =
+        StartLeaderElectionRequestProto.newBuilder()
+            .setLeaderLastEntry(
+                TermIndex.valueOf(division.getInfo().getCurrentTerm(), to.getMatchIndex())
+                    .toProto());
+    request
+        .getServerRequestBuilder()
+        .setRequestorId(division.getId().toByteString())
+        .setReplyId(to.getId().toByteString())
+        .getRaftGroupIdBuilder()
+        .setId(division.getMemberId().getGroupId().toByteString());
+    try {
+      division.getRaftServer().getServerRpc().startLeaderElection(request.build());
+      // Only now, because the output may go to the same disk.
+      LOG.warn("The disk of this node hangs or is very slow, so {} was asked to lead", to.getId());
+    } catch (IOException | RuntimeException e) {
+      LOG.warn(
+          "The disk of this node hangs, and {} cannot take over: {}", to.getId(), e.toString());
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.relais.plugins.raft;
+
+import io.relais.storage.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The folder in which Ratis keeps the files of the log. Ratis syncs the files, but not their
+/// names: on some file systems, a power cut could remove a whole file of acknowledged entries. It
+/// also does not sync a file that it has shortened, or that it finds at a start.
+///
+/// Owner: the thread that opens the log, then the one that writes it.
+final class LogFolder {
+  /// The time of the last change is only this exact, so the same time can stand for two changes.
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final Path folder;
+  private @Nullable FileTime changed; // null: not synced yet
+  private long seenNanos; // when that time was first read
+  private boolean settled;
+  private Set<Path> synced = Set.of();
+
+  LogFolder(Path folder) {
+    this.folder = folder;
+  }
+
+  /// Syncs the names of the files if there may be new ones. Costs one look at the folder otherwise.
+  void sync() throws IOException {
+    long now = System.nanoTime();
+    if (changed == null) {
+      // It is two levels below the folder of the log, and Ratis has created both.
+      PrivateFiles.sync(folder.resolve("../.."));
+      PrivateFiles.sync(folder.resolve(".."));
+    }
+    FileTime change = Files.getLastModifiedTime(folder);
+    if (!change.equals(changed)) {
+      changed = change;
+      seenNanos = now;
+      settled = false;
+    }
+    if (!settled) {
+      syncNewFiles();
+      PrivateFiles.sync(folder);
+      settled = now - seenNanos > TICK_NANOS;
+    }
+  }
+
+  /// A process that was killed can leave entries that it wrote and never synced. The next one reads
+  /// them from the cache of the system, and tells the leader that it has them. A shortened file has
+  /// a new name, so it is synced here too.
+  private void syncNewFiles() throws IOException {
+    Set<Path> now = new HashSet<>();
+    try (var files = Files.newDirectoryStream(folder, RaftLog.SEGMENT + "*")) {
+      files.forEach(now::add);
+    }
+    for (Path file : now) {
+      if (!synced.contains(file)) {
+        PrivateFiles.sync(file);
+      }
+    }
+    synced = now;
+  }
+}

@@ -1,0 +1,379 @@
+package io.relais.plugins.raft;
+
+import io.relais.cluster.log.Consensus;
+import io.relais.cluster.log.Consensus.Settings;
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.peer.NodeTls;
+import io.relais.cluster.peer.Receipt;
+import io.relais.cluster.peer.Roster;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// The log of a cluster, kept by Apache Ratis. All nodes are members of a single Raft group.
+public final class RaftLog implements Consensus.Log {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
+  static final String SEGMENT = "log_"; // as Ratis names its files
+  private static final long TRANSFER_MILLIS = 3_000; // the log takes no entries meanwhile
+  private static final long CHECKPOINT_MILLIS = 60_000;
+  private static final long LOOKS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long IN_DOUBT_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private final Settings settings;
+  private final RaftGroupId group;
+  private final RaftServer server;
+  private final RaftServer.Division division;
+  private final ClientId client = ClientId.randomId();
+  private final AtomicLong calls = new AtomicLong();
+  private final Connections connections;
+  private final Candidacy candidacy;
+  private final DiskWatch disk;
+  private final Thread watcher =
+      Thread.ofPlatform().daemon().name("relais-log-watch").unstarted(this::watch);
+  private volatile boolean closed;
+
+  /// Opens the log, and starts to pass its entries to the replica.
+  ///
+  /// @param failed called if the log cannot continue. The process must then end at once. After a
+  ///   failed write, a running log would damage the record of its votes
+  /// @throws LogFailure if the log cannot be opened
+  public RaftLog(Settings settings, Replica replica, Consumer<Throwable> failed) {
+    this.settings = settings;
+    requireFree(settings.bind());
+    var followers = new PromptRpc.Followers();
+    var ratis = new RatisInternals();
+    this.connections = new Connections(settings.addresses(), ratis);
+    this.candidacy = new Candidacy(ratis);
+    this.disk = new DiskWatch(followers);
+    var parts = new PromptRpc.Parts(followers, connections, candidacy);
+    this.group = RaftGroupId.valueOf(settings.cluster());
+    try {
+      server =
+          RaftServer.newBuilder()
+              .setServerId(RaftPeerId.valueOf(settings.node()))
+              .setStateMachine(new RaftReplica(replica, followers, ratis, disk, failed))
+              .setGroup(RaftGroup.valueOf(group, peers(settings.founders())))
+              .setProperties(RaftSettings.of(settings))
+              .setParameters(PromptRpc.with(parts, parameters(settings.tls())))
+              .setOption(RaftStorage.StartupOption.RECOVER)
+              .build();
+      server.start();
+      division = server.getDivision(group);
+    } catch (IOException e) {
+      throw new LogFailure("The log in " + settings.folder() + " cannot be opened", e);
+    } catch (CompletionException e) {
+      throw new LogFailure(
+          "The log in %s cannot be read (%s). If the other nodes work, move the data directory away, and this node copies their data. If they do not, see `relais cluster recover --help`"
+              .formatted(settings.folder(), e.getCause()),
+          e);
+    }
+    watcher.start();
+  }
+
+  private void watch() {
+    while (!closed) {
+      try {
+        candidacy.look(division);
+        disk.look(division);
+        connections.followAddresses();
+      } catch (RuntimeException e) { // must not end the thread
+        LOG.atLevel(hasClosed() ? Level.DEBUG : Level.ERROR)
+            .setCause(e)
+            .log("The log was not checked");
+      }
+      LockSupport.parkNanos(candidacy.doubts(division) ? IN_DOUBT_EACH_NANOS : LOOKS_EACH_NANOS);
+    }
+  }
+
+  /// Ratis would end the process with a stack trace.
+  private static void requireFree(InetSocketAddress bind) {
+    try (var probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(bind.getHostString(), bind.getPort()));
+    } catch (IOException e) {
+      throw new LogFailure(
+          "Cannot listen on %s:%d for the log of the cluster: %s. A node needs the port 100 above that of cluster.bind too"
+              .formatted(bind.getHostString(), bind.getPort(), e.getMessage()),
+          e);
+    }
+  }
+
+  private static Parameters parameters(@Nullable NodeTls tls) {
+    var parameters = new Parameters();
+    if (tls != null) {
+      GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keys(), tls.trust(), true));
+    }
+    return parameters;
+  }
+
+  /// Deletes all entries of a closed log. The record of votes stays.
+  public static void empty(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.toList()) {
+        String name = file.getFileName().toString();
+        if (name.startsWith(SEGMENT) || name.equals(SyncedMark.FILE)) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  private List<RaftPeer> peers(List<String> nodes) {
+    return nodes.stream().map(this::peer).toList();
+  }
+
+  private RaftPeer peer(String node) {
+    InetSocketAddress address = settings.addresses().get().get(node);
+    if (address == null) {
+      throw new IllegalArgumentException("There is no address for the node '" + node + "'");
+    }
+    return RaftPeer.newBuilder()
+        .setId(node)
+        .setAddress(Roster.written(address))
+        .setStartupRole(settings.votes().test(node) ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER)
+        .build();
+  }
+
+  @Override
+  public @Nullable String leader() {
+    RaftPeerId leader = division.getInfo().getLeaderId();
+    return leader == null || isListeningInVain() ? null : leader.toString();
+  }
+
+  /// A voter forgets a silent leader when it begins an election. A listener never does that.
+  private boolean isListeningInVain() {
+    return division.getInfo().isListener()
+        && division
+                .getInfo()
+                .getRoleInfoProto()
+                .getFollowerInfo()
+                .getLeaderInfo()
+                .getLastRpcElapsedTimeMs()
+            > 2 * settings.election().toMillis();
+  }
+
+  @Override
+  public boolean hasClosed() {
+    return !division.getInfo().isAlive();
+  }
+
+  @Override
+  public Status status() {
+    return new Status(
+        leader(),
+        division.getInfo().getCurrentTerm(),
+        voters(),
+        division.getRaftLog().getLastCommittedIndex(),
+        division.getInfo().getLastAppliedIndex());
+  }
+
+  private Set<String> voters() {
+    return names(RaftPeerRole.FOLLOWER);
+  }
+
+  @Override
+  public Set<String> nonVoters() {
+    return names(RaftPeerRole.LISTENER);
+  }
+
+  private Set<String> names(RaftPeerRole role) {
+    return division.getRaftConf().getAllPeers(role).stream()
+        .map(peer -> peer.getId().toString())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  @Override
+  public long term() {
+    return division.getInfo().getCurrentTerm();
+  }
+
+  @Override
+  public Duration diskWait() {
+    return disk.waited();
+  }
+
+  @Override
+  public Receipt propose(byte[] entry) {
+    String leader = leader();
+    if (leader != null && !leader.equals(settings.node())) {
+      return settings.courier().apply(leader, entry);
+    }
+    return leader != null && append(entry) ? Receipt.TAKEN : Receipt.REFUSED;
+  }
+
+  @Override
+  public boolean append(byte[] entry) {
+    if (hasLostMajority()) {
+      // Ratis checks its majority only after an election timeout without new entries. Entries that
+      // are sent again and again would keep this node the leader forever.
+      return false;
+    }
+    RaftClientRequest request =
+        RaftClientRequest.newBuilder()
+            .setClientId(client)
+            .setServerId(server.getId())
+            .setGroupId(group)
+            .setCallId(calls.incrementAndGet())
+            .setType(RaftClientRequest.writeRequestType())
+            .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
+            .build();
+    try {
+      // It returns when the entry is appended. Only a refusal is known by then.
+      RaftClientReply early = server.submitClientRequestAsync(request).getNow(null);
+      if (early == null || early.isSuccess()) {
+        return true;
+      }
+      LOG.debug("An entry was not taken", early.getException());
+    } catch (IOException | CompletionException e) {
+      LOG.debug("An entry was not taken", e);
+    }
+    return false;
+  }
+
+  private boolean hasLostMajority() {
+    Set<String> silent = silent(settings.election().multipliedBy(2));
+    if (silent.isEmpty()) {
+      return false;
+    }
+    Set<String> voters = voters();
+    return 2 * voters.stream().filter(silent::contains).count() >= voters.size();
+  }
+
+  @Override
+  public Set<String> silent(Duration since) {
+    RoleInfoProto role = division.getInfo().getRoleInfoProto();
+    return role.getLeaderInfo().getFollowerInfoList().stream()
+        .filter(follower -> follower.getLastRpcElapsedTimeMs() >= since.toMillis())
+        .map(follower -> follower.getId().getId().toStringUtf8())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  @Override
+  public void requestCheckpoint() {
+    var request =
+        SnapshotManagementRequest.newCreate(
+            client, server.getId(), group, calls.incrementAndGet(), CHECKPOINT_MILLIS, 1);
+    var _ =
+        server
+            .snapshotManagementAsync(request)
+            .whenComplete(
+                (reply, failure) -> {
+                  if (failure != null || !reply.isSuccess()) {
+                    LOG.warn(
+                        "The log could not be shortened",
+                        failure != null ? failure : reply.getException());
+                  }
+                });
+  }
+
+  @Override
+  public void setMembers(List<String> members) {
+    // A member keeps its role. A listener that became a voter would not take part in elections
+    // until it restarts.
+    var change =
+        SetConfigurationRequest.Arguments.newBuilder()
+            .setServersInNewConf(peers(members.stream().filter(settings.votes()).toList()))
+            .setListenersInNewConf(
+                peers(members.stream().filter(settings.votes().negate()).toList()))
+            .build();
+    ask(
+        "The members of the cluster did not become " + members,
+        () ->
+            server.setConfigurationAsync(
+                new SetConfigurationRequest(
+                    client, server.getId(), group, calls.incrementAndGet(), change)));
+  }
+
+  @Override
+  public void transferLeadership(String to) {
+    ask(
+        "The leader did not become " + to,
+        () ->
+            server.transferLeadershipAsync(
+                new TransferLeadershipRequest(
+                    client,
+                    server.getId(),
+                    group,
+                    calls.incrementAndGet(),
+                    RaftPeerId.valueOf(to),
+                    TRANSFER_MILLIS)));
+  }
+
+  @Override
+  public void reconnect(String node) {
+    connections.reconnect(RaftPeerId.valueOf(node));
+  }
+
+  @Override
+  public void onBack(String node) {
+    connections.connectNow(RaftPeerId.valueOf(node));
+  }
+
+  @Override
+  public void onUnreachable(String node) {
+    candidacy.onUnreachable(division, RaftPeerId.valueOf(node));
+    LockSupport.unpark(watcher);
+  }
+
+  private interface Question {
+    CompletableFuture<RaftClientReply> ask() throws IOException;
+  }
+
+  private static void ask(String failure, Question question) {
+    RaftClientReply reply;
+    try {
+      reply = question.ask().join();
+    } catch (IOException | RuntimeException e) {
+      throw new LogFailure(failure, e);
+    }
+    if (!reply.isSuccess()) {
+      throw new LogFailure(failure, reply.getException());
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    try {
+      server.close();
+    } catch (IOException e) {
+      LOG.warn("The log did not close well", e);
+    }
+  }
+}

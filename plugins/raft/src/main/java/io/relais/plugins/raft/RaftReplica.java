@@ -1,0 +1,189 @@
+package io.relais.plugins.raft;
+
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.log.ReplicatedLog.Replica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Connects a [Replica] to Ratis. Ratis calls all methods from the thread that applies entries,
+/// unless their comment says otherwise.
+final class RaftReplica extends BaseStateMachine {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
+
+  private final Replica replica;
+  private final PromptRpc.Followers followers;
+  private final Consumer<Throwable> failed;
+  private final RatisInternals ratis;
+  private final DiskWatch disk;
+  private volatile @Nullable LogFolder folder;
+  private volatile @Nullable SyncedMark mark;
+  private final ExecutorService fetcher =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().name("relais-checkpoint").daemon().factory());
+
+  RaftReplica(
+      Replica replica,
+      PromptRpc.Followers followers,
+      RatisInternals ratis,
+      DiskWatch disk,
+      Consumer<Throwable> failed) {
+    this.ratis = ratis;
+    this.disk = disk;
+    this.replica = replica;
+    this.followers = followers;
+    this.failed = failed;
+  }
+
+  @Override
+  public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
+      throws IOException {
+    super.initialize(server, group, storage);
+    Path root = storage.getStorageDir().getRoot().toPath();
+    Path entries = storage.getStorageDir().getCurrentDir().toPath();
+    LogTail.repair(entries, SyncedMark.read(root), replica.newestCheckpoint().index());
+    folder = new LogFolder(entries);
+    folder.sync();
+    getLifeCycle()
+        .startAndTransition(() -> setLastAppliedTermIndex(termIndex(replica.newestCheckpoint())));
+    // Not next to the entries, where each change would make LogFolder sync.
+    mark =
+        new SyncedMark(
+            root, () -> getLastAppliedTermIndex().getIndex(), e -> notifyLogFailed(e, null));
+  }
+
+  /// Also called by the thread that receives entries from the leader.
+  @Override
+  public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+    try {
+      ratis.dropCopy(getServer().join().getDivision(getGroupId()), TermIndex.valueOf(entry));
+    } catch (IOException e) {
+      LOG.debug("An entry arrived while the log was closing", e);
+    }
+    return super.startTransaction(entry, role);
+  }
+
+  @Override
+  public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+    followers.wake();
+    LogEntryProto entry = transaction.getLogEntry();
+    try {
+      replica.apply(
+          new Position(entry.getTerm(), entry.getIndex()),
+          entry.getStateMachineLogEntry().getLogData().toByteArray());
+    } catch (RuntimeException | Error e) {
+      // Ratis would write a line about it and go on with the next entry.
+      failed.accept(new LogFailure("An entry of the log could not be applied: " + e, e));
+      return CompletableFuture.failedFuture(e);
+    }
+    updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+    return CompletableFuture.completedFuture(Message.EMPTY);
+  }
+
+  /// Called by the thread that writes the log, before it syncs entries.
+  @Override
+  public CompletableFuture<Void> flush(long index) {
+    disk.onSync(index);
+    LogFolder own = folder;
+    try {
+      if (own != null) {
+        own.sync();
+      }
+      return CompletableFuture.completedFuture(null);
+    } catch (IOException e) {
+      notifyLogFailed(e, null);
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /// Any thread.
+  @Override
+  public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+    Throwable root = cause;
+    while (root.getCause() != null) {
+      root = root.getCause(); // only this one says what is wrong with the disk
+    }
+    failed.accept(
+        new LogFailure("The log of the cluster cannot be written: " + root.getMessage(), cause));
+  }
+
+  // ---- checkpoints
+
+  /// Ratis deletes entries up to the returned position. After a restart, it continues after the
+  /// position that [#getLatestSnapshot] returns.
+  @Override
+  public long takeSnapshot() {
+    return replica.makeCheckpoint().index();
+  }
+
+  @Override
+  public @Nullable SnapshotInfo getLatestSnapshot() {
+    Position newest = replica.newestCheckpoint();
+    return newest.index() < 0 ? null : new Checkpoint(termIndex(newest));
+  }
+
+  private record Checkpoint(TermIndex at) implements SnapshotInfo {
+    @Override
+    public TermIndex getTermIndex() {
+      return at;
+    }
+
+    @Override
+    public List<FileInfo> getFiles() {
+      return List.of(); // Ratis does not send them
+    }
+  }
+
+  /// The leader has already deleted the entries that this node needs next.
+  @Override
+  public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
+      RoleInfoProto role, TermIndex firstInLog) {
+    String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            replica.fetchCheckpoint(leader);
+            return null; // Ratis asks again, until the log is closed
+          } catch (Exception e) {
+            LOG.warn("The checkpoint of {} could not be fetched: {}", leader, e.toString());
+            throw new CompletionException(e);
+          }
+        },
+        fetcher);
+  }
+
+  @Override
+  public void close() throws IOException {
+    fetcher.shutdownNow();
+    SyncedMark own = mark;
+    if (own != null) {
+      own.close();
+    }
+    super.close();
+  }
+
+  private static TermIndex termIndex(Position at) {
+    return TermIndex.valueOf(at.term(), at.index());
+  }
+}

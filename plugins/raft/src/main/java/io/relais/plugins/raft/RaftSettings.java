@@ -1,0 +1,97 @@
+package io.relais.plugins.raft;
+
+import io.relais.cluster.log.Consensus;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/// The settings of Ratis. Its defaults do not fit a broker. For each line here, we have tested what
+/// happens without it.
+final class RaftSettings {
+  /// The largest entry. It must have room for a batch of commands.
+  static final int ENTRY_BYTES_MAX = 32 << 20;
+
+  private static final Duration FIRST_ELECTION_MAX = Duration.ofMillis(300);
+
+  private RaftSettings() {}
+
+  static RaftProperties of(Consensus.Settings settings) {
+    var all = new RaftProperties();
+    RaftServerConfigKeys.setStorageDir(all, List.of(settings.folder().toFile().getAbsoluteFile()));
+    address(all, settings);
+    elections(all, settings.election());
+    checkpoints(all);
+    sizes(all);
+    return all;
+  }
+
+  private static void address(RaftProperties all, Consensus.Settings settings) {
+    RaftConfigKeys.Rpc.setType(all, new PromptRpc());
+    GrpcConfigKeys.Server.setHost(all, settings.bind().getHostString());
+    GrpcConfigKeys.Server.setPort(all, settings.bind().getPort());
+  }
+
+  private static void elections(RaftProperties all, Duration election) {
+    Duration first = election.compareTo(FIRST_ELECTION_MAX) < 0 ? election : FIRST_ELECTION_MAX;
+    RaftServerConfigKeys.Rpc.setTimeoutMin(all, time(election));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(all, time(election.multipliedBy(3).dividedBy(2)));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(all, time(first));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(all, time(first.multipliedBy(2)));
+    // By default, a leader that steps down cannot be elected again for 10 s. If no other node has
+    // the whole log, there is no leader during this time.
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(all, time(election));
+    // By default, Ratis closes the log if the process stands still for 60 s, for example on a
+    // suspended machine.
+    RaftServerConfigKeys.setCloseThreshold(all, TimeDuration.valueOf(1, TimeUnit.DAYS));
+    // After an error, a leader sends nothing for this time, not even heartbeats. If it is longer
+    // than the patience of the other nodes, they elect a new leader. If it is shorter, a missing
+    // node costs more CPU time.
+    RaftServerConfigKeys.Log.Appender.setRetryPolicy(
+        all, "1ms,10, " + election.toMillis() / 3 + "ms,1000000000");
+    // After this time, a leader sends entries again that may still be on a slow network.
+    RaftServerConfigKeys.Rpc.setRequestTimeout(all, TimeDuration.valueOf(30, TimeUnit.SECONDS));
+    // A new member restarts its log in between if it has to load a checkpoint.
+    RaftServerConfigKeys.setStagingTimeout(all, TimeDuration.valueOf(20, TimeUnit.SECONDS));
+    // Entries that a new member may lack when it starts to vote. New entries can wait for these.
+    RaftServerConfigKeys.setStagingCatchupGap(all, 100);
+    // We recognize repeated entries by their sequence numbers.
+    RaftServerConfigKeys.RetryCache.setExpiryTime(all, TimeDuration.valueOf(10, TimeUnit.SECONDS));
+  }
+
+  /// Ratis creates checkpoints only when we ask for them, and our replica downloads them from other
+  /// nodes itself.
+  private static void checkpoints(RaftProperties all) {
+    RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(all, false);
+    RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(all, false);
+    RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(all, false);
+    // This counts entries, and each of ours is a whole batch.
+    RaftServerConfigKeys.Snapshot.setCreationGap(all, 1);
+    RaftServerConfigKeys.Log.setPurgeGap(all, 1);
+    // Otherwise, the other nodes could not shorten their logs while a node is down.
+    RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(all, true);
+    // Otherwise, Ratis writes a second entry after each commit, with another sync. It does that to
+    // tell the followers of the commit, which [PromptRpc] does instead.
+    RaftServerConfigKeys.Log.setLogMetadataEnabled(all, false);
+  }
+
+  private static void sizes(RaftProperties all) {
+    RaftServerConfigKeys.Log.setSegmentSizeMax(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
+    RaftServerConfigKeys.Log.setSegmentCacheNumMax(all, 2);
+    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(all, SizeInBytes.valueOf(64L << 20));
+    RaftServerConfigKeys.Log.Appender.setBufferByteLimit(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
+    // An entry and its length.
+    RaftServerConfigKeys.Log.setWriteBufferSize(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8));
+    RaftServerConfigKeys.Write.setByteLimit(all, SizeInBytes.valueOf(2L * ENTRY_BYTES_MAX));
+    GrpcConfigKeys.setMessageSizeMax(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX + (1 << 20)));
+  }
+
+  private static TimeDuration time(Duration duration) {
+    return TimeDuration.valueOf(duration.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

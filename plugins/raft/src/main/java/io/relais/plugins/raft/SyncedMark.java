@@ -1,0 +1,73 @@
+package io.relais.plugins.raft;
+
+import io.relais.storage.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// A file that says how far the log was certainly synced, for [LogTail]. It has the index of the
+/// last applied entry: Ratis applies only what this node has synced, and no leader takes such an
+/// entry back.
+///
+/// Owner: the thread that opens the log, then its own thread.
+///
+/// Limits: it is written once a second and when the log closes, so that no entry waits for it.
+final class SyncedMark implements AutoCloseable {
+  static final String FILE = "synced";
+
+  private final Path file;
+  private final ScheduledExecutorService writer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("relais-log-mark").daemon().factory());
+  private final LongSupplier applied;
+  private final Consumer<IOException> failed;
+  private long written;
+
+  /// Starts to keep the mark up to date.
+  SyncedMark(Path folder, LongSupplier applied, Consumer<IOException> failed) throws IOException {
+    this.file = folder.resolve(FILE);
+    this.applied = applied;
+    this.failed = failed;
+    this.written = read(folder);
+    var _ = writer.scheduleWithFixedDelay(this::write, 1, 1, TimeUnit.SECONDS);
+  }
+
+  /// @return -1 if there is no mark yet
+  static long read(Path folder) throws IOException {
+    Path file = folder.resolve(FILE);
+    try {
+      return Files.exists(file) ? Long.parseLong(Files.readString(file).strip()) : -1;
+    } catch (NumberFormatException e) {
+      throw new IOException(file + " is damaged: it must contain a number", e);
+    }
+  }
+
+  private void write() {
+    long index = applied.getAsLong();
+    if (index > written) {
+      try {
+        PrivateFiles.write(file, index + "\n");
+        written = index;
+      } catch (IOException e) {
+        failed.accept(e);
+      }
+    }
+  }
+
+  /// Any thread.
+  @Override
+  public synchronized void close() {
+    if (!writer.isShutdown()) {
+      // Waits without reacting to an interrupt, which would make the write fail.
+      CompletableFuture<Void> last = CompletableFuture.runAsync(this::write, writer);
+      writer.shutdown();
+      last.join();
+    }
+  }
+}

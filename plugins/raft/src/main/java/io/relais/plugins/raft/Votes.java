@@ -1,0 +1,93 @@
+package io.relais.plugins.raft;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.ProtoUtils;
+
+/// Lets a node vote for a member that joined while it was away. Raft requires this, because that
+/// member may be the only one with the whole log. Ratis refuses candidates that it does not know,
+/// so they get the name of another voter here. Ratis still compares the terms and the logs.
+///
+/// Owner: its monitor.
+final class Votes {
+  private final RaftServer server;
+  private final Candidacy candidacy;
+
+  Votes(RaftServer server, Candidacy candidacy) {
+    this.server = server;
+    this.candidacy = candidacy;
+  }
+
+  synchronized RequestVoteReplyProto answer(RequestVoteRequestProto request) throws IOException {
+    var head = request.getServerRequest();
+    RaftServer.Division division =
+        server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
+    RaftPeerId name = knownName(RaftPeerId.valueOf(head.getRequestorId()), division);
+    wakeIfNeeded(division, RaftPeerId.valueOf(head.getRequestorId()));
+    RaftStorageMetadata before = division.getRaftStorage().getMetadataFile().getMetadata();
+
+    var renamed = request.toBuilder();
+    renamed.getServerRequestBuilder().setRequestorId(name.toByteString());
+    var reply = server.requestVote(renamed.build()).toBuilder();
+    reply.getServerReplyBuilder().setRequestorId(head.getRequestorId());
+
+    if (request.getPreVote() && candidacy.supports(division, request)) {
+      reply.getServerReplyBuilder().setSuccess(true);
+    }
+    // Ratis repeats a vote for the same name, but that can be another candidate now.
+    if (!request.getPreVote()
+        && before.getTerm() == request.getCandidateTerm()
+        && name.equals(before.getVotedFor())) {
+      reply.getServerReplyBuilder().setSuccess(false);
+    }
+    // Only the roster stops a node. A candidate without a vote may still be copying the log.
+    return reply.setShouldShutdown(false).build();
+  }
+
+  /// After a start, Ratis gives no vote until its log says that it is a member, or a leader does.
+  /// But when a cluster grows from one voter to two, the first one may know that alone, and cannot
+  /// lead without the second. So the second sends itself a heartbeat in the name of the first,
+  /// which changes no entry.
+  private void wakeIfNeeded(RaftServer.Division division, RaftPeerId candidate) throws IOException {
+    RaftConfiguration members = division.getRaftConf();
+    Collection<RaftPeer> earlier =
+        members.getPreviousPeers().isEmpty()
+            ? members.getCurrentPeers()
+            : members.getPreviousPeers();
+    if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING
+        || !earlier.stream().map(RaftPeer::getId).toList().equals(List.of(candidate))) {
+      return;
+    }
+    var heartbeat =
+        AppendEntriesRequestProto.newBuilder()
+            .setLeaderTerm(division.getInfo().getCurrentTerm())
+            .setLeaderCommit(-1);
+    heartbeat
+        .getServerRequestBuilder()
+        .setRequestorId(candidate.toByteString())
+        .setReplyId(server.getId().toByteString())
+        .getRaftGroupIdBuilder()
+        .setId(division.getMemberId().getGroupId().toByteString());
+    server.appendEntries(heartbeat.build());
+  }
+
+  /// Never lends the name of this node, because its votes for itself do not pass through here.
+  private RaftPeerId knownName(RaftPeerId candidate, RaftServer.Division division) {
+    var others =
+        division.getRaftConf().getCurrentPeers().stream()
+            .map(RaftPeer::getId)
+            .filter(voter -> !voter.equals(server.getId()))
+            .toList();
+    return others.isEmpty() || others.contains(candidate) ? candidate : others.getFirst();
+  }
+}

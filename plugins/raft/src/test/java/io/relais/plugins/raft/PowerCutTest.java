@@ -1,0 +1,409 @@
+package io.relais.plugins.raft;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.cluster.log.Consensus;
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.log.ReplicatedLog.Replica;
+import io.relais.cluster.peer.Receipt;
+import io.relais.storage.DataDirectory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import jdk.jfr.Event;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// One Raft log, with the files that a power cut or a bad disk leaves.
+@Tag("slow")
+class PowerCutTest {
+  private static final UUID CLUSTER = UUID.randomUUID();
+  private static final int PAGE = 4_096;
+  private static final int ENTRY_BYTES = 3 * PAGE;
+
+  /// What happens to a file from a place on.
+  enum Harm {
+    REST_IS_ZERO,
+    REST_IS_GARBAGE,
+    REST_IS_GONE,
+    PAGE_IS_ZERO,
+    BYTE_IS_WRONG;
+
+    byte[] apply(byte[] file, int at) {
+      byte[] bytes = Arrays.copyOf(file, file.length + PAGE); // Ratis writes zeros in advance
+      switch (this) {
+        case REST_IS_ZERO -> Arrays.fill(bytes, at, bytes.length, (byte) 0);
+        case REST_IS_GARBAGE -> {
+          new Random(1).nextBytes(bytes);
+          System.arraycopy(file, 0, bytes, 0, at);
+        }
+        case REST_IS_GONE -> bytes = Arrays.copyOf(file, at);
+        case PAGE_IS_ZERO -> Arrays.fill(bytes, at, at + PAGE, (byte) 0);
+        case BYTE_IS_WRONG -> bytes[at] = (byte) ~bytes[at];
+      }
+      return bytes;
+    }
+  }
+
+  /// Remembers the first letter of each entry.
+  private final class Letters implements Replica {
+    @Override
+    public Position newestCheckpoint() {
+      return Position.NONE;
+    }
+
+    @Override
+    public void apply(Position at, byte[] entry) {
+      applied.add((char) entry[0]);
+    }
+
+    @Override
+    public Position makeCheckpoint() {
+      return Position.NONE;
+    }
+
+    @Override
+    public void fetchCheckpoint(String from) {
+      throw new AssertionError("no other node has a checkpoint");
+    }
+  }
+
+  @TempDir static Path shared;
+  @TempDir Path folder;
+  private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
+  private final List<Character> applied = new CopyOnWriteArrayList<>();
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+
+  @BeforeEach
+  void findPorts() throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (var one = new ServerSocket(0, 1, loopback);
+        var other = new ServerSocket(0, 1, loopback)) {
+      addresses.put("n1", new InetSocketAddress(loopback, one.getLocalPort()));
+      addresses.put("n2", new InetSocketAddress(loopback, other.getLocalPort()));
+    }
+  }
+
+  @AfterEach
+  void nothingFailed() {
+    assertThat(failures).isEmpty();
+  }
+
+  // ---- entries
+
+  @ParameterizedTest
+  @EnumSource
+  void a_node_drops_a_torn_end_and_keeps_what_was_synced(Harm harm) throws IOException {
+    prepare();
+    markAsSynced(index('b'));
+
+    harm(harm, middleOf('c'));
+
+    write("e");
+    assertThat(applied).containsExactly('a', 'b', 'e');
+  }
+
+  @Test
+  void a_node_starts_if_the_beginning_of_its_newest_file_is_lost() throws IOException {
+    prepare();
+    markAsSynced(index('a'));
+
+    harm(Harm.PAGE_IS_ZERO, 0);
+
+    write("e");
+    assertThat(applied).containsExactly('a', 'e');
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_node_refuses_to_start_if_a_synced_entry_is_damaged(Harm harm) throws IOException {
+    prepare();
+
+    byte[] damaged = harm(harm, middleOf('d'));
+
+    assertThatThrownBy(() -> open("n1"))
+        .isInstanceOf(LogFailure.class)
+        .hasMessageContaining("entry " + index('d') + " at byte")
+        .hasMessageContaining(newestFile().toString())
+        .hasMessageContaining("move the data directory away");
+    assertThat(newestFile()).hasBinaryContent(damaged);
+  }
+
+  @Test
+  void a_node_refuses_to_start_if_synced_entries_are_missing() throws IOException {
+    prepare();
+
+    Files.delete(newestFile());
+
+    assertThatThrownBy(() -> open("n1"))
+        .isInstanceOf(LogFailure.class)
+        .hasMessageContaining("the log ends at entry " + index('a'));
+  }
+
+  @Test
+  void a_running_node_notes_how_far_its_log_is_synced() {
+    try (RaftLog log = open("n1")) {
+      add(log, 'a');
+
+      await(() -> SyncedMark.read(root()) == index('a'));
+    }
+  }
+
+  /// Gives the node one file with the entry a, and a newer one with b, c and d. They are written
+  /// only once, because closing a log takes a second.
+  private void prepare() throws IOException {
+    Path original = shared.resolve("log");
+    if (Files.exists(original)) {
+      copy(original, folder.resolve("log"));
+    } else {
+      await(this::writesTwoTerms);
+      copy(folder.resolve("log"), original);
+    }
+  }
+
+  /// On a busy machine, the node can begin a third term, which moves the entries.
+  private boolean writesTwoTerms() throws IOException {
+    DataDirectory.delete(folder.resolve("log"));
+    write("a");
+    write("bcd"); // a new term begins a new file
+    return SyncedMark.read(root()) == index('d');
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (var files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+  }
+
+  private void write(String letters) {
+    try (RaftLog log = open("n1")) {
+      letters.chars().forEach(letter -> add(log, (char) letter));
+    }
+  }
+
+  private void add(RaftLog log, char letter) {
+    // A new leader refuses entries until it has applied the first one of its term.
+    await(() -> log.status().committed() >= 0 && log.status().given() == log.status().committed());
+    log.append(String.valueOf(letter).repeat(ENTRY_BYTES).getBytes(ISO_8859_1));
+    await(() -> applied.contains(letter));
+  }
+
+  /// Each term begins with an entry of Ratis, shown as a dot.
+  private static long index(char letter) {
+    return ".a.bcd".indexOf(letter);
+  }
+
+  private void markAsSynced(long index) throws IOException {
+    Files.writeString(root().resolve(SyncedMark.FILE), index + "\n");
+  }
+
+  private int middleOf(char letter) throws IOException {
+    String content = String.valueOf(letter).repeat(ENTRY_BYTES);
+    return Files.readString(newestFile(), ISO_8859_1).indexOf(content) + PAGE;
+  }
+
+  private byte[] harm(Harm harm, int at) throws IOException {
+    byte[] bytes = harm.apply(Files.readAllBytes(newestFile()), at);
+    Files.write(newestFile(), bytes);
+    return bytes;
+  }
+
+  private Path newestFile() throws IOException {
+    try (var files = Files.newDirectoryStream(root().resolve("current"), "log_inprogress_*")) {
+      return files.iterator().next();
+    }
+  }
+
+  // ---- votes
+
+  @Test
+  void a_vote_is_on_the_disk_before_the_candidate_gets_it() throws Exception {
+    var request = RequestVoteRequestProto.newBuilder().setServerRequest(fromN2());
+    request.setCandidateTerm(7).getCandidateLastEntryBuilder().setTerm(6).setIndex(9);
+    ManagedChannel channel = channelToN1();
+    try (RaftLog _ = open("n1", "n2")) {
+      assertVoteFileIsSyncedBefore(
+          () -> {
+            var stub = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
+            assertThat(stub.requestVote(request.build()).getServerReply().getSuccess()).isTrue();
+            return hear();
+          });
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Test
+  void a_term_is_on_the_disk_before_its_leader_gets_an_answer() throws Exception {
+    var heartbeat =
+        AppendEntriesRequestProto.newBuilder().setServerRequest(fromN2()).setLeaderTerm(7).build();
+    ManagedChannel channel = channelToN1();
+    try (RaftLog _ = open("n1", "n2")) {
+      assertVoteFileIsSyncedBefore(
+          () -> {
+            // The stream stays open, as that of a leader does. Ratis does not answer on a closed
+            // one.
+            var stream = RaftServerProtocolServiceGrpc.newBlockingV2Stub(channel).appendEntries();
+            stream.write(heartbeat);
+            AppendEntriesReplyProto reply = stream.read(60, TimeUnit.SECONDS);
+            assertThat(reply.getServerReply().getSuccess()).isTrue();
+            return hear();
+          });
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Test
+  void the_vote_of_a_candidate_for_itself_is_on_the_disk_before_it_asks_others() throws Exception {
+    var isRecording = new AtomicBoolean();
+    var asked = new CompletableFuture<Heard>();
+    var voter =
+        new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
+          @Override
+          public void requestVote(
+              RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> answer) {
+            if (!request.getPreVote()) {
+              asked.complete(hear());
+            }
+            var reply = RequestVoteReplyProto.newBuilder();
+            reply
+                .getServerReplyBuilder()
+                .setReplyId(request.getServerRequest().getReplyId())
+                .setSuccess(request.getPreVote() && isRecording.get());
+            answer.onNext(reply.build());
+            answer.onCompleted();
+          }
+        };
+    Server n2 = NettyServerBuilder.forAddress(addresses.get("n2")).addService(voter).build();
+    n2.start();
+    try (RaftLog _ = open("n1", "n2")) {
+      assertVoteFileIsSyncedBefore(
+          () -> {
+            isRecording.set(true);
+            return asked.get(60, TimeUnit.SECONDS);
+          });
+    } finally {
+      n2.shutdownNow();
+    }
+  }
+
+  /// The moment when the other node hears of a change, on the clock of the flight recorder.
+  private static final class Heard extends Event {}
+
+  private static Heard hear() {
+    var heard = new Heard();
+    heard.begin();
+    heard.end();
+    return heard;
+  }
+
+  /// Watches the syncs of this process with the flight recorder.
+  private void assertVoteFileIsSyncedBefore(Callable<Heard> action) throws Exception {
+    Path dump = folder.resolve("syncs.jfr");
+    try (var recording = new Recording()) {
+      recording.enable("jdk.FileForce").withoutThreshold();
+      recording.enable(Heard.class);
+      recording.start();
+      action.call().commit();
+      recording.dump(dump);
+
+      assertThat(
+              RecordingFile.readAllEvents(dump).stream()
+                  .sorted(Comparator.comparing(RecordedEvent::getEndTime))
+                  .takeWhile(event -> event.hasField("path"))
+                  .map(sync -> sync.getString("path")))
+          .containsSubsequence(
+              root().resolve("current/raft-meta.tmp").toString(),
+              root().resolve("current").toString());
+    }
+  }
+
+  private static RaftRpcRequestProto fromN2() {
+    var head =
+        RaftRpcRequestProto.newBuilder()
+            .setRequestorId(RaftPeerId.valueOf("n2").toByteString())
+            .setReplyId(RaftPeerId.valueOf("n1").toByteString());
+    head.getRaftGroupIdBuilder().setId(RaftGroupId.valueOf(CLUSTER).toByteString());
+    return head.build();
+  }
+
+  private ManagedChannel channelToN1() {
+    return NettyChannelBuilder.forAddress(addresses.get("n1")).usePlaintext().build();
+  }
+
+  // ---- the node
+
+  private RaftLog open(String... founders) {
+    applied.clear();
+    return new RaftLog(
+        new Consensus.Settings(
+            CLUSTER,
+            "n1",
+            folder.resolve("log"),
+            Objects.requireNonNull(addresses.get("n1")),
+            () -> addresses,
+            _ -> true,
+            null,
+            List.of(founders),
+            Duration.ofMillis(100),
+            (_, _) -> Receipt.REFUSED),
+        new Letters(),
+        failures::add);
+  }
+
+  private Path root() {
+    return folder.resolve("log").resolve(CLUSTER.toString());
+  }
+
+  private static void await(Callable<Boolean> condition) {
+    Awaitility.await()
+        .pollInterval(Duration.ofMillis(5))
+        .atMost(Duration.ofSeconds(60))
+        .until(condition);
+  }
+}

@@ -1,0 +1,502 @@
+package io.relais.plugins.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.cluster.log.Consensus;
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.log.ReplicatedLog.Replica;
+import io.relais.cluster.peer.Receipt;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.ResourceLockTarget;
+
+/// Three logs in one process, each with a replica that only remembers its entries.
+@Execution(ExecutionMode.CONCURRENT)
+@ResourceLock(value = "heap", mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
+@Tag("slow")
+class RaftLogTest {
+  private static final Duration ELECTION = Duration.ofMillis(300);
+  private static final UUID CLUSTER = UUID.randomUUID();
+  private static final List<String> ALL = List.of("n1", "n2", "n3");
+
+  /// What a node has on disk besides its log.
+  private record Checkpoint(Position at, List<String> entries) {
+    static final Checkpoint NONE = new Checkpoint(Position.NONE, List.of());
+  }
+
+  private final class Remembering implements Replica {
+    private final String node;
+    private final List<String> entries;
+    private Position last;
+
+    Remembering(String node) {
+      this.node = node;
+      Checkpoint newest = checkpoints.getOrDefault(node, Checkpoint.NONE);
+      this.entries = new ArrayList<>(newest.entries);
+      this.last = newest.at;
+    }
+
+    @Override
+    public Position newestCheckpoint() {
+      return checkpoints.getOrDefault(node, Checkpoint.NONE).at;
+    }
+
+    @Override
+    public synchronized void apply(Position at, byte[] entry) {
+      await(() -> !node.equals(stuck));
+      assertThat(at.index()).isGreaterThan(last.index());
+      last = at;
+      entries.add(new String(entry, StandardCharsets.UTF_8).trim());
+    }
+
+    @Override
+    public synchronized Position makeCheckpoint() {
+      checkpoints.put(node, new Checkpoint(last, List.copyOf(entries)));
+      return last;
+    }
+
+    @Override
+    public void fetchCheckpoint(String from) {
+      Checkpoint newest = checkpoints.get(from);
+      if (newest != null) {
+        checkpoints.put(node, newest);
+      }
+    }
+
+    synchronized List<String> entries() {
+      return List.copyOf(entries);
+    }
+  }
+
+  @TempDir Path folder;
+  private final Map<String, InetSocketAddress> addresses = new TreeMap<>();
+  private final Map<String, Checkpoint> checkpoints = new ConcurrentHashMap<>();
+  private final Map<String, Remembering> replicas = new TreeMap<>();
+  private final Map<String, RaftLog> logs = new TreeMap<>();
+  private final List<Throwable> failures = new ArrayList<>();
+  private Duration election = ELECTION;
+  private volatile String stuck = ""; // the node that applies nothing
+
+  @BeforeEach
+  void start() throws IOException {
+    List<ServerSocket> free = new ArrayList<>();
+    for (String node : List.of("n1", "n2", "n3", "n4")) {
+      var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+      free.add(socket);
+      addresses.put(
+          node, new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort()));
+    }
+    for (ServerSocket socket : free) {
+      socket.close();
+    }
+    ALL.forEach(node -> open(node, ALL));
+  }
+
+  private Consensus.Settings settings(String node, Path in, List<String> founders) {
+    return new Consensus.Settings(
+        CLUSTER,
+        node,
+        in,
+        Objects.requireNonNull(addresses.get(node)),
+        () -> addresses,
+        _ -> true,
+        null,
+        founders,
+        election,
+        (leader, entry) -> log(leader).append(entry) ? Receipt.TAKEN : Receipt.REFUSED);
+  }
+
+  private void open(String node, List<String> founders) {
+    var replica = new Remembering(node);
+    replicas.put(node, replica);
+    logs.put(
+        node, new RaftLog(settings(node, folder.resolve(node), founders), replica, failures::add));
+  }
+
+  @AfterEach
+  void close() {
+    closeAll();
+    assertThat(failures).isEmpty();
+  }
+
+  /// Side by side, because each log waits for its connections to end.
+  private void closeAll() {
+    logs.values().stream()
+        .map(log -> CompletableFuture.runAsync(log::close, task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  private static void await(BooleanSupplier condition) {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (!condition.getAsBoolean()) {
+      assertThat(System.nanoTime()).isLessThan(end);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+    }
+  }
+
+  private RaftLog log(String node) {
+    return Objects.requireNonNull(logs.get(node));
+  }
+
+  private List<String> entries(String node) {
+    Remembering replica = replicas.get(node);
+    return replica == null ? List.of() : replica.entries();
+  }
+
+  /// @return who leads, as all nodes that are up agree
+  private String leader() {
+    await(
+        () ->
+            logs.values().stream().map(RaftLog::leader).distinct().count() == 1
+                && logs.containsKey(String.valueOf(logs.values().iterator().next().leader())));
+    String leader = logs.values().iterator().next().leader();
+    return Objects.requireNonNull(leader);
+  }
+
+  /// Proposes until the entry has come out, as whoever uses the log must.
+  private void add(String entry) {
+    byte[] bytes = entry.getBytes(StandardCharsets.UTF_8);
+    String some = logs.keySet().iterator().next();
+    while (!entries(some).contains(entry)) {
+      log(leader()).propose(bytes);
+      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
+      await(() -> entries(some).contains(entry) || System.nanoTime() > end);
+    }
+  }
+
+  @Test
+  void entries_survive_the_leader_and_reach_who_was_away() {
+    add("a");
+    String first = leader();
+    log(first).close();
+    logs.remove(first);
+
+    add("b");
+    assertThat(leader()).isNotEqualTo(first);
+    open(first, ALL);
+    add("c");
+
+    await(() -> ALL.stream().allMatch(node -> entries(node).contains("c")));
+    for (String node : ALL) {
+      assertThat(entries(node).stream().distinct()).containsExactly("a", "b", "c");
+    }
+  }
+
+  @Test
+  void a_leader_without_a_majority_steps_down_although_entries_keep_arriving() {
+    closeAll();
+    logs.clear();
+    election = Duration.ofSeconds(1); // longer than the pauses of a busy machine
+    ALL.forEach(node -> open(node, ALL));
+    add("a");
+    String leader = leader();
+    RaftLog leading = log(leader);
+
+    try (var sender = Executors.newSingleThreadScheduledExecutor()) {
+      var _ =
+          sender.scheduleWithFixedDelay(
+              () -> leading.append(new byte[] {1}), 0, 100, TimeUnit.MILLISECONDS);
+      for (String node : ALL) {
+        if (!node.equals(leader)) {
+          log(node).close();
+          logs.remove(node);
+        }
+      }
+
+      await(() -> leading.leader() == null);
+    }
+  }
+
+  @Test
+  void all_nodes_learn_of_a_commit_long_before_the_next_heartbeat() {
+    closeAll();
+    logs.clear();
+    election = Duration.ofMinutes(2); // a heartbeat each minute
+    ALL.forEach(node -> open(node, ALL));
+    long begin = System.nanoTime();
+
+    for (int i = 0; i < 10; i++) {
+      String entry = "e" + i;
+      add(entry);
+      await(() -> ALL.stream().allMatch(node -> entries(node).contains(entry)));
+    }
+
+    assertThat(System.nanoTime() - begin).isLessThan(TimeUnit.SECONDS.toNanos(50));
+  }
+
+  @Test
+  @ResourceLock("heap")
+  void entries_that_a_slow_node_has_not_applied_wait_on_its_disk() {
+    closeAll();
+    logs.clear();
+    election = Duration.ofSeconds(5); // longer than the pauses of a busy machine
+    List<String> both = List.of("n1", "n2");
+    both.forEach(node -> open(node, both));
+    add("a");
+    String leader = leader();
+    String slow = leader.equals("n1") ? "n2" : "n1";
+    stuck = slow;
+    for (int i = 0; i < 40; i++) {
+      String entry = "e" + i;
+      log(leader).append(Arrays.copyOf(entry.getBytes(StandardCharsets.UTF_8), 4 << 20));
+      await(() -> entries(leader).contains(entry));
+    }
+    await(() -> log(slow).status().committed() == log(leader).status().committed());
+
+    long behindBytes = usedHeapBytes();
+    stuck = "";
+    await(() -> entries(slow).contains("e39"));
+
+    assertThat(behindBytes - usedHeapBytes()).isLessThan(32 << 20);
+    assertThat(entries(slow)).isEqualTo(entries(leader));
+  }
+
+  private static long usedHeapBytes() {
+    MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+    memory.gc();
+    return memory.getHeapMemoryUsage().getUsed();
+  }
+
+  @Test
+  void a_node_that_lost_its_log_joins_again_from_a_checkpoint() {
+    add("a");
+    add("b");
+    String leader = leader();
+    String lost = leader.equals("n3") ? "n2" : "n3";
+    List<String> others = ALL.stream().filter(node -> !node.equals(lost)).toList();
+    log(lost).close();
+    logs.remove(lost);
+    checkpoints.remove(lost);
+    add("c");
+    log(leader).requestCheckpoint();
+    await(() -> checkpoints.containsKey(leader));
+
+    log(leader).setMembers(others);
+    openEmptied(lost);
+    RaftLog leading = log(leader);
+    var joined = CompletableFuture.runAsync(() -> leading.setMembers(ALL));
+    await(() -> checkpoints.containsKey(lost));
+    log(lost).close();
+    openEmptied(lost); // continues after the checkpoint
+    assertThat(joined).succeedsWithin(Duration.ofSeconds(60));
+    add("d");
+    await(() -> entries(lost).contains("d"));
+
+    assertThat(entries(lost).stream().distinct()).containsExactly("a", "b", "c", "d");
+    assertThat(log(leader).status().voters()).containsExactlyInAnyOrderElementsOf(ALL);
+
+    // It takes part in elections: without its vote, there would be no leader now.
+    log(leader).close();
+    logs.remove(leader);
+    add("e");
+    await(() -> entries(lost).contains("e"));
+  }
+
+  @Test
+  void a_node_joins_again_after_an_election_has_finished_its_removal() {
+    add("first");
+    await(() -> ALL.stream().allMatch(node -> entries(node).contains("first")));
+    String leader = leader();
+    String follower = leader.equals("n1") ? "n2" : "n1";
+    String lost = leader.equals("n3") ? "n2" : "n3";
+    List<String> both = List.of(follower, leader);
+    stop(follower);
+    add("a"); // so only the leader can be elected again
+    await(() -> entries(leader).contains("a"));
+    closeAll();
+    logs.clear();
+    election = Duration.ofMinutes(1); // it still leads when it has lost its majority
+    both.forEach(node -> open(node, List.of()));
+    add("b");
+    stop(follower);
+    beginChange(leader, both);
+    stop(leader);
+    election = ELECTION;
+    both.forEach(node -> open(node, List.of()));
+    add("c");
+    assertThat(log(leader).status().voters()).containsExactlyInAnyOrderElementsOf(both);
+
+    openEmptied(lost);
+    setMembers(leader, follower, lost);
+
+    await(() -> entries(lost).contains("c"));
+  }
+
+  /// Returns when the change is in the log of the leader, which then refuses a second one.
+  private void beginChange(String leader, List<String> voters) {
+    RaftLog leading = log(leader);
+    Supplier<CompletableFuture<Void>> change =
+        () ->
+            CompletableFuture.runAsync(
+                () -> leading.setMembers(voters), task -> new Thread(task).start());
+    assertThatThrownBy(CompletableFuture.anyOf(change.get(), change.get())::join)
+        .hasRootCauseInstanceOf(ReconfigurationInProgressException.class);
+  }
+
+  @Test
+  void a_node_votes_for_a_member_that_joined_while_it_was_away() {
+    add("a");
+    await(() -> entries("n3").contains("a"));
+    stop("n3");
+    open("n4", List.of());
+    setMembers("n1", "n2", "n3", "n4");
+    String stays = leader().equals("n1") ? "n1" : "n2";
+    setMembers(stays, "n3", "n4");
+    stop(stays.equals("n1") ? "n2" : "n1");
+    add("b");
+    stop(stays);
+    stop("n4");
+
+    open("n3", List.of());
+    open("n4", List.of());
+
+    assertThat(leader()).isEqualTo("n4");
+    add("c");
+    assertThat(entries("n3").stream().distinct()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void a_second_node_votes_although_it_has_not_heard_that_it_is_a_member() throws IOException {
+    closeAll();
+    logs.clear();
+    folder = folder.resolve("growing");
+    open("n1", List.of("n1"));
+    add("a");
+    Path copied = folder.resolve("copied");
+    try (Stream<Path> files = Files.walk(folder.resolve("n1"))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copied.resolve(folder.resolve("n1").relativize(file)));
+      }
+    }
+    open("n2", List.of());
+    setMembers("n1", "n2");
+    closeAll();
+    // As after a crash: n2 has copied the log, and only n1 has the entries that make it a member.
+    Files.move(folder.resolve("n2"), folder.resolve("unused"));
+    Files.move(copied, folder.resolve("n2"));
+
+    open("n1", List.of());
+    open("n2", List.of());
+
+    add("b");
+    await(() -> entries("n2").contains("b"));
+  }
+
+  @Test
+  void a_node_votes_once_in_a_term_also_for_unknown_candidates() {
+    add("a");
+    ALL.forEach(this::stop);
+    open("n1", List.of());
+
+    assertThat(grants("n4", 1_000)).isTrue();
+    stop("n1");
+    open("n1", List.of());
+
+    for (String rival : List.of("n2", "n3", "n5")) {
+      assertThat(grants(rival, 1_000)).as(rival).isFalse();
+    }
+    assertThat(grants("n5", 1_001)).isTrue();
+  }
+
+  private boolean grants(String candidate, long term) {
+    var request = RequestVoteRequestProto.newBuilder().setCandidateTerm(term);
+    request.getCandidateLastEntryBuilder().setTerm(999).setIndex(999);
+    request
+        .getServerRequestBuilder()
+        .setRequestorId(RaftPeerId.valueOf(candidate).toByteString())
+        .setReplyId(RaftPeerId.valueOf("n1").toByteString())
+        .getRaftGroupIdBuilder()
+        .setId(RaftGroupId.valueOf(CLUSTER).toByteString());
+    var channel = NettyChannelBuilder.forAddress(addresses.get("n1")).usePlaintext().build();
+    try {
+      return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+          .requestVote(request.build())
+          .getServerReply()
+          .getSuccess();
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private void stop(String node) {
+    log(node).close();
+    logs.remove(node);
+  }
+
+  private void setMembers(String... voters) {
+    await(
+        () -> {
+          RaftLog leading = logs.get(String.valueOf(log(voters[0]).leader()));
+          try {
+            if (leading != null) {
+              leading.setMembers(List.of(voters));
+            }
+            return leading != null;
+          } catch (LogFailure _) {
+            return false; // an election came between
+          }
+        });
+  }
+
+  /// Without founders: it must not vote before it has caught up.
+  private void openEmptied(String node) {
+    var replica = new Remembering(node);
+    replicas.put(node, replica);
+    logs.put(
+        node,
+        new RaftLog(
+            settings(node, folder.resolve(node + "-new"), List.of()), replica, failures::add));
+  }
+
+  @Test
+  void a_port_that_is_in_use_is_named() throws IOException {
+    try (var taken = new ServerSocket()) {
+      taken.bind(addresses.get("n4"));
+
+      assertThatThrownBy(() -> open("n4", List.of()))
+          .isInstanceOf(LogFailure.class)
+          .hasMessageContaining(":" + taken.getLocalPort() + " for the log");
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.relais.plugins.redis;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.JedisClientConfig;
+import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.clients.jedis.util.RedisInputStream;
+
+/// A connection that skips large lists in answers. Redis can limit only the number of entries that
+/// it sends, and one entry can be larger than the heap.
+///
+/// Owner: one thread. Limits: the strings of one list.
+final class BoundedConnection extends Connection {
+  /// Stands in an answer for a list that was skipped.
+  enum Skipped {
+    TOO_LARGE
+  }
+
+  private static final int STRING_OVERHEAD_BYTES = 32;
+
+  private final long listBytesMax;
+
+  BoundedConnection(HostAndPort address, JedisClientConfig config, long listBytesMax) {
+    this.listBytesMax = listBytesMax; // first, because the login reads answers
+    super(address, config);
+  }
+
+  @Override
+  protected @Nullable Object protocolRead(RedisInputStream in) {
+    try {
+      return in.peek((byte) '*') ? list(in) : super.protocolRead(in);
+    } catch (IOException e) {
+      throw new JedisConnectionException(e);
+    }
+  }
+
+  private @Nullable Object list(RedisInputStream in) throws IOException {
+    int count = length(in);
+    List<@Nullable Object> all = new ArrayList<>();
+    long bytes = 0;
+    for (int i = 0; i < count; i++) {
+      if (!in.peek((byte) '$')) {
+        all.add(protocolRead(in));
+        continue;
+      }
+      int length = length(in);
+      bytes += (long) length + STRING_OVERHEAD_BYTES;
+      if (length < 0) {
+        all.add(null);
+      } else if (bytes > listBytesMax) {
+        skip(in, length + 2L);
+      } else {
+        all.add(in.readNBytes(length));
+        skip(in, 2); // CR LF
+      }
+    }
+    if (count < 0) {
+      return null;
+    }
+    return bytes > listBytesMax ? Skipped.TOO_LARGE : all;
+  }
+
+  /// @return -1 for null
+  private static int length(RedisInputStream in) {
+    in.readByte(); // the type
+    return in.readIntCrLf();
+  }
+
+  /// The stream's own method bypasses its buffer.
+  private static void skip(RedisInputStream in, long bytes) {
+    for (long i = 0; i < bytes; i++) {
+      in.readByte();
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.relais.plugins.redis;
+
+import io.relais.connectors.Remote;
+import io.relais.connectors.ServerUrl;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisClientConfig;
+import redis.clients.jedis.exceptions.JedisException;
+
+/// Opens connections to Redis.
+public final class Redis {
+  private static final Pattern UNKNOWN_COMMAND = Pattern.compile("unknown command \\S*?\\w+['`]?");
+
+  private Redis() {}
+
+  /// See [ServerUrl#parse]. The path is the number of the database.
+  public static ServerUrl url(String text) {
+    ServerUrl url = ServerUrl.parse(text, "redis", 6379, 6379);
+    if (!url.path().matches("\\d{0,4}")) {
+      throw new IllegalArgumentException(
+          "has a path that is not the number of a database, like /0");
+    }
+    return url;
+  }
+
+  /// Among several addresses, this chooses the first primary.
+  static Jedis connect(Remote remote) throws IOException {
+    return connect(remote, Jedis::new);
+  }
+
+  static Jedis connect(Remote remote, BiFunction<HostAndPort, JedisClientConfig, Jedis> open)
+      throws IOException {
+    DefaultJedisClientConfig config = config(remote);
+    List<ServerUrl.Address> addresses = remote.url().addresses();
+    Exception last = new IOException("all servers are replicas");
+    for (ServerUrl.Address address : addresses) {
+      Jedis redis = null;
+      try {
+        redis = open.apply(new HostAndPort(address.host(), address.port()), config);
+        if (addresses.size() == 1 || redis.role().getFirst().equals("master")) {
+          return redis;
+        }
+      } catch (JedisException e) {
+        last = withoutArguments(e);
+      }
+      close(redis);
+    }
+    throw remote.failure(last);
+  }
+
+  /// Redis repeats the arguments of a command that it does not know. If `AUTH` or `HELLO` was
+  /// renamed, they contain the password.
+  private static Exception withoutArguments(JedisException e) {
+    for (Throwable at = e; at != null; at = at.getCause()) {
+      Matcher unknown = UNKNOWN_COMMAND.matcher(String.valueOf(at.getMessage()));
+      if (unknown.find()) {
+        return new IOException(unknown.group());
+      }
+    }
+    return e;
+  }
+
+  /// The address of the primary. It asks all servers, because nodes that chose different primaries
+  /// would each have a log of their own.
+  static HostAndPort onlyPrimary(Remote remote) throws IOException {
+    List<HostAndPort> all =
+        remote.url().addresses().stream()
+            .map(one -> new HostAndPort(one.host(), one.port()))
+            .toList();
+    if (all.size() == 1) {
+      return all.getFirst();
+    }
+    List<HostAndPort> primaries = new ArrayList<>();
+    Exception last = new IOException("all servers are replicas");
+    for (HostAndPort address : all) {
+      try (var redis = new Jedis(address, config(remote))) {
+        if (redis.role().getFirst().equals("master")) {
+          primaries.add(address);
+        }
+      } catch (JedisException e) {
+        last = withoutArguments(e);
+      }
+    }
+    if (primaries.size() > 1) {
+      throw new IOException(
+          "Several servers are primaries: %s. Keep the one that the cluster used last, and make the others its replicas"
+              .formatted(primaries));
+    }
+    if (primaries.isEmpty()) {
+      throw remote.failure(last);
+    }
+    return primaries.getFirst();
+  }
+
+  static Jedis connect(Remote remote, HostAndPort address) throws IOException {
+    try {
+      return new Jedis(address, config(remote));
+    } catch (JedisException e) {
+      throw remote.failure(withoutArguments(e));
+    }
+  }
+
+  static void close(@Nullable Jedis redis) {
+    try {
+      if (redis != null) {
+        redis.close();
+      }
+    } catch (JedisException e) {
+      LoggerFactory.getLogger(Redis.class).debug("Closed a broken connection: {}", e.toString());
+    }
+  }
+
+  @SuppressWarnings("deprecation") // the newer SslOptions cannot take an SSLContext
+  private static DefaultJedisClientConfig config(Remote remote) throws IOException {
+    String password = remote.password().read();
+    String database = remote.url().path();
+    var config =
+        DefaultJedisClientConfig.builder()
+            .timeoutMillis(remote.timeoutMillis())
+            .blockingSocketTimeoutMillis(remote.timeoutMillis())
+            .database(database.isEmpty() ? 0 : Integer.parseInt(database))
+            .user(remote.username())
+            .password(password.isEmpty() ? null : password);
+    if (remote.url().isTls()) {
+      var parameters = new SSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      config
+          .ssl(true)
+          .sslSocketFactory(remote.tls().context().getSocketFactory())
+          .sslParameters(parameters);
+    }
+    return config.build();
+  }
+}

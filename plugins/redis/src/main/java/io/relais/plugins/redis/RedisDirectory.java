@@ -1,0 +1,49 @@
+package io.relais.plugins.redis;
+
+import io.relais.connectors.Remote;
+import io.relais.connectors.directory.Directory;
+import io.relais.connectors.directory.HashFormat;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisException;
+
+/// Users in Redis, with one hash for each. The key is a single argument of a fixed command, so a
+/// user name cannot change the command.
+///
+/// @param key contains [Directory#USERNAME]
+public record RedisDirectory(Remote remote, String key, HashFormat format) implements Directory {
+  @Override
+  public String name() {
+    return "redis";
+  }
+
+  @Override
+  public Link connect(Remote remote) throws IOException {
+    Jedis redis = Redis.connect(remote);
+    return new Link() {
+      @Override
+      public Finding ask(String username, String clientId, String password) throws IOException {
+        List<String> fields;
+        try {
+          fields = redis.hmget(key.replace(USERNAME, username), "password_hash", "salt");
+        } catch (JedisException e) {
+          throw new IOException(e);
+        }
+        String hash = fields.get(0);
+        if (hash == null) {
+          return new Finding.Unknown();
+        }
+        return hash.isEmpty()
+            ? new Finding.Wrong("the user has no password")
+            : new Finding.Stored(format, hash, Objects.requireNonNullElse(fields.get(1), ""));
+      }
+
+      @Override
+      public void close() {
+        Redis.close(redis);
+      }
+    };
+  }
+}

@@ -1,0 +1,50 @@
+package io.relais.plugins.redis;
+
+import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.directory.Directory;
+import io.relais.connectors.directory.HashConfiguration;
+import io.relais.server.config.Embedded;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// A Redis server with users.
+public record RedisDirectorySettings(
+    @Key("Address of the server: `redis://HOST:PORT/DATABASE`, or `rediss://` for TLS.") String url,
+    @Key(
+            value =
+                "Key of a user's hash, which has the fields `password_hash` and optionally `salt`.",
+            defaultValue = "mqtt_user:${username}")
+        String key,
+    @Key("How the passwords in Redis are hashed.") HashConfiguration hash,
+    @Key("User that Relais connects as.") @Nullable String username,
+    @Embedded RemoteKeys access,
+    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
+    implements Directory.Settings {
+
+  public RedisDirectorySettings {
+    Violations violations = new Violations();
+    access.check(violations, Redis::url);
+    violations.require(
+        key.contains(Directory.USERNAME) && !key.replace(Directory.USERNAME, "").contains("${"),
+        "key",
+        "must contain ${username} and no other placeholder, like mqtt_user:${username}");
+    violations.throwIfAny();
+  }
+
+  @Override
+  public int rank() {
+    return 2;
+  }
+
+  @Override
+  public Directory directory() {
+    return new RedisDirectory(access.remote(Redis::url), key, hash.format());
+  }
+
+  @Override
+  public String toString() {
+    return "RedisDirectorySettings[%s]".formatted(url);
+  }
+}

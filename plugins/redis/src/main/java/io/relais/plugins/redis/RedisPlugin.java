@@ -1,0 +1,22 @@
+package io.relais.plugins.redis;
+
+import io.relais.spi.Extension;
+import io.relais.spi.Plugin;
+import java.util.List;
+
+/// Redis as a sink, a source, a directory of users, or the keeper of a cluster's log.
+public final class RedisPlugin implements Plugin {
+  @Override
+  public String name() {
+    return "redis";
+  }
+
+  @Override
+  public List<Extension> extensions() {
+    return List.of(
+        new Extension("redis", "Redis", RedisSinkSettings.class),
+        new Extension("redis", "Redis", RedisSourceSettings.class),
+        new Extension("redis", "Redis", RedisLogSettings.class),
+        new Extension("redis", "Users in Redis", RedisDirectorySettings.class));
+  }
+}

@@ -1,0 +1,84 @@
+package io.relais.plugins.redis;
+
+import io.relais.connectors.Remote;
+import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.message.Envelope;
+import io.relais.connectors.message.Packing;
+import io.relais.connectors.message.Template;
+import io.relais.server.config.Embedded;
+import io.relais.server.config.NewKey;
+import io.relais.spi.Key;
+import io.relais.spi.Sink;
+import io.relais.spi.Violations;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisException;
+
+/// Streams in Redis.
+@NewKey
+public record RedisSinkSettings(
+    @Key(
+            value = "Address of the server: `redis://HOST:PORT`, or `rediss://` for TLS.",
+            example = "redis://127.0.0.1:6379")
+        String url,
+    @Key(
+            "Stream in Redis. It can contain the named levels of the rule, `{topic}`, `{client}` and `{rule}`.")
+        String stream,
+    @Key(
+            value = "About how many entries a stream keeps. `0`: all.",
+            defaultValue = "0",
+            example = "100000")
+        long maxLength,
+    @Key(value = Packing.MEANING, defaultValue = "message", example = "message") Packing format,
+    @Key(RemoteKeys.USERNAME) @Nullable String username,
+    @Embedded RemoteKeys access,
+    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    implements Sink.Settings {
+  public RedisSinkSettings {
+    var violations = new Violations();
+    access.check(violations, Redis::url);
+    Template.check(violations, "stream", stream);
+    violations.range("max-length", maxLength, 0, Integer.MAX_VALUE);
+    violations.throwIfAny();
+  }
+
+  Remote remote() {
+    return access.remote(Redis::url);
+  }
+
+  @Override
+  public List<String> levels() {
+    return Envelope.levels(stream);
+  }
+
+  @Override
+  public String address() {
+    return remote().url() + " (" + stream + ")";
+  }
+
+  @Override
+  public Sink open() {
+    return new RedisSink(this);
+  }
+
+  @Override
+  public String test() throws IOException {
+    try (Jedis redis = Redis.connect(remote())) {
+      if (new Template(stream).names().isEmpty()) {
+        return "The stream %s has %d entries".formatted(stream, redis.xlen(stream));
+      }
+      redis.ping();
+      return "Redis answers";
+    } catch (JedisException e) {
+      throw remote().failure(e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "RedisSinkSettings[%s]".formatted(address());
+  }
+}

@@ -1,0 +1,136 @@
+package io.relais.plugins.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.broker.BrokerSettings;
+import io.relais.connectors.Remote;
+import io.relais.connectors.message.SourceRecords;
+import io.relais.spi.Source;
+import io.relais.spi.SourceRecord;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Reads a stream of Redis in a consumer group, and acknowledges entries after Relais has them.
+///
+/// @param fromEarliest whether a new group also gets what is already there
+record RedisSource(Remote remote, String stream, String group, boolean fromEarliest)
+    implements Source {
+  /// The same on all nodes, so that each finds what another has left unacknowledged.
+  private static final String CONSUMER = "relais";
+
+  private static final int BATCH_ENTRIES = 64;
+  private static final int BATCH_BYTES = 64 << 20;
+  private static final int READS_PER_CHECK = 10;
+  private static final String UNACKNOWLEDGED = "0";
+  private static final String NEW = ">";
+
+  @Override
+  public void run(Context context) throws IOException, InterruptedException {
+    long entryBytesMax = (long) context.payloadBytesMax() + BrokerSettings.PACKET_OVERHEAD_BYTES;
+    int count = Math.clamp(BATCH_BYTES / entryBytesMax, 1, BATCH_ENTRIES);
+    try (Jedis redis =
+        Redis.connect(
+            remote,
+            (address, config) ->
+                new Jedis(new BoundedConnection(address, config, entryBytesMax)))) {
+      // A stream that was created again has lost its groups, and all of its entries are new.
+      createGroup(redis, fromEarliest || context.hasConnected() ? "0" : "$");
+      context.onConnected();
+      String from = UNACKNOWLEDGED;
+      for (long reads = 1; context.isActive(); reads++) {
+        if (reads % READS_PER_CHECK == 0) {
+          from = UNACKNOWLEDGED; // a former leader may have read entries after we began
+        }
+        List<?> entries = read(redis, from, count);
+        if (entries.isEmpty()) {
+          from = NEW;
+        } else {
+          publish(redis, entries, context);
+        }
+      }
+    } catch (JedisException e) {
+      throw remote.failure(e);
+    }
+  }
+
+  private void createGroup(Jedis redis, String after) {
+    try {
+      redis.sendCommand(Protocol.Command.XGROUP, "CREATE", stream, group, after, "MKSTREAM");
+    } catch (JedisDataException e) {
+      if (!String.valueOf(e.getMessage()).startsWith("BUSYGROUP")) {
+        throw e;
+      }
+    }
+  }
+
+  /// Each entry is its ID and a list of names and values. The typed commands of Jedis cannot return
+  /// binary or deleted entries.
+  private List<?> read(Jedis redis, String from, int count) {
+    String millis = String.valueOf(Math.min(250, remote.timeoutMillis() / 4));
+    Object streams =
+        redis.sendCommand(
+            Protocol.Command.XREADGROUP,
+            "GROUP",
+            group,
+            CONSUMER,
+            "COUNT",
+            String.valueOf(count),
+            "BLOCK",
+            millis,
+            "STREAMS",
+            stream,
+            from);
+    return streams instanceof List<?> all ? (List<?>) ((List<?>) all.getFirst()).get(1) : List.of();
+  }
+
+  private void publish(Jedis redis, List<?> entries, Context context)
+      throws IOException, InterruptedException {
+    List<SourceRecord> arrivals = new ArrayList<>();
+    byte[][] ids = new byte[entries.size()][];
+    for (int i = 0; i < ids.length; i++) {
+      List<?> entry = (List<?>) entries.get(i);
+      ids[i] = (byte[]) entry.getFirst();
+      if (entry.get(1) instanceof List<?> fields) {
+        arrivals.add(arrival(fields, context.payloadBytesMax()));
+      } else if (entry.get(1) == BoundedConnection.Skipped.TOO_LARGE) {
+        context.onRejected(
+            "An entry has more than %d bytes (limits.payload-bytes)"
+                .formatted(context.payloadBytesMax()));
+      } else {
+        context.onRejected("Redis deleted an entry before Relais had acknowledged it");
+      }
+    }
+    context.publish(arrivals);
+    redis.xack(stream.getBytes(UTF_8), group.getBytes(UTF_8), ids);
+  }
+
+  /// Without a field `payload`, the payload is all fields as JSON.
+  private static SourceRecord arrival(List<?> fields, int payloadBytesMax) {
+    Map<String, String> texts = new LinkedHashMap<>();
+    byte[] payload = null;
+    for (int i = 0; i < fields.size(); i += 2) {
+      String name = new String((byte[]) fields.get(i), UTF_8);
+      byte[] value = (byte[]) fields.get(i + 1);
+      if (name.equals(RedisSink.PAYLOAD)) {
+        payload = value;
+      } else {
+        texts.put(
+            name,
+            Objects.requireNonNullElseGet(
+                SourceRecords.text(value), () -> Base64.getEncoder().encodeToString(value)));
+      }
+    }
+    byte[] whole = payload == null ? JsonMapper.shared().writeValueAsBytes(texts) : payload;
+    return new SourceRecord(null, texts, SourceRecords.cut(whole, payloadBytesMax));
+  }
+}

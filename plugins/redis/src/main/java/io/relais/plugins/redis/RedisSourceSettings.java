@@ -1,0 +1,55 @@
+package io.relais.plugins.redis;
+
+import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.message.Start;
+import io.relais.server.config.Embedded;
+import io.relais.spi.Key;
+import io.relais.spi.Source;
+import io.relais.spi.Violations;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A stream in Redis whose entries Relais publishes.
+public record RedisSourceSettings(
+    @Key(
+            value = "Address of the server: `redis://HOST:PORT`, or `rediss://` for TLS.",
+            example = "redis://127.0.0.1:6379")
+        String url,
+    @Key("Stream in Redis.") String stream,
+    @Key("Consumer group. Without it: `relais-` and the name of the source.")
+        @Nullable String group,
+    @Key(value = "Where a new consumer group begins.", defaultValue = "latest") Start start,
+    @Key(RemoteKeys.USERNAME) @Nullable String username,
+    @Embedded RemoteKeys access,
+    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    implements Source.Settings {
+  public RedisSourceSettings {
+    var violations = new Violations();
+    access.check(violations, Redis::url);
+    violations.text("stream", stream);
+    violations.text("group", group);
+    violations.throwIfAny();
+  }
+
+  @Override
+  public String address() {
+    return Redis.url(url).toString();
+  }
+
+  @Override
+  public Source open() {
+    return context ->
+        new RedisSource(
+                access.remote(Redis::url),
+                stream,
+                Objects.requireNonNullElse(group, "relais-" + context.name()),
+                start == Start.EARLIEST)
+            .run(context);
+  }
+
+  @Override
+  public String toString() {
+    return "RedisSourceSettings[%s]".formatted(address());
+  }
+}

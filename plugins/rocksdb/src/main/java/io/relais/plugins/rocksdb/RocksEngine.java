@@ -1,0 +1,61 @@
+package io.relais.plugins.rocksdb;
+
+import io.relais.storage.table.TableEngine;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Keeps the store in RocksDB.
+public record RocksEngine() implements TableEngine {
+  @Override
+  public boolean hasTables(Path folder) {
+    return Files.exists(folder.resolve("CURRENT"));
+  }
+
+  @Override
+  public Tables open(Path folder, long cacheBytes) {
+    return RocksTables.open(folder, cacheBytes);
+  }
+
+  @Override
+  public Tables openToRead(Path folder, long cacheBytes) {
+    return RocksTables.openToRead(folder, cacheBytes);
+  }
+
+  @Override
+  public List<Damage> checkLog(Path folder) throws IOException {
+    return LogCheck.check(folder);
+  }
+
+  @Override
+  public List<Damage> checkAndCutLog(Path folder) throws IOException {
+    return LogCheck.checkAndCut(folder);
+  }
+
+  /// The sorted files never change, so the copy has hard links to them, if the file system can do
+  /// that.
+  @Override
+  public void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.list(from)) {
+      for (Path file : files.toList()) {
+        Path there = to.resolve(file.getFileName());
+        if (!file.toString().endsWith(".sst") || !link(there, file)) {
+          Files.copy(file, there);
+        }
+      }
+    }
+  }
+
+  private static boolean link(Path link, Path file) throws IOException {
+    try {
+      Files.createLink(link, file);
+      return true;
+    } catch (FileSystemException | UnsupportedOperationException _) {
+      return false; // if the disk is the cause, the copy fails too
+    }
+  }
+}

@@ -1,0 +1,389 @@
+package io.relais.plugins.rocksdb;
+
+import io.relais.storage.table.Cursor;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.Tables;
+import io.relais.storage.table.Writes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.Env;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.SstFileManager;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/// Tables in RocksDB. Its write-ahead log makes synced writes durable.
+///
+/// Owner: the applier. [#reclaim] works on its own thread, and any thread may call [#checkpoint].
+/// Limits: native memory for the cache and two write buffers. To merge files, RocksDB temporarily
+/// needs the disk space of up to [#MERGED_BUFFERS] write buffers. [#usableBytes] does not include
+/// this space.
+public final class RocksTables implements Tables {
+  private static final long WRITE_BUFFER_MAX = 64L << 20;
+  private static final long WRITE_BUFFER_MIN = 2L << 20;
+
+  private static final double WRITE_BUFFER_BLOOM = 0.02; // of a write buffer
+
+  // The cache is one part. RocksDB would make 64, none of which could hold the filter of a file
+  // with
+  // millions of small records, so each read of such a file would read its filter from the disk.
+  private static final int CACHE_PARTS_LOG = 0;
+
+  // In write buffers. Four files of the first level are merged with the level below, which is
+  // as large, while one more of each is written; other merges are bounded by the whole.
+  private static final int LEVEL_BASE_BUFFERS = 4;
+  private static final int MERGED_BUFFERS = 12;
+
+  // Files that are not merged yet then stay as they are, because too many of them would stop
+  // writes.
+  private static final int NEW_FILES_MAX = 16;
+
+  private final Path folder;
+  private final long writeBufferBytes;
+  private final SstFileManager files;
+  private final LRUCache cache;
+  private final BloomFilter bloom;
+  private final Options options;
+  private final RocksDB db;
+  private final WriteOptions synced = new WriteOptions().setSync(true);
+  private final WriteOptions unsynced = new WriteOptions().setSync(false);
+  private final ReadOptions reads = new ReadOptions();
+  private final AtomicBoolean reclaiming = new AtomicBoolean();
+  private @Nullable Thread reclaimer;
+  private final Object copying = new Object(); // a copy in progress is not closed under
+  private boolean closed;
+
+  private RocksTables(
+      Path folder,
+      long writeBufferBytes,
+      SstFileManager files,
+      LRUCache cache,
+      BloomFilter bloom,
+      Options options,
+      RocksDB db) {
+    this.folder = folder;
+    this.writeBufferBytes = writeBufferBytes;
+    this.files = files;
+    this.cache = cache;
+    this.bloom = bloom;
+    this.options = options;
+    this.db = db;
+  }
+
+  /// Opens the tables in a folder, and creates them if necessary.
+  ///
+  /// @param cacheBytes size of the read cache
+  /// @throws StoreFailure if they cannot be read
+  public static RocksTables open(Path folder, long cacheBytes) {
+    return open(folder, cacheBytes, false);
+  }
+
+  /// Opens existing tables only for reading.
+  public static RocksTables openToRead(Path folder, long cacheBytes) {
+    return open(folder, cacheBytes, true);
+  }
+
+  private static RocksTables open(Path folder, long cacheBytes, boolean toRead) {
+    RocksDB.loadLibrary();
+    var cache = new LRUCache(cacheBytes, CACHE_PARTS_LOG);
+    var bloom = new BloomFilter(10);
+    long writeBufferBytes = writeBufferBytes(folder);
+    SstFileManager files = fileManager(folder);
+    Options options =
+        options(cache, bloom, writeBufferBytes)
+            .setSstFileManager(files)
+            .setCreateIfMissing(!toRead);
+    try {
+      RocksDB db =
+          toRead
+              ? RocksDB.openReadOnly(options, folder.toString())
+              : RocksDB.open(options, folder.toString());
+      return new RocksTables(folder, writeBufferBytes, files, cache, bloom, options, db);
+    } catch (RocksDBException e) {
+      options.close();
+      files.close();
+      bloom.close();
+      cache.close();
+      throw new StoreFailure("Cannot open the store in " + folder + ": " + e.getMessage(), e);
+    }
+  }
+
+  /// On a small disk, the write buffer and its log must be smaller.
+  private static long writeBufferBytes(Path folder) {
+    try {
+      Files.createDirectories(folder);
+      long total =
+          folder.toFile().getTotalSpace(); // works in a chroot too, where mounts are hidden
+      return Math.clamp(total / 32, WRITE_BUFFER_MIN, WRITE_BUFFER_MAX);
+    } catch (IOException e) {
+      throw new StoreFailure("Cannot use the folder " + folder + ": " + e.getMessage(), e);
+    }
+  }
+
+  /// Tracks the size of all files, and prevents merges that would not fit on the disk.
+  private static SstFileManager fileManager(Path folder) {
+    try {
+      return new SstFileManager(Env.getDefault());
+    } catch (RocksDBException e) {
+      throw new StoreFailure("Cannot open the store in " + folder + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static Options options(LRUCache cache, BloomFilter bloom, long writeBufferBytes) {
+    var table =
+        new BlockBasedTableConfig()
+            .setBlockCache(cache)
+            .setFilterPolicy(bloom)
+            .setCacheIndexAndFilterBlocks(true)
+            .setPinL0FilterAndIndexBlocksInCache(true)
+            .setFormatVersion(5);
+    CompressionType none = CompressionType.NO_COMPRESSION;
+    CompressionType lz4 = CompressionType.LZ4_COMPRESSION;
+    return new Options()
+        .setTableFormatConfig(table)
+        .setWriteBufferSize(writeBufferBytes)
+        .setMaxWriteBufferNumber(2)
+        // Many lookups are for keys that do not exist yet, for example new topics.
+        .setMemtableWholeKeyFiltering(true)
+        .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_BLOOM)
+        .setTargetFileSizeBase(writeBufferBytes)
+        .setMaxBytesForLevelBase(LEVEL_BASE_BUFFERS * writeBufferBytes)
+        .setMaxCompactionBytes(MERGED_BUFFERS * writeBufferBytes)
+        .setCompressionPerLevel(List.of(none, none, lz4, lz4, lz4, lz4, lz4))
+        .setLevelCompactionDynamicLevelBytes(true)
+        .setMaxBackgroundJobs(2)
+        .setMaxOpenFiles(512)
+        .setParanoidChecks(true)
+        .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery) // LogCheck looked before
+        .setRecycleLogFileNum(0) // LogCheck reads the plain form
+        .setAllowConcurrentMemtableWrite(false) // there is one writer
+        .setEnableWriteThreadAdaptiveYield(false)
+        .setStatsDumpPeriodSec(0)
+        .setStatsPersistPeriodSec(0)
+        .setSkipStatsUpdateOnDbOpen(true)
+        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+        .setKeepLogFileNum(2)
+        .setMaxLogFileSize(1 << 20);
+  }
+
+  @Override
+  public boolean isDurable() {
+    return true;
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    try {
+      return db.get(reads, key);
+    } catch (RocksDBException e) {
+      throw failure("read", e);
+    }
+  }
+
+  @Override
+  public Cursor cursor(byte[] from, byte[] below) {
+    return new RocksCursor(from, below);
+  }
+
+  @Override
+  public void write(Writes writes, boolean sync) {
+    try (var batch = new WriteBatch(writes.toByteArray())) {
+      db.write(sync ? synced : unsynced, batch);
+    } catch (RocksDBException e) {
+      throw failure("write", e);
+    }
+    writes.clear();
+  }
+
+  private StoreFailure failure(String what, RocksDBException e) {
+    return new StoreFailure(
+        "Cannot %s the store in %s: %s".formatted(what, folder, e.getMessage()), e);
+  }
+
+  @Override
+  public long usableBytes() {
+    long free = folder.toFile().getUsableSpace();
+    long stored = files.getTotalSize();
+    long toFlush = number("rocksdb.cur-size-all-mem-tables");
+    // Leave room for the log while a write buffer is being written.
+    files.setMaxAllowedSpaceUsage(Math.max(1, stored + free - 2 * writeBufferBytes));
+    return free - toFlush - toMerge(stored);
+  }
+
+  private long toMerge(long stored) {
+    return Math.min(stored, MERGED_BUFFERS * writeBufferBytes);
+  }
+
+  private long number(String property) {
+    try {
+      return Long.parseLong(db.getProperty(property));
+    } catch (RocksDBException e) {
+      throw failure("read", e);
+    }
+  }
+
+  @Override
+  public void reclaim() {
+    boolean isStuck =
+        number("rocksdb.num-files-at-level0") > NEW_FILES_MAX
+            && folder.toFile().getUsableSpace() < toMerge(files.getTotalSize());
+    if (isStuck || !reclaiming.compareAndSet(false, true)) {
+      return;
+    }
+    reclaimer =
+        Thread.ofPlatform()
+            .name("relais-reclaim")
+            .daemon()
+            .start(
+                () -> {
+                  try (var flush = new FlushOptions().setWaitForFlush(true);
+                      var compact = new CompactRangeOptions()) {
+                    db.flush(flush);
+                    db.compactRange(null, null, null, compact);
+                  } catch (RocksDBException e) {
+                    // The next write will have the same error, and end the process.
+                    System.getLogger(RocksTables.class.getName())
+                        .log(System.Logger.Level.WARNING, "Space was not reclaimed", e);
+                  } finally {
+                    reclaiming.set(false);
+                  }
+                });
+  }
+
+  @Override
+  public void prepareCheckpoint() {
+    synchronized (copying) {
+      if (!closed) {
+        try (var flush = new FlushOptions().setWaitForFlush(true)) {
+          db.flush(flush);
+        } catch (RocksDBException e) {
+          throw failure("write", e);
+        }
+      }
+    }
+  }
+
+  /// Creates hard links to files that no longer change. This is fast and needs little space.
+  @Override
+  public void checkpoint(Path into) {
+    synchronized (copying) {
+      if (closed) {
+        throw new StoreFailure("The store is being closed");
+      }
+      try (Checkpoint checkpoint = Checkpoint.create(db)) {
+        checkpoint.createCheckpoint(into.toString());
+      } catch (RocksDBException e) {
+        throw failure("copy", e);
+      }
+    }
+  }
+
+  @Override
+  public void verify() {
+    try {
+      db.verifyChecksum();
+    } catch (RocksDBException e) {
+      throw failure("verify", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    synchronized (copying) {
+      closed = true;
+    }
+    Thread working = reclaimer;
+    if (working != null) {
+      db.cancelAllBackgroundWork(true);
+      try {
+        working.join();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    reads.close();
+    synced.close();
+    unsynced.close();
+    db.close();
+    options.close();
+    files.close();
+    bloom.close();
+    cache.close();
+  }
+
+  private final class RocksCursor implements Cursor {
+    private final Slice below;
+    private final ReadOptions bounds;
+    private final RocksIterator iterator;
+
+    RocksCursor(byte[] from, byte[] below) {
+      this.below = new Slice(below);
+      this.bounds = new ReadOptions().setIterateUpperBound(this.below);
+      this.iterator = db.newIterator(bounds);
+      seek(from);
+    }
+
+    @Override
+    public boolean isValid() {
+      return iterator.isValid();
+    }
+
+    @Override
+    public byte[] key() {
+      return iterator.key();
+    }
+
+    @Override
+    public byte[] value() {
+      return iterator.value();
+    }
+
+    @Override
+    public void next() {
+      iterator.next();
+      check();
+    }
+
+    @Override
+    public void seek(byte[] key) {
+      iterator.seek(key);
+      check();
+    }
+
+    private void check() {
+      if (iterator.isValid()) {
+        return;
+      }
+      try {
+        iterator.status();
+      } catch (RocksDBException e) {
+        throw failure("read", e);
+      }
+    }
+
+    @Override
+    public void close() {
+      iterator.close();
+      bounds.close();
+      below.close();
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.relais.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.plugins.rocksdb.RocksEngine;
+import io.relais.plugins.rocksdb.RocksTables;
+import io.relais.storage.tools.StoreImport;
+import io.relais.storage.tools.StoredItem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DataDirectoryTest {
+  @TempDir Path folder;
+
+  @Test
+  void the_previous_format_opens_and_stays_until_it_is_raised(@TempDir Path old)
+      throws IOException {
+    DataDirectory.open(old, new RocksEngine()).close();
+    Files.writeString(old.resolve("state/CURRENT"), "");
+    Path format = Files.writeString(old.resolve("format"), "relais store format 5\n");
+
+    DataDirectory.openExisting(old, new RocksEngine()).close();
+    DataDirectory.open(old, new RocksEngine()).close();
+    assertThat(format).hasContent("relais store format 5");
+
+    DataDirectory.raiseFormat(old);
+    assertThat(format).hasContent("relais store format " + DataDirectory.FORMAT);
+  }
+
+  /// The node may join a cluster whose upgrade is not finalized.
+  @Test
+  void a_directory_is_made_with_the_previous_format_and_found_again() throws IOException {
+    Path path = folder.resolve("new/data");
+    DataDirectory.open(path, new RocksEngine()).close();
+
+    DataDirectory.openExisting(path, new RocksEngine()).close();
+
+    assertThat(path.resolve("format")).hasContent("relais store format 5");
+  }
+
+  @Test
+  void the_error_of_a_full_disk_names_the_directory() throws IOException {
+    Files.createSymbolicLink(folder.resolve("lock"), Path.of("/dev/full"));
+
+    assertThatThrownBy(() -> DataDirectory.open(folder, new RocksEngine()))
+        .hasMessageStartingWith("Cannot write to the data directory " + folder + ": No space left");
+  }
+
+  @Test
+  void the_error_of_a_sync_names_the_file() {
+    assertThatThrownBy(() -> PrivateFiles.sync(Path.of("/dev/full")))
+        .hasMessageStartingWith("Cannot sync /dev/full: ");
+  }
+
+  @Test
+  void nobody_but_the_owner_may_read_what_is_made() throws IOException {
+    Path path = folder.resolve("new/data");
+
+    DataDirectory.open(path, new RocksEngine()).close();
+
+    assertThat(modes(path, path.resolve("state"), path.resolve("lock"), path.resolve("format")))
+        .containsExactly("rwx------", "rwx------", "rw-------", "rw-------");
+  }
+
+  @Test
+  void a_directory_that_everybody_may_read_is_closed_and_one_for_a_group_is_not()
+      throws IOException {
+    DataDirectory.open(folder, new RocksEngine()).close();
+    Path state = folder.resolve("state");
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.setPosixFilePermissions(state, PosixFilePermissions.fromString("rwxr-xr-x"));
+    DataDirectory.open(folder, new RocksEngine()).close();
+    assertThat(modes(folder, state)).containsOnly("rwx------");
+
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-x---"));
+    DataDirectory.open(folder, new RocksEngine()).close();
+    assertThat(modes(folder, state)).containsExactly("rwxr-x---", "rwx------");
+  }
+
+  @Test
+  void a_directory_that_holds_something_else_keeps_its_mode_and_the_state_in_it_is_closed()
+      throws IOException {
+    Files.createFile(folder.resolve("other"));
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+    DataDirectory.open(folder, new RocksEngine()).close();
+
+    assertThat(modes(folder, folder.resolve("state"))).containsExactly("rwxr-xr-x", "rwx------");
+  }
+
+  private static List<String> modes(Path... paths) throws IOException {
+    List<String> modes = new ArrayList<>();
+    for (Path path : paths) {
+      modes.add(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
+    }
+    return modes;
+  }
+
+  @Test
+  void who_comes_second_is_told_who_has_it() throws IOException {
+    try (var held = DataDirectory.open(folder, new RocksEngine())) {
+      assertThatThrownBy(() -> DataDirectory.open(folder, new RocksEngine()))
+          .isInstanceOf(IOException.class)
+          .hasMessage(
+              "The data directory %s is in use by this process; give this node another one with"
+                  + " --set data=DIR",
+              held.path());
+      assertThatThrownBy(() -> DataDirectory.openExisting(folder, new RocksEngine()))
+          .hasMessageEndingWith("in use by this process; end it first");
+    }
+    DataDirectory.open(folder, new RocksEngine()).close();
+  }
+
+  @Test
+  void a_format_that_is_not_known_is_refused_and_left_as_it_is() throws IOException {
+    for (String format : new String[] {"relais store format 4\n", "what\n", "x".repeat(300)}) {
+      Files.writeString(folder.resolve("format"), format);
+
+      assertThatThrownBy(() -> DataDirectory.open(folder, new RocksEngine()))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining(
+              "this version of Relais knows 'relais store format %d'", DataDirectory.FORMAT);
+      assertThat(folder.resolve("format")).hasContent(format);
+    }
+  }
+
+  @Test
+  void tables_without_a_format_are_refused() throws IOException {
+    Files.createDirectory(folder.resolve("state"));
+    Files.writeString(folder.resolve("state/CURRENT"), "MANIFEST-1\n");
+
+    assertThatThrownBy(() -> DataDirectory.open(folder, new RocksEngine()))
+        .hasMessageContaining("has a store but no file 'format'");
+  }
+
+  @Test
+  void what_is_no_data_directory_is_said_and_not_made_one() throws IOException {
+    assertThatThrownBy(() -> DataDirectory.openExisting(folder, new RocksEngine()))
+        .hasMessageStartingWith("There is no data of Relais in ");
+
+    try (var files = Files.list(folder)) {
+      assertThat(files).isEmpty();
+    }
+  }
+
+  @Test
+  void no_node_starts_on_an_import_that_was_interrupted_and_another_import_begins_anew()
+      throws Exception {
+    Path path = folder.resolve("data");
+    try (var interrupted = DataDirectory.openToFill(path, new RocksEngine())) {
+      RocksTables.open(interrupted.importing(), 1 << 20).close();
+    }
+
+    assertThatThrownBy(() -> DataDirectory.open(path, new RocksEngine()))
+        .hasMessageContaining("was interrupted; run it again");
+    try (var again = StoreImport.into(path, new RocksEngine())) {
+      again.put(new StoredItem.Header(DataDirectory.FORMAT, 0, 0, 0, 0));
+      again.finish();
+    }
+    DataDirectory.openExisting(path, new RocksEngine()).close();
+  }
+
+  @Test
+  void an_import_that_is_given_up_leaves_nothing() throws Exception {
+    Path path = folder.resolve("data");
+    try (var given = StoreImport.into(path, new RocksEngine())) {
+      given.put(new StoredItem.Header(DataDirectory.FORMAT, 0, 0, 0, 0));
+    }
+
+    assertThat(path).doesNotExist();
+  }
+
+  @Test
+  void nothing_is_imported_into_what_is_not_empty() throws IOException {
+    Files.writeString(folder.resolve("mine"), "text");
+
+    assertThatThrownBy(() -> StoreImport.into(folder, new RocksEngine()))
+        .hasMessageContaining("is not empty (mine is there)");
+    try (var files = Files.list(folder)) {
+      assertThat(files).hasSize(1);
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.relais.plugins.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.spi.Batch;
+import io.relais.spi.Point;
+import io.relais.spi.Sink;
+import io.relais.telemetry.sink.Sieve;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes points to PostgreSQL, each part of a batch in one transaction.
+///
+/// The driver runs on a virtual thread, because only there does an interrupt end a blocked read or
+/// write of a socket.
+///
+/// Owner: the thread of its follower. The connection belongs to the virtual thread.
+public final class PostgresSink implements Sink {
+  private static final Logger LOG = LoggerFactory.getLogger(PostgresSink.class);
+  private static final int PART_BYTES = 2_000_000;
+
+  private interface Transaction<T> {
+    T run(Connection connection) throws SQLException;
+  }
+
+  private final PostgresSinkSettings destination;
+  private final boolean isVerified;
+  private final ExecutorService driver =
+      Executors.newSingleThreadExecutor(Thread.ofVirtual().name("relais-postgresql").factory());
+  private @Nullable Connection connection;
+
+  /// @param isVerified whether the server must use TLS and have a certificate for the host
+  public PostgresSink(PostgresSinkSettings destination, boolean isVerified) {
+    this.isVerified = isVerified;
+    this.destination = destination;
+  }
+
+  @Override
+  public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
+    Sieve.write(
+        batch.points(),
+        PART_BYTES,
+        part -> call(open -> insert(open, batch.measurement(), part)),
+        rejections);
+  }
+
+  private Sieve.Outcome insert(Connection open, String measurement, List<Point> points)
+      throws SQLException {
+    PostgresTable table = PostgresTable.open(open, destination.schema(), measurement);
+    try {
+      return table.insert(points);
+    } catch (SQLException e) {
+      // The classes for invalid data, violated constraints and exceeded limits.
+      if (!String.valueOf(e.getSQLState()).matches("(22|23|54)...")) {
+        throw e;
+      }
+      open.rollback();
+      return new Sieve.Refused("PostgreSQL: " + e.getMessage(), false);
+    }
+  }
+
+  public String check() throws IOException, InterruptedException {
+    return call(this::describe);
+  }
+
+  private String describe(Connection open) throws SQLException {
+    try (PreparedStatement query =
+        open.prepareStatement("SELECT has_schema_privilege(?, 'CREATE')")) {
+      query.setString(1, destination.schema());
+      try (ResultSet result = query.executeQuery()) {
+        if (!result.next() || !result.getBoolean(1)) {
+          throw new SQLException(
+              "'%s' may not create tables in the schema '%s'; grant CREATE on it"
+                  .formatted(destination.username(), destination.schema()));
+        }
+      }
+    }
+    return "PostgreSQL %d%s lets '%s' create tables in the schema '%s'."
+        .formatted(
+            open.getMetaData().getDatabaseMajorVersion(),
+            PostgresTable.timescaleSchema(open) == null ? "" : " with TimescaleDB",
+            destination.username(),
+            destination.schema());
+  }
+
+  private <T> T call(Transaction<T> transaction) throws IOException, InterruptedException {
+    long timeoutMillis = destination.timeout().toMillis();
+    Future<T> pending = driver.submit(() -> run(transaction));
+    try {
+      return pending.get(timeoutMillis, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw new IOException(
+          "%s did not answer within %d ms".formatted(destination.address(), timeoutMillis), e);
+    } catch (ExecutionException e) {
+      String reason = String.valueOf(Objects.requireNonNull(e.getCause()).getMessage());
+      throw new IOException(destination.address() + ": " + Sieve.oneLine(reason), e);
+    } finally {
+      pending.cancel(true);
+    }
+  }
+
+  private <T> T run(Transaction<T> transaction) throws SQLException, IOException {
+    if (connection == null) {
+      connection = connect();
+    }
+    Connection open = connection;
+    try (Statement statement = open.createStatement()) {
+      open.setAutoCommit(false);
+      // The server must give up too, or it would keep its locks after the network has failed.
+      statement.execute(
+          "SET LOCAL statement_timeout = %1$s; SET LOCAL idle_in_transaction_session_timeout = %1$s"
+              .formatted(destination.timeout().toMillis()));
+      T result = transaction.run(open);
+      open.commit();
+      return result;
+    } catch (SQLException | RuntimeException e) {
+      disconnect();
+      throw e;
+    }
+  }
+
+  private Connection connect() throws SQLException, IOException {
+    var properties = new Properties();
+    properties.setProperty("user", destination.username());
+    // These are set even if empty, so the driver takes no credentials from the home directory.
+    properties.setProperty("password", destination.secret().read());
+    properties.setProperty("sslcert", "");
+    properties.setProperty("sslkey", "");
+    properties.setProperty("gssEncMode", "disable");
+    properties.setProperty("sslmode", isVerified ? "verify-full" : "prefer");
+    if (destination.ca() != null) {
+      properties.setProperty("sslrootcert", destination.ca().toString());
+    } else if (isVerified) {
+      properties.setProperty("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
+    }
+    properties.setProperty("ApplicationName", "Relais");
+    properties.setProperty("socketTimeout", String.valueOf(destination.timeout().toSeconds() + 5));
+    properties.setProperty("maxResultBuffer", "1M");
+    properties.setProperty("prepareThreshold", "0"); // the columns change, and poolers need it
+    properties.setProperty("logServerErrorDetail", "false"); // it would repeat whole rows
+    String url =
+        "jdbc:postgresql://%s:%s/%s"
+            .formatted(
+                destination.host(),
+                destination.port(),
+                URLEncoder.encode(destination.database(), UTF_8));
+    return DriverManager.getConnection(url, properties);
+  }
+
+  private void disconnect() {
+    try {
+      if (connection != null) {
+        connection.close();
+      }
+    } catch (SQLException e) {
+      LOG.debug("The connection to {} did not close properly", destination.address(), e);
+    }
+    connection = null;
+  }
+
+  @Override
+  public void close() {
+    if (!driver.isShutdown()) {
+      driver.execute(this::disconnect);
+      driver.shutdown();
+    }
+  }
+}

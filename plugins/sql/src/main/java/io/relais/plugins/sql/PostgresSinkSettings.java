@@ -1,0 +1,109 @@
+package io.relais.plugins.sql;
+
+import io.relais.broker.access.Loopback;
+import io.relais.connectors.RemoteKeys;
+import io.relais.formats.Urls;
+import io.relais.spi.Key;
+import io.relais.spi.SetBy;
+import io.relais.spi.Sink;
+import io.relais.spi.Violations;
+import io.relais.telemetry.sink.Secret;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A schema in PostgreSQL, with or without TimescaleDB.
+public record PostgresSinkSettings(
+    @Key(
+            value = "Address of the server: `postgresql://HOST:PORT`.",
+            example = "postgresql://127.0.0.1:5432")
+        String url,
+    @Key("Database.") String database,
+    @Key(value = "Schema of the tables.", defaultValue = "public") String schema,
+    @Key(RemoteKeys.USERNAME) String username,
+    @Key(value = "Password of the user.", secret = true) @Nullable String password,
+    @Key(value = RemoteKeys.PASSWORD_FILE, mustExist = true, setBy = SetBy.FILE)
+        @Nullable Path passwordFile,
+    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout,
+    @Key(value = RemoteKeys.CA, mustExist = true) @Nullable Path ca,
+    @Key(
+            value =
+                "Allows a connection to another machine without verified TLS, although anybody on the way can read the data.",
+            defaultValue = "false")
+        boolean insecure)
+    implements Sink.Settings {
+  private static final int PORT = 5432;
+
+  public PostgresSinkSettings {
+    var violations = new Violations();
+    violations.parses("url", () -> checkUrl(url));
+    violations.text("database", database);
+    violations.text("schema", schema);
+    violations.text("password", password);
+    new RemoteKeys(url, username, password, passwordFile, ca, null, null, insecure, timeout)
+        .checkWithoutUrl(violations);
+    violations.throwIfAny();
+  }
+
+  private static void checkUrl(String url) {
+    URI parsed;
+    try {
+      parsed = new URI(url);
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException("is not a URL: " + e.getReason(), e);
+    }
+    if (Urls.port(parsed) == 0 || Urls.port(parsed) > 65_535) {
+      throw new IllegalArgumentException(
+          "has the port %d; it must be 1 to 65535".formatted(Urls.port(parsed)));
+    }
+    // Parameters would reach the driver, which can load classes and read files.
+    if (Urls.host(parsed) == null || !url.matches("postgres(ql)?://[^/?#@%]+/?")) {
+      throw new IllegalArgumentException(
+          "is not like postgresql://example.com:5432; database, username and password are separate keys");
+    }
+  }
+
+  String host() {
+    return Objects.requireNonNull(Urls.host(URI.create(url)));
+  }
+
+  int port() {
+    int port = Urls.port(URI.create(url));
+    return port < 0 ? PORT : port;
+  }
+
+  Secret secret() {
+    return new Secret(password, passwordFile);
+  }
+
+  /// Whether the server must use TLS and have a certificate for the host.
+  public boolean verified() {
+    return ca != null || !(insecure || Loopback.isHost(host()));
+  }
+
+  @Override
+  public String address() {
+    return "postgresql://" + host() + ":" + port() + "/" + database;
+  }
+
+  @Override
+  public Sink open() {
+    return new PostgresSink(this, verified());
+  }
+
+  @Override
+  public String test() throws IOException, InterruptedException {
+    try (var sink = new PostgresSink(this, verified())) {
+      return sink.check();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "PostgresSinkSettings[%s]".formatted(address());
+  }
+}

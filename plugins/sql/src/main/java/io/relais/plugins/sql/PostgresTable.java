@@ -1,0 +1,263 @@
+package io.relais.plugins.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.spi.Point;
+import io.relais.spi.Point.Field;
+import io.relais.telemetry.sink.Sieve;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.json.JsonMapper;
+
+/// The table of a measurement during one transaction. Each transaction reads the columns again, so
+/// operators and other nodes may change the table at any time.
+///
+/// The key of a row is its time and `point_id`, a hash of the whole point. So a repeated point adds
+/// no row, and points within the same microsecond stay apart.
+///
+/// Owner: the thread of the connection. Limits: 300 columns, so that any row fits into a page.
+final class PostgresTable {
+  private static final int COLUMNS_MAX = 300;
+  private static final int NAME_BYTES_MAX = 63;
+  private static final List<String> KEY = List.of("time", "point_id");
+  private static final String COLUMNS =
+      """
+      SELECT attname, attnum, typcategory
+      FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
+      WHERE attrelid = to_regclass(?) AND NOT attisdropped
+      """;
+
+  private enum Kind {
+    NUMBER,
+    TEXT,
+    OTHER
+  }
+
+  private final Connection connection;
+  private final String table; // quoted, with its schema
+  private final Map<String, Kind> columns = new HashMap<>();
+  private final Map<String, String> identifiers = new HashMap<>();
+  private final Set<String> used = new LinkedHashSet<>(KEY);
+  private final List<String> additions = new ArrayList<>();
+  private final MessageDigest digest;
+  private int width; // the columns without those of the system
+  private String unplaced = ""; // the last name that got no column
+
+  private PostgresTable(Connection connection, String schema, String measurement) {
+    try {
+      digest = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every JDK has SHA-256", e);
+    }
+    this.connection = connection;
+    table = quote(schema) + "." + quote(identifier(measurement));
+  }
+
+  /// Creates the table if it is missing.
+  static PostgresTable open(Connection connection, String schema, String measurement)
+      throws SQLException {
+    var opened = new PostgresTable(connection, schema, measurement);
+    opened.readColumns();
+    if (opened.columns.isEmpty()) {
+      opened.create();
+      opened.readColumns();
+    }
+    if (!opened.columns.keySet().containsAll(KEY)) {
+      throw new SQLException(
+          "the table %s lacks the column time or point_id; rename the table or the rule, or use another schema"
+              .formatted(opened.table));
+    }
+    return opened;
+  }
+
+  private void readColumns() throws SQLException {
+    try (PreparedStatement query = connection.prepareStatement(COLUMNS)) {
+      query.setString(1, table);
+      try (ResultSet result = query.executeQuery()) {
+        while (result.next()) {
+          boolean system = result.getInt(2) < 0;
+          Kind kind =
+              switch (result.getString(3)) {
+                case "N" -> Kind.NUMBER;
+                case "S" -> Kind.TEXT;
+                default -> Kind.OTHER;
+              };
+          columns.put(result.getString(1), system ? Kind.OTHER : kind);
+          width += system ? 0 : 1;
+        }
+      }
+    }
+  }
+
+  private void create() throws SQLException {
+    execute(
+        "CREATE TABLE %s (time timestamptz, point_id bigint, PRIMARY KEY (time, point_id))"
+            .formatted(table));
+    String timescale = timescaleSchema(connection);
+    if (timescale != null) {
+      execute(
+          "SELECT %s.create_hypertable(?::regclass, 'time', create_default_indexes => false)"
+              .formatted(timescale),
+          table);
+    }
+  }
+
+  /// The quoted schema of TimescaleDB, or null if the database does not have the extension.
+  static @Nullable String timescaleSchema(Connection connection) throws SQLException {
+    try (Statement query = connection.createStatement();
+        ResultSet result =
+            query.executeQuery(
+                "SELECT extnamespace::regnamespace FROM pg_extension WHERE extname = 'timescaledb'")) {
+      return result.next() ? result.getString(1) : null;
+    }
+  }
+
+  Sieve.Stored insert(List<Point> points) throws SQLException {
+    int incomplete = 0;
+    var rows = new StringWriter();
+    try (JsonGenerator json = JsonMapper.shared().createGenerator(rows)) {
+      json.writeStartArray();
+      for (Point point : points) {
+        incomplete += writeRow(json, point) ? 0 : 1;
+      }
+      json.writeEndArray();
+    }
+    if (!additions.isEmpty()) {
+      execute("ALTER TABLE " + table + " " + String.join(", ", additions));
+    }
+    String names = used.stream().map(PostgresTable::quote).collect(Collectors.joining(", "));
+    execute(
+        """
+        INSERT INTO %1$s (%2$s)
+        SELECT %2$s FROM json_populate_recordset(NULL::%1$s, ?::json)
+        ON CONFLICT (time, point_id) DO NOTHING
+        """
+            .formatted(table, names),
+        rows.toString());
+    return new Sieve.Stored(
+        incomplete,
+        "The table %s has no column for '%s'; Relais adds columns only up to %d"
+            .formatted(table, unplaced, COLUMNS_MAX));
+  }
+
+  /// @return whether the whole point was written
+  private boolean writeRow(JsonGenerator json, Point point) {
+    Map<String, Object> row = new HashMap<>();
+    row.put(
+        "time",
+        Instant.EPOCH.plusNanos(point.timeNanos()).truncatedTo(ChronoUnit.MICROS).toString());
+    row.put("point_id", id(point));
+    for (var tag : point.tags().entrySet()) {
+      if (!place(row, tag.getKey(), Kind.TEXT, storable(tag.getValue()))) {
+        return false; // without the tag, the row would belong to another series
+      }
+    }
+    int placed = 0;
+    for (Field field : point.fields()) {
+      String text = field.text();
+      boolean fits =
+          text == null
+              ? place(row, field.name(), Kind.NUMBER, field.number())
+              : place(row, field.name(), Kind.TEXT, storable(text));
+      placed += fits ? 1 : 0;
+    }
+    if (placed > 0) {
+      json.writePOJO(row);
+    }
+    return placed == point.fields().size();
+  }
+
+  /// Puts a value into the column of its name. If that is taken or has another type, the name gets
+  /// a suffix.
+  private boolean place(Map<String, Object> row, String name, Kind kind, Object value) {
+    String column = identifiers.computeIfAbsent(name, this::identifier);
+    if (!columns.containsKey(column)) {
+      if (width >= COLUMNS_MAX) {
+        unplaced = column;
+        return false;
+      }
+      width++;
+      columns.put(column, kind);
+      additions.add(
+          "ADD COLUMN " + quote(column) + (kind == Kind.TEXT ? " text" : " double precision"));
+    }
+    if (columns.get(column) != kind || row.putIfAbsent(column, value) != null) {
+      return place(row, name + (kind == Kind.TEXT ? "_text" : "_number"), kind, value);
+    }
+    used.add(column);
+    return true;
+  }
+
+  private long id(Point point) {
+    var all = new StringBuilder().append(point.timeNanos());
+    Consumer<String> add = text -> all.append(' ').append(text.length()).append(':').append(text);
+    point.tags().keySet().forEach(add);
+    point.tags().values().forEach(add);
+    all.append(';');
+    for (Field field : point.fields()) {
+      add.accept(field.name());
+      if (field.text() == null) {
+        all.append(Double.doubleToLongBits(field.number()));
+      } else {
+        add.accept(field.text());
+      }
+    }
+    return hash(all.toString());
+  }
+
+  /// PostgreSQL would cut a long name, and two names could become the same. So it ends in a hash.
+  private String identifier(String name) {
+    String clean = new String(storable(name).getBytes(UTF_8), UTF_8);
+    byte[] bytes = clean.getBytes(UTF_8);
+    if (bytes.length <= NAME_BYTES_MAX) {
+      return clean.isEmpty() ? "_" : clean;
+    }
+    String suffix = "_" + HexFormat.of().toHexDigits((int) hash(name));
+    int end = NAME_BYTES_MAX - suffix.length();
+    while ((bytes[end] & 0xC0) == 0x80) { // within a character
+      end--;
+    }
+    return new String(bytes, 0, end, UTF_8) + suffix;
+  }
+
+  private long hash(String text) {
+    return ByteBuffer.wrap(digest.digest(text.getBytes(UTF_8))).getLong();
+  }
+
+  private static String storable(String text) {
+    return text.replace("\0", "%00");
+  }
+
+  private static String quote(String identifier) {
+    return '"' + identifier.replace("\"", "\"\"") + '"';
+  }
+
+  private void execute(String sql, String... parameters) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < parameters.length; i++) {
+        statement.setString(i + 1, parameters[i]);
+      }
+      statement.execute();
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.relais.plugins.sql;
+
+import io.relais.connectors.Remote;
+import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.directory.Directory;
+import io.relais.connectors.directory.HashConfiguration;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// A database with users.
+public record SqlDirectorySettings(
+    @Key(
+            "Address of the database: `postgresql://HOST:PORT/DATABASE`, or `mysql://HOST:PORT/DATABASE` for MySQL and MariaDB.")
+        String url,
+    @Key(
+            "Query that returns the columns `username`, `password_hash` and optionally `salt`. It can contain `${username}` and `${clientid}`.")
+        String query,
+    @Key("How the passwords in the database are hashed.") HashConfiguration hash,
+    @Key("User that Relais connects as.") String username,
+    @Key(value = "Password of that user.", secret = true) @Nullable String password,
+    @Key(value = RemoteKeys.PASSWORD_FILE, mustExist = true) @Nullable Path passwordFile,
+    @Key(value = RemoteKeys.CA, mustExist = true) @Nullable Path ca,
+    @Key(value = RemoteKeys.INSECURE, defaultValue = "false") boolean insecure,
+    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
+    implements Directory.Settings {
+
+  public SqlDirectorySettings {
+    Violations violations = new Violations();
+    violations.parses("url", () -> SqlDirectory.url(url));
+    violations.parses("query", () -> SqlQuery.parse(query));
+    new RemoteKeys(url, username, password, passwordFile, ca, null, null, insecure, timeout)
+        .checkWithoutUrl(violations);
+    violations.throwIfAny();
+  }
+
+  @Override
+  public int rank() {
+    return 1;
+  }
+
+  @Override
+  public Directory directory() {
+    Remote remote =
+        new RemoteKeys(url, username, password, passwordFile, ca, null, null, insecure, timeout)
+            .remote(SqlDirectory::url);
+    boolean isVerified = ca != null || (!insecure && remote.url().isExposed());
+    return new SqlDirectory(remote, isVerified, SqlQuery.parse(query), hash.format());
+  }
+
+  @Override
+  public String toString() {
+    return "SqlDirectorySettings[%s]".formatted(url);
+  }
+}

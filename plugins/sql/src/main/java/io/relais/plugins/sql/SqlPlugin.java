@@ -1,0 +1,20 @@
+package io.relais.plugins.sql;
+
+import io.relais.spi.Extension;
+import io.relais.spi.Plugin;
+import java.util.List;
+
+/// PostgreSQL as a sink, and users in PostgreSQL, MySQL or MariaDB.
+public final class SqlPlugin implements Plugin {
+  @Override
+  public String name() {
+    return "sql";
+  }
+
+  @Override
+  public List<Extension> extensions() {
+    return List.of(
+        new Extension("postgresql", "PostgreSQL / TimescaleDB", PostgresSinkSettings.class),
+        new Extension("sql", "Users in PostgreSQL, MySQL or MariaDB", SqlDirectorySettings.class));
+  }
+}

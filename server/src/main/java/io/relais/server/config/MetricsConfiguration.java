@@ -1,9 +1,0 @@
-package io.relais.server.config;
-
-import org.jspecify.annotations.Nullable;
-
-/// What is measured, and where it goes besides `/metrics`.
-public record MetricsConfiguration(
-    @Key("Slow subscribers.") SlowSubscribersConfiguration slowSubscribers,
-    @Key("Sends metrics to an OpenTelemetry collector. Default: off.")
-        @Nullable OtlpConfiguration otlp) {}

@@ -1,6 +1,0 @@
-/// What survives: kills, power cuts, disks that fail, fill up or are slow. `docs/crash-tests.md`
-/// tells it.
-@NullMarked
-package io.relais.systemtests.durability;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,236 @@
+package io.relais.benchmarks;
+
+import io.relais.benchmarks.Broker.Relais;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// `testing/benchmarks/api`: how long an operator's calls take beside many sessions, and what
+/// log-ins whose passwords are hashed do to messages.
+///
+/// Owner: the main thread.
+final class ApiLoad {
+  static final String USAGE =
+      """
+      testing/benchmarks/api [OPTION]...
+      How long calls of the API take on an empty node, with stored sessions and with connected clients; and
+      what messages take while clients log in whose passwords are hashed (Argon2id).
+
+        --stored N            sessions that are stored and away (default 100000)
+        --connected N         clients that are connected (default 10000)
+        --rounds N            measurements of messages with log-ins and without, in turn (default 5)
+        --seconds S           measured time of each of these (default 5)
+        --warm S              time before it (default 10)
+        --save                also writes the output to testing/benchmarks/results/api.txt
+        --help                this text
+
+      Ends with 0; 1 if something failed; 2 if the command line is wrong.
+      """;
+
+  private static final int VISITORS = 8; // that log in, one time after another
+
+  record Asked(
+      int stored, int connected, int rounds, double seconds, double warmSeconds, boolean help) {
+    static Asked parse(List<String> words) {
+      int stored = 100_000;
+      int connected = 10_000;
+      int rounds = 5;
+      double seconds = 5;
+      double warmSeconds = 10;
+      boolean help = false;
+      for (int at = 0; at < words.size(); at++) {
+        String option = words.get(at);
+        switch (option) {
+          case "--help", "-h" -> help = true;
+          case "--stored" -> stored = whole(option, Options.value(words, ++at), 1_000_000);
+          case "--connected" -> connected = whole(option, Options.value(words, ++at), 18_000);
+          case "--rounds" -> rounds = whole(option, Options.value(words, ++at), 100);
+          case "--seconds" ->
+              seconds = Options.number(option, Options.value(words, ++at), 0.5, 600);
+          case "--warm" -> warmSeconds = Options.number(option, Options.value(words, ++at), 0, 600);
+          default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
+        }
+      }
+      return new Asked(stored, connected, rounds, seconds, warmSeconds, help);
+    }
+
+    private static int whole(String option, String value, int most) {
+      return (int) Options.number(option, value, 1, most);
+    }
+  }
+
+  private final Bench bench;
+  private final Asked asked;
+  private final Path directory;
+
+  private ApiLoad(Bench bench, Asked asked) throws IOException {
+    this.bench = bench;
+    this.asked = asked;
+    this.directory = bench.newRunDirectory();
+  }
+
+  public static void main(String[] args) throws InterruptedException {
+    Program.run(
+        "testing/benchmarks/api",
+        args,
+        (root, options, children) -> {
+          Asked asked = Asked.parse(options);
+          if (asked.help()) {
+            System.out.print(USAGE);
+            return 0;
+          }
+          return new ApiLoad(new Bench(root, children), asked).measure();
+        });
+  }
+
+  private int measure() throws IOException, InterruptedException {
+    Relais relais = (Relais) bench.broker("relais");
+    String version = bench.version(relais);
+    Machine machine = Machine.here(bench.root(), bench.children());
+    try (RunningBroker running = start(relais, "stored")) {
+      var operator = new Operator(running);
+      tell(operator.callTable("on an empty node", 0));
+      try (Crowd crowd = new Crowd(running)) {
+        long begun = System.nanoTime();
+        crowd.store(asked.stored());
+        System.err.printf(
+            "%d sessions stored in %.0f s%n", asked.stored(), (System.nanoTime() - begun) / 1e9);
+      }
+      tell(
+          operator.callTable("with %,d sessions stored".formatted(asked.stored()), asked.stored()));
+    }
+    try (RunningBroker running = start(relais, "connected")) {
+      var operator = new Operator(running);
+      try (Crowd crowd = new Crowd(running)) {
+        crowd.connect(asked.connected());
+        tell(
+            operator.callTable(
+                "with %,d clients connected".formatted(asked.connected()), asked.connected()));
+      }
+    }
+    logIns(relais);
+    String circumstances = "relais: " + version + "\n" + machine.text();
+    tell("\n" + circumstances.stripTrailing());
+    return 0;
+  }
+
+  private static void tell(String line) {
+    System.out.println(line);
+  }
+
+  private RunningBroker start(Relais relais, String name) throws IOException, InterruptedException {
+    return RunningBroker.start(
+        relais.administeredBy(Operator.PASSWORD),
+        directory.resolve(name),
+        RunningBroker.Stay.LONG,
+        Pinning.NONE,
+        bench.children());
+  }
+
+  // ---- log-ins
+
+  private void logIns(Relais relais) throws IOException, InterruptedException {
+    List<Double> quiet = new ArrayList<>();
+    List<Double> quiet50 = new ArrayList<>();
+    List<Double> busy = new ArrayList<>();
+    List<Double> busy50 = new ArrayList<>();
+    List<Double> logIns = new ArrayList<>();
+    for (int round = 1; round <= asked.rounds(); round++) {
+      for (boolean logsIn : round % 2 == 1 ? List.of(false, true) : List.of(true, false)) {
+        String name = "log-ins-%d-%s".formatted(round, logsIn);
+        try (RunningBroker running = start(relais, name)) {
+          var operator = new Operator(running);
+          operator.call(
+              "POST",
+              "/api/v1/users",
+              "{\"username\":\"visitor\",\"password\":\"%s\"}".formatted(Operator.PASSWORD));
+          LoadReport report;
+          if (logsIn) {
+            var made = new AtomicInteger();
+            long begun = System.nanoTime();
+            report = whileLoggingIn(running, made, name);
+            logIns.add(made.get() / ((System.nanoTime() - begun) / 1e9));
+          } else {
+            report = flow(running, name);
+          }
+          (logsIn ? busy50 : quiet50).add(report.number("p50"));
+          (logsIn ? busy : quiet).add(report.number("p99"));
+          System.err.printf(
+              "%s: p50 %.0f us, p99 %.0f us%n", name, report.number("p50"), report.number("p99"));
+        }
+      }
+    }
+    tell(
+        "\n2,000 messages a second at QoS 1, microseconds to the subscriber, %d rounds: median (lowest-highest)"
+            .formatted(asked.rounds()));
+    tell(
+        new Table(
+                List.of("beside it", "log-ins/s", "p50", "p99"),
+                List.of(
+                    List.of("nothing", "0", spread(quiet50), spread(quiet)),
+                    List.of(
+                        VISITORS + " clients that log in", // one after another
+                        spread(logIns),
+                        spread(busy50),
+                        spread(busy))),
+                1,
+                0)
+            .text()
+            .stripTrailing());
+  }
+
+  private static String spread(List<Double> values) {
+    return Table.spread(Spread.of(values));
+  }
+
+  private LoadReport flow(RunningBroker running, String name)
+      throws IOException, InterruptedException {
+    Generator generator = bench.generator(asked.seconds(), asked.warmSeconds(), Pinning.NONE);
+    Scenario scenario = Scenario.choose(List.of("lat2k-q1")).getFirst();
+    Outcome outcome = generator.run(scenario, running, directory.resolve(name + ".load"));
+    return switch (outcome) {
+      case Outcome.Measured measured -> measured.report();
+      case Outcome.Failed failed -> throw new IOException(name + " failed: " + failed.reason());
+    };
+  }
+
+  private LoadReport whileLoggingIn(RunningBroker running, AtomicInteger made, String name)
+      throws IOException, InterruptedException {
+    var stop = new AtomicBoolean();
+    var problem = new AtomicReference<@Nullable IOException>();
+    try (ExecutorService visitors = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < VISITORS; i++) {
+        int number = i;
+        visitors.execute(
+            () -> {
+              try {
+                while (!stop.get()) {
+                  Crowd.signIn(running, number, "visitor", Operator.PASSWORD);
+                  made.incrementAndGet();
+                }
+              } catch (IOException e) {
+                problem.compareAndSet(null, e);
+              }
+            });
+      }
+      try {
+        return flow(running, name);
+      } finally {
+        stop.set(true);
+        visitors.shutdown();
+        visitors.awaitTermination(30, TimeUnit.SECONDS);
+        Optional.ofNullable(problem.get())
+            .ifPresent(e -> System.err.println("a log-in failed: " + e.getMessage()));
+      }
+    }
+  }
+}

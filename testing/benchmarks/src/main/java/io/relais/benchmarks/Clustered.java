@@ -1,0 +1,336 @@
+package io.relais.benchmarks;
+
+import io.relais.benchmarks.Broker.Launched;
+import io.relais.benchmarks.Broker.Relais;
+import io.relais.benchmarks.RunningBroker.Stay;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/// `testing/benchmarks/cluster`: three nodes of one cluster on this machine. It measures their
+/// start, stored messages, messages between nodes, kills, and the API.
+///
+/// Owner: the main thread.
+final class Clustered {
+  private static final int NODES = 3;
+  private static final int WARM_SECONDS = 5;
+
+  /// How long a publisher goes on after a node was killed.
+  private static final long WATCHED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final String USAGE =
+      """
+      testing/benchmarks/cluster [--seconds N] [--kills N] [--only A,B] [--save]
+      Starts three nodes, puts them under load, and kills them in turn.
+
+        --seconds   of each load, default 10
+        --kills     default 6; each takes about 15 s
+        --only      of between, stored, kills, return and api; default: all of them
+        --save      also writes the output to testing/benchmarks/results/cluster.txt
+      """;
+
+  /// `between` comes first. The other parts leave persistent sessions, which would get its
+  /// messages.
+  private static final List<String> PARTS = List.of("between", "stored", "kills", "return", "api");
+
+  private static final int ROUNDS = 3;
+  private static final int LOAD_SECONDS_MAX = 100;
+  private static final int MOVING_CLIENTS = 10_000;
+  private static final int STORED_SESSIONS = 100_000;
+
+  private record Load(String name, String options, String rate) {}
+
+  /// All messages are stored by all nodes, and synced by a majority, before they are acknowledged.
+  private static final List<Load> LOADS =
+      List.of(
+          new Load("online", "p2p -P 8 -w 500 --persist --acks", "recv_per_s"),
+          new Load("online, 5,000/s", "latency -P 8 -r 5000 --persist --acks", "recv_per_s"));
+
+  private static final Load OFFLINE =
+      new Load("offline", "offline -S 8 -n 20000 -P 8 -w 500 --acks", "enqueue_per_s");
+
+  private final Bench bench;
+  private final Path directory;
+  private final List<String> members = new ArrayList<>();
+  private final List<RunningBroker> nodes = new ArrayList<>();
+
+  private Clustered(Bench bench) throws IOException {
+    this.bench = bench;
+    this.directory = bench.newRunDirectory();
+    for (int node = 1; node <= NODES; node++) {
+      try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        members.add("n%d=127.0.0.1:%d".formatted(node, free.getLocalPort()));
+      }
+    }
+  }
+
+  public static void main(String[] args) throws InterruptedException {
+    Program.run("testing/benchmarks/cluster", args, Clustered::run);
+  }
+
+  private static int run(Path root, List<String> words, Children children)
+      throws IOException, InterruptedException {
+    int seconds = 10;
+    int kills = 6;
+    List<String> parts = PARTS;
+    for (int at = 0; at < words.size(); at += 2) {
+      String value = at + 1 == words.size() ? "" : words.get(at + 1);
+      switch (words.get(at)) {
+        case "--help", "-h" -> {
+          System.out.print(USAGE);
+          return 0;
+        }
+        case "--seconds" -> seconds = number(value);
+        case "--kills" -> kills = number(value);
+        case "--only" -> {
+          List<String> named = List.of(value.split(",", -1));
+          if (!PARTS.containsAll(named)) {
+            throw new UsageError("--only needs some of " + PARTS);
+          }
+          parts = PARTS.stream().filter(named::contains).toList();
+        }
+        default -> throw new UsageError("unknown option '" + words.get(at) + "'");
+      }
+    }
+    new Clustered(new Bench(root, children)).measure(parts, seconds, kills);
+    return 0;
+  }
+
+  private static int number(String text) {
+    if (!text.matches("[1-9]\\d?")) {
+      throw new UsageError("--seconds and --kills need a number from 1 to 99");
+    }
+    return Integer.parseInt(text);
+  }
+
+  private void measure(List<String> parts, int seconds, int kills)
+      throws IOException, InterruptedException {
+    Machine machine = Machine.here(bench.root(), bench.children());
+    try {
+      startAll();
+      System.out.println("new cluster ready after ms: " + readyMillis());
+      for (String part : parts) {
+        switch (part) {
+          case "stored" -> measureStored(seconds);
+          case "between" -> measureBetweenNodes(seconds);
+          case "kills" -> measureKills(kills);
+          case "return" -> measureReturn();
+          case "api" -> measureApi();
+          default -> throw new IllegalArgumentException(part);
+        }
+      }
+    } finally {
+      for (RunningBroker node : nodes) {
+        node.close();
+      }
+    }
+    System.out.print(machine.text());
+  }
+
+  // ---- the nodes
+
+  /// All at once, because a new cluster needs all its nodes.
+  private void startAll() throws IOException, InterruptedException {
+    try (ExecutorService starting = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Callable<RunningBroker>> starts = new ArrayList<>();
+      for (int node = 0; node < NODES; node++) {
+        int number = node;
+        starts.add(() -> start(number));
+      }
+      for (Future<RunningBroker> started : starting.invokeAll(starts)) {
+        nodes.add(started.get());
+      }
+    } catch (ExecutionException e) {
+      throw new IOException("a node did not start: " + e.getCause(), e);
+    }
+  }
+
+  private RunningBroker start(int node) throws IOException, InterruptedException {
+    String name = "n" + (node + 1);
+    List<String> settings =
+        List.of(
+            "node.id=" + name,
+            "cluster.members=" + String.join(",", members),
+            "limits.queue-messages=100000000",
+            "limits.queue-bytes=64GiB");
+    Launched relais =
+        new Relais(name, bench.root().resolve("relais"), settings, "")
+            .administeredBy(Operator.PASSWORD);
+    return RunningBroker.start(
+        relais, directory.resolve(name), Stay.KEPT, Pinning.NONE, bench.children());
+  }
+
+  private List<Long> readyMillis() {
+    return nodes.stream().map(node -> node.readyAfter().toMillis()).toList();
+  }
+
+  // ---- what is measured
+
+  private void measureStored(int seconds) throws IOException, InterruptedException {
+    for (Load load : LOADS) {
+      System.out.println(under(load, seconds));
+    }
+    System.out.println(under(OFFLINE, seconds));
+  }
+
+  private void measureBetweenNodes(int seconds) throws IOException, InterruptedException {
+    List<RunningBroker> other = nodes.subList(1, 2);
+    List<List<String>> rows =
+        List.of(
+            compare("QoS 0, messages/s", "p2p -P 10 -q 0 -E 2000", "recv_per_s", other, seconds),
+            compare(
+                "QoS 1, messages/s", "p2p -P 10 -q 1 -w 500 -E 500", "recv_per_s", other, seconds),
+            compare(
+                "QoS 0 at 2,000/s, p50 in us", "latency -P 10 -r 2000 -q 0", "p50", other, seconds),
+            compare(
+                "QoS 1 at 2,000/s, p50 in us", "latency -P 10 -r 2000 -q 1", "p50", other, seconds),
+            compare(
+                "QoS 0 to 300, deliveries/s",
+                "fanout -P 1 -S 300 -q 0 -E 200",
+                "recv_per_s",
+                nodes,
+                seconds));
+    System.out.print(
+        new Table(
+                List.of("transient subscribers", "on the publishers' node", "on other nodes"),
+                rows,
+                1,
+                0)
+            .text());
+  }
+
+  /// Alternates between subscribers on the node of the publishers and on others.
+  private List<String> compare(
+      String title, String options, String figure, List<RunningBroker> others, int seconds)
+      throws IOException, InterruptedException {
+    String near = options + " -V 5 -W 1 -t " + Math.max(1, seconds / ROUNDS);
+    String far =
+        near
+            + " --sub-ports "
+            + others.stream().map(node -> "" + node.port()).collect(Collectors.joining(","));
+    List<Double> here = new ArrayList<>();
+    List<Double> there = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      here.add(load(near).number(figure));
+      there.add(load(far).number(figure));
+    }
+    return List.of(title, Table.spread(Spread.of(here)), Table.spread(Spread.of(there)));
+  }
+
+  private LoadReport load(String options) throws IOException, InterruptedException {
+    Outcome outcome =
+        bench
+            .generator(LOAD_SECONDS_MAX, WARM_SECONDS, Pinning.NONE)
+            .run(Scenario.words(options), nodes.getFirst(), directory.resolve("load"));
+    return switch (outcome) {
+      case Outcome.Measured(LoadReport report) -> report;
+      case Outcome.Failed failed -> throw new IOException(options + ": " + failed.reason());
+    };
+  }
+
+  private void measureKills(int kills) throws IOException, InterruptedException {
+    Map<String, List<Long>> pauses = new TreeMap<>();
+    for (int kill = 0; kill < kills; kill++) {
+      int node = kill % NODES;
+      String answer = new Operator(nodes.get(node)).call("GET", "/api/v1/nodes", null);
+      boolean leads =
+          answer.matches(".*\"id\":\"n%d\"[^}]*\"role\":\"leader\".*".formatted(node + 1));
+      pauses
+          .computeIfAbsent(leads ? "leader" : "follower", _ -> new ArrayList<>())
+          .add(pauseMillis(node));
+    }
+    System.out.println("longest wait for an acknowledgement after each kill, in ms: " + pauses);
+  }
+
+  /// The last node dies, its clients move, and it returns after it has missed many messages.
+  private void measureReturn() throws IOException, InterruptedException {
+    try (var before = new Crowd(nodes.getLast())) {
+      before.connect(MOVING_CLIENTS);
+      nodes.getLast().kill();
+    }
+    try (var after = new Crowd(nodes.get(0), nodes.get(1))) {
+      long killed = System.nanoTime();
+      after.connect(MOVING_CLIENTS);
+      System.out.printf(
+          "%,d clients of a killed node have connected and subscribed again after %,d ms%n",
+          MOVING_CLIENTS, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
+    }
+    LoadReport missed = load("offline -S 8 -n 125000 -P 8 -w 500 -q 1 -V 5 -k 0");
+    nodes.set(NODES - 1, start(NODES - 1));
+    System.out.printf(
+        "a node that missed %,.0f messages is ready after %,d ms%n",
+        missed.number("sent"), nodes.getLast().readyAfter().toMillis());
+  }
+
+  private void measureApi() throws IOException, InterruptedException {
+    try (var crowd = new Crowd(nodes.toArray(RunningBroker[]::new))) {
+      crowd.store(STORED_SESSIONS);
+    }
+    System.out.println(
+        new Operator(nodes.getFirst())
+            .callTable("with %,d sessions stored".formatted(STORED_SESSIONS), STORED_SESSIONS));
+  }
+
+  private String under(Load load, int seconds) throws IOException, InterruptedException {
+    String time = load == OFFLINE ? "" : " -t %d -W %d".formatted(seconds, WARM_SECONDS);
+    LoadReport report = load(load.options + " -q 1 -V 5 -k 0" + time);
+    String acks = load == OFFLINE ? "enqueue_ack_" : "ack_";
+    return "%-16s %,.0f messages/s, acknowledged after %,.0f us (p50) and %,.0f us (p99)"
+        .formatted(
+            load.name,
+            report.number(load.rate),
+            report.number(acks + "p50"),
+            report.number(acks + "p99"));
+  }
+
+  /// Kills a node while a client of another one publishes, and starts it again.
+  private long pauseMillis(int node) throws IOException, InterruptedException {
+    RunningBroker other = nodes.get((node + 1) % NODES);
+    long longest = 0;
+    try (Socket socket = Crowd.open(other, 0)) {
+      var out = new ByteArrayOutputStream();
+      Crowd.connect(out, "pulse", null, null, false);
+      socket.getOutputStream().write(out.toByteArray());
+      var in = new DataInputStream(socket.getInputStream());
+      Crowd.answer(in, 0x20, 1, "pulse");
+      pulse(socket, in);
+      nodes.get(node).kill();
+      long killed = System.nanoTime();
+      while (System.nanoTime() - killed < WATCHED_NANOS) {
+        long sent = System.nanoTime();
+        pulse(socket, in);
+        longest = Math.max(longest, System.nanoTime() - sent);
+      }
+    }
+    nodes.set(node, start(node));
+    return TimeUnit.NANOSECONDS.toMillis(longest);
+  }
+
+  /// A retained message, which every node must store.
+  private static void pulse(Socket socket, DataInputStream in) throws IOException {
+    var packet = new ByteArrayOutputStream();
+    packet.writeBytes(new byte[] {0x33, 11}); // QoS 1, retained
+    Crowd.text(packet, "pulse");
+    packet.writeBytes(new byte[] {0, 1, 0, 'x'}); // packet id, no properties
+    socket.getOutputStream().write(packet.toByteArray());
+    if (in.read() != 0x40) {
+      throw new IOException("a message was not acknowledged");
+    }
+    in.skipNBytes(in.readUnsignedByte());
+  }
+}

@@ -1,0 +1,48 @@
+package io.relais.benchmarks;
+
+/// Every measurement that `testing/benchmarks/cells` uses. All come from machines with two
+/// processors, which the nodes shared with the load generator. A test finds each figure in its
+/// source.
+enum Cost {
+  LOG_RATE("44,298", " messages/s", "stored by a cluster", "cluster.txt"),
+  ACK_MICROS("29,491", " us", "until PUBACK at that rate", "cluster.txt"),
+  QUIET_ACK_MICROS("16,450", " us", "until PUBACK at 5,000 a second", "cluster.txt"),
+  MOVE_MILLIS("23,879", " ms", "for 10,000 clients to return", "cluster.txt"),
+  ELECTION_MILLIS("3821", "", "ms without a leader, the longest", "cluster.txt"),
+  RESUME_RATE("3,216", "", "sessions/s resumed by a single node", "durability.txt"),
+  ACCEPT_RATE("6,455", "", "connections/s of a warm node", "run.txt"),
+  FILTER_BYTES("456", " bytes", "for a filter in the topic tree", "scale.txt"),
+  CONNECTION_KIB("6.6", " KiB", "for a connection with a subscription", "performance.md"),
+  LOGIN_RATE("6.6", " logins", "a second with Argon2id", "performance.md");
+
+  private final String figure;
+  private final String unit;
+  private final String meaning;
+  private final String file;
+
+  /// @param figure as the source writes it
+  /// @param unit what follows the figure in the source
+  Cost(String figure, String unit, String meaning, String file) {
+    this.figure = figure;
+    this.unit = unit;
+    this.meaning = meaning;
+    this.file = file;
+  }
+
+  double value() {
+    return Double.parseDouble(figure.replace(",", ""));
+  }
+
+  String quote() {
+    return figure + unit;
+  }
+
+  String meaning() {
+    return meaning;
+  }
+
+  /// From the root of the repository.
+  String source() {
+    return (file.endsWith(".md") ? "docs/" : "testing/benchmarks/results/") + file;
+  }
+}

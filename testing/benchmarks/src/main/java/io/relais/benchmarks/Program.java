@@ -1,0 +1,94 @@
+package io.relais.benchmarks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+
+/// What the programs of this module have in common: the way from their arguments to an exit code.
+/// 0: done, 1: something failed, 2: wrong usage, 130: interrupted.
+final class Program {
+  /// The program itself.
+  interface Body {
+    /// @param root of the repository
+    /// @return the exit code
+    int run(Path root, List<String> options, Children children)
+        throws IOException, InterruptedException;
+  }
+
+  private Program() {}
+
+  /// Ends the JVM.
+  ///
+  /// @param name as users call it, for messages
+  /// @param args the root of the repository, and what the user wrote
+  static void run(String name, String[] args, Body body) throws InterruptedException {
+    Children children = Children.endedAtExit();
+    List<String> words = Arrays.asList(args);
+    int status;
+    try {
+      status = run(name, Path.of(words.getFirst()), words.subList(1, words.size()), body, children);
+    } catch (UsageError wrong) {
+      System.err.println(name + ": " + wrong.getMessage());
+      status = 2;
+    } catch (Children.InterruptedRun ending) {
+      System.err.println(name + ": interrupted");
+      status = 130;
+    } catch (IOException broken) {
+      if (!children.isEnding()) {
+        System.err.println(name + ": " + broken.getMessage());
+      }
+      status = 1;
+    }
+    System.exit(status);
+  }
+
+  /// With `--save`, the output of a run that comes to its end replaces the file of this command in
+  /// `testing/benchmarks/results`.
+  static int run(String name, Path root, List<String> words, Body body, Children children)
+      throws IOException, InterruptedException {
+    List<String> options = words.stream().filter(word -> !word.equals("--save")).toList();
+    if (!words.contains("--save") || words.contains("--help") || words.contains("-h")) {
+      return body.run(root, options, children);
+    }
+    PrintStream terminal = System.out;
+    var copy = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(both(terminal, copy), true, UTF_8));
+    int status;
+    try {
+      status = body.run(root, options, children);
+    } finally {
+      System.setOut(terminal);
+    }
+    Path file = root.resolve(name + ".txt");
+    file = file.resolveSibling("results").resolve(file.getFileName());
+    Files.writeString(
+        file,
+        "Command: %s %s%n%n%s%n"
+            .formatted(name, String.join(" ", words), copy.toString(UTF_8).strip()));
+    System.err.println("written to " + file);
+    return status;
+  }
+
+  private static OutputStream both(PrintStream terminal, ByteArrayOutputStream copy) {
+    return new OutputStream() {
+      @Override
+      public void write(int one) {
+        write(new byte[] {(byte) one}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int from, int length) {
+        terminal.write(bytes, from, length);
+        terminal.flush();
+        copy.write(bytes, from, length);
+      }
+    };
+  }
+}

@@ -1,0 +1,420 @@
+package io.relais.benchmarks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.DoubleStream;
+
+/// `testing/benchmarks/telemetry`: what it costs to store and query sensor values.
+///
+/// Owner: the main thread.
+final class TelemetryLoad {
+  static final String USAGE =
+      """
+      testing/benchmarks/telemetry [OPTION]...
+      Stores and queries sensor values with Relais, and with mosquitto, a forwarder and InfluxDB.
+
+        --only PART           ingest, visible, charts, dead-sink or rules; several with commas
+        --seconds S           measured time of a load (default 10); dead-sink and rules use a part of it
+        --warm S              time before it (default 8)
+        --save                also writes the output to testing/benchmarks/results/telemetry.txt
+        --help                this text
+
+      Ends with 0; 1 if something failed or Relais lost a value; 2 if the command line is wrong.
+      """;
+
+  private static final List<String> PARTS =
+      List.of("ingest", "visible", "charts", "dead-sink", "rules");
+  private static final String RELAIS = "relais";
+  private static final List<String> PIPELINES = List.of(RELAIS, "mosquitto+influxd");
+
+  private record Asked(List<String> parts, double seconds, double warmSeconds) {
+    static Asked parse(List<String> words) {
+      List<String> parts = PARTS;
+      double seconds = 10;
+      double warmSeconds = 8;
+      for (int at = 0; at < words.size(); at++) {
+        String option = words.get(at);
+        switch (option) {
+          case "--only" -> parts = Options.list(Options.value(words, ++at));
+          case "--seconds" -> seconds = Options.number(option, Options.value(words, ++at), 1, 300);
+          case "--warm" -> warmSeconds = Options.number(option, Options.value(words, ++at), 0, 300);
+          default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
+        }
+      }
+      if (!PARTS.containsAll(parts)) {
+        throw new UsageError("--only takes " + String.join(", ", PARTS));
+      }
+      return new Asked(parts, seconds, warmSeconds);
+    }
+  }
+
+  private record Load(int perSecond, int fields, int qos) {}
+
+  /// Each machine has `steps` values, `stepMillis` apart.
+  private record Chart(String title, int machines, int steps, long stepMillis, int bucketSeconds) {}
+
+  private final Bench bench;
+  private final Asked asked;
+  private final Path directory;
+  private final List<List<String>> rows = new ArrayList<>();
+  private int starts;
+  private boolean failed;
+
+  private TelemetryLoad(Bench bench, Asked asked) throws IOException {
+    this.bench = bench;
+    this.asked = asked;
+    this.directory = bench.newRunDirectory();
+  }
+
+  public static void main(String[] args) throws InterruptedException {
+    Program.run(
+        "testing/benchmarks/telemetry",
+        args,
+        (root, options, children) -> {
+          if (options.contains("--help") || options.contains("-h")) {
+            System.out.print(USAGE);
+            return 0;
+          }
+          return new TelemetryLoad(new Bench(root, children), Asked.parse(options)).measure();
+        });
+  }
+
+  private int measure() throws IOException, InterruptedException {
+    var versions = new StringBuilder();
+    for (Broker.Launched program :
+        List.of(bench.broker(RELAIS), bench.broker("mosquitto"), new Broker.Influx())) {
+      versions.append(program.name()).append(": ").append(bench.version(program)).append('\n');
+    }
+    Machine machine = Machine.here(bench.root(), bench.children());
+    for (String part : asked.parts()) {
+      switch (part) {
+        case "ingest" -> ingest();
+        case "visible" -> visible();
+        case "charts" -> charts();
+        case "dead-sink" -> deadSink();
+        default -> rules();
+      }
+    }
+    tell("\n" + versions + machine.text().stripTrailing());
+    return failed ? 1 : 0;
+  }
+
+  private void ingest() throws IOException, InterruptedException {
+    for (Load load :
+        List.of(new Load(20_000, 10, 0), new Load(20_000, 10, 1), new Load(50_000, 1, 0))) {
+      for (String name : PIPELINES) {
+        try (Pipeline pipeline = start(name);
+            var sensors = new Sensors(pipeline.broker(), "sensors")) {
+          ingest(load, name, pipeline, sensors);
+        }
+      }
+    }
+    table(
+        "From MQTT into the database",
+        2,
+        "load",
+        "pipeline",
+        "messages/s",
+        "cores",
+        "us CPU/message",
+        "MiB",
+        "behind",
+        "lost",
+        "bytes/value");
+  }
+
+  private void ingest(Load load, String name, Pipeline pipeline, Sensors sensors)
+      throws IOException, InterruptedException {
+    sensors.run(load.perSecond(), load.fields(), load.qos(), asked.warmSeconds());
+    long before = sensors.sent();
+    long cpuBefore = cpuNanos(pipeline);
+    long begun = System.nanoTime();
+    sensors.run(load.perSecond(), load.fields(), load.qos(), asked.seconds());
+    double nanos = (double) (System.nanoTime() - begun);
+    double cpu = (double) (cpuNanos(pipeline) - cpuBefore);
+    double resident = residentMib(pipeline);
+    long messages = sensors.sent() - before;
+    long behind = sensors.sent() - pipeline.count();
+    long stored = awaitRows(pipeline, sensors.sent());
+    failed |= name.equals(RELAIS) && stored != sensors.sent();
+    row(
+        "%,d/s, %s, QoS %d"
+            .formatted(
+                load.perSecond(),
+                load.fields() == 1 ? "one number" : load.fields() + " fields",
+                load.qos()),
+        name,
+        messages * 1e9 / nanos,
+        cpu / nanos,
+        cpu / 1000 / messages,
+        resident,
+        behind,
+        sensors.sent() - stored,
+        (double) pipeline.finalBytes() / stored / load.fields());
+  }
+
+  private static long cpuNanos(Pipeline pipeline) {
+    return pipeline.pids().stream()
+        .mapToLong(
+            pid ->
+                ProcessHandle.of(pid)
+                    .orElseThrow()
+                    .info()
+                    .totalCpuDuration()
+                    .orElseThrow()
+                    .toNanos())
+        .sum();
+  }
+
+  private static double residentMib(Pipeline pipeline) throws IOException {
+    long kib = 0;
+    for (long pid : pipeline.pids()) {
+      for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
+        kib += line.startsWith("VmRSS:") ? Long.parseLong(line.replaceAll("\\D", "")) : 0;
+      }
+    }
+    return kib / 1024.0;
+  }
+
+  /// Gives up when no row has arrived for ten seconds.
+  private static long awaitRows(Pipeline pipeline, long expected)
+      throws IOException, InterruptedException {
+    long stored = 0;
+    for (int idle = 0; stored < expected && idle < 10; ) {
+      Thread.sleep(1000);
+      long now = pipeline.count();
+      idle = now > stored ? 0 : idle + 1;
+      stored = now;
+    }
+    return stored;
+  }
+
+  private void visible() throws IOException, InterruptedException {
+    for (String name : PIPELINES) {
+      try (Pipeline pipeline = start(name);
+          var sensors = new Sensors(pipeline.broker(), "sensors");
+          var probe = new Sensors(pipeline.broker(), "probe")) {
+        var load =
+            new FutureTask<>(
+                () -> sensors.run(20_000, 10, 0, asked.warmSeconds() + asked.seconds()));
+        Thread.ofPlatform().daemon().start(load);
+        double[] millis = probe(pipeline, probe, load);
+        load.get();
+        row(name, millis.length, at(millis, 0.5), at(millis, 0.99), at(millis, 1));
+      } catch (ExecutionException e) {
+        throw new IOException("the load failed: " + e.getCause(), e);
+      }
+    }
+    table(
+        "From publishing until a query shows the value, beside 20,000 messages/s with 10 fields",
+        1,
+        "pipeline",
+        "probes",
+        "p50 ms",
+        "p99 ms",
+        "max ms");
+  }
+
+  /// Publishes rising numbers while the load runs, and keeps asking for the highest.
+  private double[] probe(Pipeline pipeline, Sensors probe, Future<?> load)
+      throws IOException, InterruptedException {
+    long warmNanos = System.nanoTime() + (long) (asked.warmSeconds() * 1e9);
+    List<Long> sentNanos = new ArrayList<>();
+    DoubleStream.Builder millis = DoubleStream.builder();
+    int seen = 0;
+    while (!load.isDone() || seen < sentNanos.size()) {
+      if (!load.isDone()) {
+        sentNanos.add(System.nanoTime());
+        probe.probe(sentNanos.size());
+      } else if (System.nanoTime() - sentNanos.getLast() > TimeUnit.SECONDS.toNanos(50)) {
+        throw new IOException("a probe was not visible after 50 s");
+      }
+      long now = System.currentTimeMillis();
+      String answer = pipeline.curve("probe", "max", now - 60_000, now + 1000, 1);
+      double highest = Arrays.stream(Pipeline.values(answer)).max().orElse(0);
+      for (; seen < highest; seen++) {
+        if (sentNanos.get(seen) - warmNanos >= 0) {
+          millis.add((System.nanoTime() - sentNanos.get(seen)) / 1e6);
+        }
+      }
+      Thread.sleep(25);
+    }
+    return millis.build().toArray();
+  }
+
+  private void charts() throws IOException, InterruptedException {
+    for (Chart chart :
+        List.of(
+            new Chart("1,000,000 values of one series", 1, 1_000_000, 3, 5),
+            new Chart(
+                "30 days of one series among 100", Sensors.MACHINES, 30 * 1440, 60_000, 3600))) {
+      for (String name : PIPELINES) {
+        try (Pipeline pipeline = start(name);
+            var sensors = new Sensors(pipeline.broker(), "sensors")) {
+          chart(chart, name, pipeline, sensors);
+        }
+      }
+    }
+    table(
+        "A chart of means, 21 times",
+        2,
+        "chart",
+        "pipeline",
+        "rows stored",
+        "points drawn",
+        "first ms",
+        "p50 ms",
+        "max ms");
+  }
+
+  private void chart(Chart chart, String name, Pipeline pipeline, Sensors sensors)
+      throws IOException, InterruptedException {
+    long to = System.currentTimeMillis();
+    long from = to - chart.steps() * chart.stepMillis();
+    long expected = (long) chart.machines() * chart.steps();
+    sensors.fill(chart.machines(), from, chart.stepMillis(), chart.steps());
+    long stored = awaitRows(pipeline, expected);
+    double[] millis = new double[21];
+    String answer = "";
+    for (int i = 0; i < millis.length; i++) {
+      long begun = System.nanoTime();
+      answer = pipeline.curve("m0", "mean", from, to, chart.bucketSeconds());
+      millis[i] = (System.nanoTime() - begun) / 1e6;
+    }
+    int drawn = Pipeline.values(answer).length;
+    failed |= stored != expected || drawn < (to - from) / 1000 / chart.bucketSeconds();
+    row(chart.title(), name, stored, drawn, millis[0], at(millis, 0.5), at(millis, 1));
+  }
+
+  private void deadSink() throws IOException, InterruptedException {
+    try (RunningBroker influx =
+            RunningBroker.start(
+                new Broker.Influx(), nextDirectory(), Pinning.NONE, bench.children());
+        Pipeline.Node node =
+            node(
+                "telemetry.rules.plant.filter=plant/{site}/{machine}",
+                "telemetry.rules.plant.to.0=db",
+                "telemetry.sinks.db.type=influxdb",
+                "telemetry.sinks.db.database=plant",
+                "telemetry.sinks.db.url=http://127.0.0.1:" + influx.port());
+        var sensors = new Sensors(node.broker(), "sensors")) {
+      sensors.run(5000, 10, 1, asked.warmSeconds());
+      acks("running", node, sensors);
+      influx.kill();
+      acks("killed", node, sensors);
+    }
+    table(
+        "Time until PUBACK at 5,000 messages/s with 10 fields, for a rule with a sink",
+        1,
+        "InfluxDB",
+        "p50 ms",
+        "p99 ms",
+        "max ms",
+        "backlog");
+  }
+
+  /// Twice, to show how much the times vary by themselves.
+  private void acks(String state, Pipeline.Node node, Sensors sensors)
+      throws IOException, InterruptedException {
+    for (int i = 0; i < 2; i++) {
+      double[] millis = sensors.run(5000, 10, 1, asked.seconds() / 2);
+      row(state, at(millis, 0.5), at(millis, 0.99), at(millis, 1), node.counter("backlog"));
+    }
+  }
+
+  private void rules() throws IOException, InterruptedException {
+    for (int qos = 0; qos <= 1; qos++) {
+      relay(qos, "none");
+      relay(qos, "for other topics", "telemetry.rules.plant.filter=plant/#");
+      relay(qos, "matches", "telemetry.rules.plant.filter=load/#");
+    }
+    table(
+        "Ten pairs of clients at full speed, median of three runs",
+        2,
+        "scenario",
+        "rule",
+        "messages/s",
+        "us CPU/message",
+        "lowest",
+        "highest",
+        "recorded %");
+  }
+
+  private void relay(int qos, String rule, String... settings)
+      throws IOException, InterruptedException {
+    Generator generator = bench.generator(asked.seconds(), asked.warmSeconds(), Pinning.NONE);
+    double[] rates = new double[3];
+    double[] cpu = new double[3];
+    long sent = 0;
+    try (Pipeline.Node node = node(settings)) {
+      for (int i = 0; i < rates.length; i++) {
+        String options =
+            "p2p -P 10 -q %d -t %s -W %s"
+                .formatted(qos, asked.seconds() / 5, i == 0 ? asked.warmSeconds() / 2 : 0.2);
+        LoadReport report =
+            switch (generator.run(List.of(options.split(" ")), node.broker(), nextDirectory())) {
+              case Outcome.Measured measured -> measured.report();
+              case Outcome.Failed failure ->
+                  throw new IOException(options + ": " + failure.reason());
+            };
+        rates[i] = report.number("recv_per_s");
+        cpu[i] = report.number("cpu_us_per_recv");
+        sent += report.count("expected");
+      }
+      row(
+          "p2p-q" + qos,
+          rule,
+          at(rates, 0.5),
+          at(cpu, 0.5),
+          at(cpu, 0),
+          at(cpu, 1),
+          100.0 * node.counter("received") / sent);
+    }
+  }
+
+  private Pipeline start(String name) throws IOException, InterruptedException {
+    return name.equals(RELAIS)
+        ? node(
+            "telemetry.rules.plant.filter=plant/{site}/{machine}",
+            "telemetry.history.retention=40d")
+        : Pipeline.Chain.start(bench, nextDirectory());
+  }
+
+  private Pipeline.Node node(String... settings) throws IOException, InterruptedException {
+    return Pipeline.Node.start(bench, nextDirectory(), List.of(settings));
+  }
+
+  private Path nextDirectory() {
+    return directory.resolve(Integer.toString(++starts));
+  }
+
+  private static double at(double[] values, double part) {
+    long below = Math.max(0, (long) Math.ceil(part * values.length) - 1);
+    return Arrays.stream(values).sorted().skip(below).findFirst().orElse(Double.NaN);
+  }
+
+  private void row(Object... cells) {
+    rows.add(
+        Arrays.stream(cells)
+            .map(cell -> cell instanceof Double figure ? Table.figure(figure) : cell.toString())
+            .toList());
+    System.err.println("  " + String.join(" | ", rows.getLast()));
+  }
+
+  private void table(String title, int leading, String... head) {
+    tell("\n" + title + "\n" + new Table(List.of(head), rows, leading, 0).text().stripTrailing());
+    rows.clear();
+  }
+
+  private static void tell(String line) {
+    System.out.println(line);
+  }
+}

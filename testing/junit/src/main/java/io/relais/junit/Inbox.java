@@ -1,0 +1,82 @@
+package io.relais.junit;
+
+import io.relais.protocol.Topics;
+import io.relais.spi.Message;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The messages of a test that it has not taken yet.
+///
+/// Owner: its monitor. Limits: [#BYTES_MAX]; after that, the oldest messages are forgotten.
+final class Inbox {
+  static final String EVENTS = "$events/";
+
+  private static final long BYTES_MAX = 64L << 20;
+
+  private record Kept(Message message, long bytes) {}
+
+  private final Deque<Kept> kept = new ArrayDeque<>();
+  private long bytes;
+  private long forgotten;
+
+  synchronized void add(Message message) {
+    var one = new Kept(message, 256L + message.topic().length() + message.payload().length);
+    kept.add(one);
+    bytes += one.bytes;
+    while (bytes > BYTES_MAX && kept.size() > 1) {
+      bytes -= kept.remove().bytes;
+      forgotten++;
+    }
+    notifyAll();
+  }
+
+  /// @return null if none comes in time
+  synchronized @Nullable Message take(String filter, Duration within) {
+    String problem =
+        filter.startsWith("$") && !filter.startsWith(EVENTS)
+            ? "of the topics with $, only " + EVENTS + "# is recorded"
+            : Topics.problemWithFilter(filter);
+    if (problem != null) {
+      throw new IllegalArgumentException("Cannot wait for '%s': %s".formatted(filter, problem));
+    }
+    long end = System.nanoTime() + within.toNanos();
+    while (true) {
+      for (Iterator<Kept> all = kept.iterator(); all.hasNext(); ) {
+        Kept one = all.next();
+        if (Topics.matches(filter, one.message.topic())) {
+          all.remove();
+          bytes -= one.bytes;
+          return one.message;
+        }
+      }
+      long left = end - System.nanoTime();
+      if (left <= 0) {
+        return null;
+      }
+      try {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IllegalStateException("The wait for a message was interrupted", e);
+      }
+    }
+  }
+
+  /// For the message of a failure; empty if all is well.
+  synchronized String note() {
+    return forgotten == 0
+        ? ""
+        : " The %d oldest messages were forgotten, because more than 64 MiB waited."
+            .formatted(forgotten);
+  }
+
+  synchronized void clear() {
+    kept.clear();
+    bytes = 0;
+    forgotten = 0;
+  }
+}

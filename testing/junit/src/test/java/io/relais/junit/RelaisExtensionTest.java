@@ -1,0 +1,151 @@
+package io.relais.junit;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.testkit.MqttSocket.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.protocol.Packet;
+import io.relais.testkit.BrokerUnderTest;
+import io.relais.testkit.Clients;
+import io.relais.testkit.MqttSocket;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class RelaisExtensionTest {
+  private static final Duration BRIEFLY = Duration.ofMillis(200);
+
+  private static Clients clientsOf(URI uri) {
+    return new Clients(
+        new BrokerUnderTest.Elsewhere(new InetSocketAddress(uri.getHost(), uri.getPort())));
+  }
+
+  @Nested
+  class OneBroker {
+    @RegisterExtension
+    final RelaisExtension relais =
+        RelaisExtension.broker()
+            .configure(
+                builder ->
+                    builder.yaml(
+                        "authorization: {rules: [{effect: deny, filter: 'home/door'}, {effect: allow, filter: '#'}]}"));
+
+    @Test
+    void each_message_is_taken_once_also_if_it_came_before() {
+      try (Clients clients = clientsOf(relais.uri())) {
+        clients
+            .connected(MQTT_5)
+            .publish("a/1", "first", 1)
+            .publish("b", "other", 1)
+            .publish("a/2", "second", 1);
+
+        assertThat(relais.awaitMessage("a/+").text()).isEqualTo("first");
+        assertThat(relais.awaitMessage("a/+").text()).isEqualTo("second");
+        relais.expectNoMessage("a/+", BRIEFLY);
+        assertThatThrownBy(() -> relais.expectNoMessage("b", BRIEFLY))
+            .hasMessageContaining("there is Message[b");
+      }
+    }
+
+    @Test
+    void a_failure_says_why_nothing_came() {
+      assertThatThrownBy(() -> relais.awaitMessage("home/#", BRIEFLY))
+          .isInstanceOf(AssertionError.class)
+          .hasMessage("No message to 'home/#' came within 200ms.\n  No client is connected.");
+      try (Clients clients = clientsOf(relais.uri())) {
+        clients
+            .connected(MQTT_5, how -> how.id("lock"))
+            .sendPublish("home/door", "open", 1, 1)
+            .expect(Packet.Puback.class);
+        clients.connected(MQTT_5, how -> how.id("lamp")).publish("Home/lamp", "on", 1);
+        clients.open(MQTT_5).sendConnect("$bridge/x", how -> how).expect(Packet.Connack.class);
+
+        assertThatThrownBy(() -> relais.awaitMessage("home/#", BRIEFLY))
+            .hasMessageContainingAll(
+                "A message of 'lock' to 'home/door' was refused: rule 1 of 2 decides: {\"effect\":\"deny\"",
+                "'lamp' has published to 'Home/lamp', which does not match.",
+                "'$bridge/x' was not allowed to connect: client IDs that begin with",
+                "Connected: lamp, lock.");
+      }
+    }
+
+    @Test
+    void a_dropped_client_is_told_nothing_and_its_will_is_published() {
+      try (Clients clients = clientsOf(relais.uri())) {
+        MqttSocket client =
+            clients.connected(MQTT_5, how -> how.id("lamp").will("status", "gone", 1, false));
+        relais.awaitClient("lamp");
+
+        relais.drop("lamp");
+
+        client.expectClosed();
+        assertThat(relais.awaitMessage("status").text()).isEqualTo("gone");
+        assertThatThrownBy(() -> relais.drop("lamp"))
+            .hasMessageContaining("'lamp' was connected, and has left");
+      }
+    }
+  }
+
+  @Nested
+  class OnDisk {
+    @RegisterExtension final RelaisExtension relais = RelaisExtension.broker().onDisk();
+
+    @Test
+    void a_session_and_its_messages_survive_a_restart() {
+      try (Clients clients = clientsOf(relais.uri())) {
+        clients
+            .connected(MQTT_5, how -> how.id("away").persistent())
+            .subscribe("jobs", 1)
+            .disconnect();
+        relais.awaitSubscriber("jobs");
+        relais.publish("jobs", "one");
+
+        relais.restart();
+
+        assertThat(text(clients.connected(MQTT_5, how -> how.id("away").persistent()).receive()))
+            .isEqualTo("one");
+      }
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  class Cluster {
+    @RegisterExtension final RelaisExtension relais = RelaisExtension.cluster();
+
+    @Test
+    void the_others_have_what_a_killed_node_acknowledged() {
+      try (Clients first = clientsOf(relais.uri());
+          Clients last = clientsOf(relais.uris().getLast())) {
+        MqttSocket client =
+            first.connected(MQTT_5).patience(Duration.ofMinutes(1)).publishRetained("kept", "x", 1);
+        assertThat(relais.awaitMessage("kept").text()).isEqualTo("x");
+
+        relais.kill(0);
+
+        client.expectClosed();
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .untilAsserted(
+                () ->
+                    assertThat(text(last.connected(MQTT_5).subscribe("kept", 1).receive()))
+                        .isEqualTo("x"));
+        relais.expectNoMessage("kept", BRIEFLY);
+        relais.startKilled();
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .untilAsserted(
+                () ->
+                    assertThat(text(first.connected(MQTT_5).subscribe("kept", 1).receive()))
+                        .isEqualTo("x"));
+        assertThat(Thread.getDefaultUncaughtExceptionHandler()).isNull();
+      }
+    }
+  }
+}

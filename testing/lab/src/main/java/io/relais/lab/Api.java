@@ -1,0 +1,102 @@
+package io.relais.lab;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// The REST API of the nodes, as an operator uses it.
+///
+/// Owner: any thread.
+final class Api {
+  /// No secret, because nobody else can reach the network of the lab.
+  static final String PASSWORD = "the password of the lab";
+
+  static final int PORT = 18083;
+
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+
+  /// Checking a password takes seconds on a busy machine, and each new attempt would add to that.
+  private static final Duration SIGN_IN_MAX = Duration.ofSeconds(30);
+
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private volatile String token = "none";
+
+  /// @param body becomes JSON. Empty: no body
+  /// @throws IOException unless the call succeeds
+  JsonNode call(Node node, String method, String path, Map<String, ?> body)
+      throws IOException, InterruptedException {
+    String used = token;
+    HttpResponse<String> answer = send(node, method, path, body, ANSWER_MAX);
+    if (answer.statusCode() == 401) {
+      signIn(node, used);
+      answer = send(node, method, path, body, ANSWER_MAX);
+    }
+    return json(answer);
+  }
+
+  /// Does nothing if another thread has already replaced the refused token.
+  private synchronized void signIn(Node node, String refused)
+      throws IOException, InterruptedException {
+    if (token.equals(refused)) {
+      var account = Map.of("username", "admin", "password", PASSWORD);
+      token =
+          json(send(node, "POST", "/api/v1/session", account, SIGN_IN_MAX))
+              .path("token")
+              .asString();
+    }
+  }
+
+  JsonNode get(Node node, String path) throws IOException, InterruptedException {
+    return call(node, "GET", path, Map.of());
+  }
+
+  /// @throws IOException unless the node is ready
+  void requireReady(Node node) throws IOException, InterruptedException {
+    requireSuccess(send(node, "GET", "/health/ready", Map.of(), ANSWER_MAX));
+  }
+
+  Instant clock(Node node) throws IOException, InterruptedException {
+    HttpResponse<String> answer = send(node, "GET", "/health/live", Map.of(), ANSWER_MAX);
+    String date = answer.headers().firstValue("Date").orElseThrow();
+    return DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from);
+  }
+
+  private HttpResponse<String> send(
+      Node node, String method, String path, Map<String, ?> body, Duration within)
+      throws IOException, InterruptedException {
+    return http.send(
+        HttpRequest.newBuilder(
+                URI.create("http://" + Network.address(node.number()) + ":" + PORT + path))
+            .timeout(within)
+            .header("Authorization", "Bearer " + token)
+            .method(
+                method,
+                body.isEmpty()
+                    ? BodyPublishers.noBody()
+                    : BodyPublishers.ofString(JsonMapper.shared().writeValueAsString(body)))
+            .build(),
+        BodyHandlers.ofString());
+  }
+
+  private static JsonNode json(HttpResponse<String> answer) throws IOException {
+    requireSuccess(answer);
+    return JsonMapper.shared().readTree(answer.body());
+  }
+
+  private static void requireSuccess(HttpResponse<String> answer) throws IOException {
+    if (answer.statusCode() >= 300) {
+      throw new IOException(answer.uri() + " answers " + answer.statusCode() + " " + answer.body());
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package io.relais.lab;
+
+import io.relais.lab.Violation.Rule;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Decides from the events of a history whether the cluster has kept its promises. It knows nothing
+/// else, so it gives the same result for a recorded file as during the run.
+///
+/// Owner: one thread at a time. Limits: a few bits for each message, and [#KEPT_MAX] violations of
+/// each rule.
+final class Checker {
+  private static final int KEPT_MAX = 5;
+
+  /// After a refusal, the cluster counts as refusing for this time.
+  private static final long REFUSING_MILLIS = 5_000;
+
+  private static final class Topic {
+    int sent;
+    final BitSet owed = new BitSet(); // acknowledged, or a will whose client has died
+    final BitSet mayBeLate = new BitSet(); // a refusal may have been lost with its connection
+    BitSet due = new BitSet();
+    final Map<String, BitSet> received = new HashMap<>();
+    boolean isAckAwaited;
+    boolean isReadAwaited;
+
+    int lastOwed() {
+      return Math.max(0, owed.length() - 1);
+    }
+
+    BitSet receivedBy(String receiver) {
+      return received.computeIfAbsent(receiver, _ -> new BitSet());
+    }
+  }
+
+  private final Map<String, Topic> topics = new TreeMap<>();
+
+  /// Subscribers and shared groups.
+  private final Set<String> receivers = new TreeSet<>();
+
+  private final Map<String, Integer> connacks = new HashMap<>();
+
+  /// For each reader, the last message that was acknowledged before it subscribed.
+  private final Map<String, Integer> oldestAllowed = new HashMap<>();
+
+  /// For each client, whether it had a newer connection when it began to use an older one.
+  private final Map<String, Boolean> usesOld = new HashMap<>();
+
+  private final List<Violation> violations = new ArrayList<>();
+  private final Map<Rule, Integer> counts = new EnumMap<>(Rule.class);
+  private final Statistics statistics = new Statistics();
+  private final Set<String> endangered = new TreeSet<>();
+  private boolean isDiskFull;
+  private long refusesUntilMillis;
+  private long millis;
+
+  void accept(Event event) {
+    millis = event.millis();
+    statistics.accept(event);
+    String who = event.who();
+    int number = event.number();
+    String text = event.text();
+    switch (event.kind()) {
+      case ROUND -> {
+        endangered.clear();
+        isDiskFull = text.contains(Fault.FULL_DISK.toString());
+      }
+      case ENDANGERED -> endangered.add(who);
+      case DUE -> topics.forEach(Checker::makeDue);
+      case DEADLINE -> onDeadline();
+      case STUCK -> violate(Rule.STUCK, 1, text);
+      case STOPPED -> onStopped(who, number, text);
+      case ALARM -> {
+        if (text.equals("replica-differs")) {
+          violate(Rule.DIFFERS, 1, who + " has raised the alarm replica-differs");
+        }
+      }
+      case CONNECTED -> {
+        if (connacks.merge(who, 1, Integer::sum) > 1 && number == 0) {
+          violate(Rule.SESSION, 1, text + " does not know the session of " + who);
+        }
+      }
+      case SUBSCRIBED -> receivers.add(receiver(who));
+      case SENT -> topic(text).sent = Math.max(topic(text).sent, number);
+      case ACKED, DIED -> {
+        topic(text).owed.set(number);
+        topic(text).isAckAwaited = false;
+      }
+      case REFUSED -> refusesUntilMillis = millis + REFUSING_MILLIS;
+      case REPEATED -> {
+        if (isDiskFull || millis < refusesUntilMillis) {
+          topic(text).mayBeLate.set(number);
+        }
+      }
+      case RECEIVED -> onReceived(who, text, number);
+      case READING -> oldestAllowed.put(who, topic(text).lastOwed());
+      case READ -> {
+        topic(text).isReadAwaited = false;
+        onRead(who, text, number);
+      }
+      case MISSED -> onRead(who, text, 0);
+      case USING -> usesOld.put(who, number < connacks.getOrDefault(who, 0));
+      case USED -> {
+        if (usesOld.getOrDefault(who, false)) {
+          violate(
+              Rule.OWNERS,
+              1,
+              "connection %d of %s used the session after a newer one had taken it over"
+                  .formatted(number, who));
+        }
+      }
+      case GARBLED -> violate(Rule.GARBLED, 1, who + " got " + text);
+      case HEALED, NOTE -> {}
+    }
+  }
+
+  private Topic topic(String name) {
+    return topics.computeIfAbsent(name, _ -> new Topic());
+  }
+
+  private static String receiver(String who) {
+    return who.split("/", 2)[0];
+  }
+
+  private void onReceived(String who, String name, int number) {
+    Topic topic = topic(name);
+    String receiver = receiver(who);
+    BitSet received = topic.receivedBy(receiver);
+    boolean isWill = name.equals(Topics.WILLS);
+    if (number > topic.sent) {
+      violate(Rule.GARBLED, 1, "%s got #%d of %s, which nobody sent".formatted(who, number, name));
+    } else if (received.get(number)) {
+      if (Topics.qos(name) == 2) {
+        violate(
+            isWill ? Rule.WILL_TWICE : Rule.TWICE,
+            1,
+            "%s got #%d of %s again".formatted(receiver, number, name));
+      }
+    } else if (number < received.length()
+        && !isWill
+        && receiver.equals(who)
+        && !topic.mayBeLate.get(number)) {
+      violate(
+          Rule.ORDER,
+          1,
+          "%s got #%d of %s after #%d".formatted(who, number, name, received.length() - 1));
+    }
+    received.set(number);
+  }
+
+  /// @param number 0: it got no message
+  private void onRead(String who, String name, int number) {
+    int oldest = oldestAllowed.getOrDefault(who, 0);
+    if (number < oldest && !topic(name).mayBeLate.get(number)) {
+      violate(
+          Rule.STALE,
+          1,
+          "%s got %s of %s, but #%d was acknowledged before it subscribed"
+              .formatted(who, number == 0 ? "nothing" : "#" + number, name, oldest));
+    }
+  }
+
+  /// Any node may stop to copy the data of another one. No fault may make its data differ.
+  private void onStopped(String node, int code, String lastLine) {
+    boolean hasCause = endangered.contains(node) || lastLine.contains("so far behind");
+    String detail = "%s ended with exit code %d: %s".formatted(node, code, lastLine);
+    if (lastLine.contains("the data of this node differs")) {
+      violate(Rule.DIFFERS, 1, detail);
+    } else if (!hasCause) {
+      violate(Rule.STOPPED, 1, detail);
+    }
+  }
+
+  private static void makeDue(String name, Topic topic) {
+    boolean isRetained = name.startsWith(Topics.RETAINED);
+    topic.isAckAwaited = !name.equals(Topics.KEPT);
+    topic.isReadAwaited = isRetained;
+    if (!isRetained) {
+      topic.due = BitSet.valueOf(topic.owed.toLongArray());
+    }
+  }
+
+  private BitSet missing(Topic topic, String receiver) {
+    BitSet missing = BitSet.valueOf(topic.due.toLongArray());
+    missing.andNot(topic.receivedBy(receiver));
+    return missing;
+  }
+
+  /// The number of deliveries that are due and have not arrived.
+  long backlog() {
+    return topics.values().stream()
+        .mapToLong(
+            topic -> receivers.stream().mapToLong(one -> missing(topic, one).cardinality()).sum())
+        .sum();
+  }
+
+  /// Whether everything that is due has arrived, and all publishers are served again.
+  boolean isSettled() {
+    return backlog() == 0
+        && topics.values().stream().noneMatch(topic -> topic.isAckAwaited || topic.isReadAwaited);
+  }
+
+  private void onDeadline() {
+    topics.forEach(
+        (name, topic) -> {
+          if (topic.isAckAwaited) {
+            violate(Rule.STUCK, 1, "the cluster accepts nothing on " + name);
+          }
+          if (topic.isReadAwaited) {
+            violate(Rule.STALE, 1, "no new subscriber gets the retained message of " + name);
+          }
+          var lost = new BitSet();
+          List<String> losers = new ArrayList<>();
+          for (String receiver : receivers) {
+            BitSet missing = missing(topic, receiver);
+            if (!missing.isEmpty()) {
+              lost.or(missing);
+              losers.add(receiver);
+            }
+          }
+          if (!lost.isEmpty()) {
+            violate(
+                name.equals(Topics.WILLS) ? Rule.WILL_MISSING : Rule.LOST,
+                lost.cardinality(),
+                "%s did not get %d of %s, first #%d"
+                    .formatted(
+                        String.join(", ", losers), lost.cardinality(), name, lost.nextSetBit(0)));
+            topic.owed.andNot(lost); // so that they count once
+          }
+        });
+  }
+
+  private void violate(Rule rule, int count, String detail) {
+    counts.merge(rule, count, Integer::sum);
+    if (violations.stream().filter(kept -> kept.rule() == rule).count() < KEPT_MAX) {
+      violations.add(new Violation(millis, rule, detail));
+    }
+  }
+
+  /// The first ones of each rule.
+  List<Violation> violations() {
+    return List.copyOf(violations);
+  }
+
+  int count(Rule rule) {
+    return counts.getOrDefault(rule, 0);
+  }
+
+  Statistics statistics() {
+    return statistics;
+  }
+}

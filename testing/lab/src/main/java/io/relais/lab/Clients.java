@@ -1,0 +1,191 @@
+package io.relais.lab;
+
+import io.relais.lab.Event.Kind;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.testkit.Connecting;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+
+/// The load on the cluster. Each client has a thread, and connects again whenever its connection
+/// ends. Those with an odd number speak MQTT 5, and the others 3.1.1.
+///
+/// Owner: the thread of the [Lab].
+final class Clients {
+  private static final int PUBLISHERS = 4;
+  private static final int RETAINED_PER_SECOND = 10;
+  private static final Duration RECONNECT = Duration.ofMillis(100);
+  private static final Duration BETWEEN_READS = Duration.ofMillis(200);
+
+  private static final List<String> READ_TOPICS =
+      List.of(Topics.KEPT, Topics.RETAINED + "q1", Topics.RETAINED + "q2");
+
+  private final Options options;
+  private final History history;
+  private final Threads threads;
+  private final List<Subscriber> subscribers = new ArrayList<>();
+  private final AtomicInteger wills = new AtomicInteger();
+  private final AtomicInteger reads = new AtomicInteger();
+  private volatile boolean isKept;
+  private volatile boolean isLight;
+  private volatile String lastFailure = "";
+
+  Clients(Options options, History history, Threads threads) {
+    this.options = options;
+    this.history = history;
+    this.threads = threads;
+  }
+
+  /// @param isFaulty one subscriber stays away meanwhile. So it can get the messages of this time
+  ///   only if the cluster has stored them
+  void startSubscribers(BooleanSupplier isFaulty) {
+    start("s", 2, client -> subscriber(client, "", () -> false));
+    start("absent", 1, client -> subscriber(client, "", isFaulty));
+    start("group/g", 3, client -> subscriber(client, "$share/group/", () -> false));
+  }
+
+  private Threads.Step subscriber(Client client, String prefix, BooleanSupplier staysAway) {
+    var subscriber = new Subscriber(client, prefix, staysAway);
+    subscribers.add(subscriber);
+    return subscriber::visit;
+  }
+
+  boolean areSubscribed() {
+    return subscribers.stream().allMatch(Subscriber::isSubscribed);
+  }
+
+  /// Why a connection has ended last.
+  String lastFailure() {
+    return lastFailure;
+  }
+
+  /// Lowers the rate to [Options#LIGHT_RATE], or raises it again.
+  void goLight(boolean light) {
+    isLight = light;
+  }
+
+  void startOthers() {
+    DoubleSupplier each =
+        () ->
+            (double) (isLight ? Math.min(options.rate, Options.LIGHT_RATE) : options.rate)
+                / PUBLISHERS;
+    start("p", PUBLISHERS, one -> new Publisher(one, Topics.DATA + one.name() + "/", each)::visit);
+    start(
+        "writer", 1, one -> new Publisher(one, Topics.RETAINED, () -> RETAINED_PER_SECOND)::visit);
+    start("keeper", 1, one -> () -> retainOnce(one));
+    start("reader", options.nodes, one -> () -> readRetained(one));
+    start("rival", 2, one -> new Rival(one)::visit);
+    start("mortal", 6, one -> () -> liveAndDie(one));
+  }
+
+  private void start(String prefix, int count, Function<Client, Threads.Step> role) {
+    for (int i = 1; i <= count; i++) {
+      var client = new Client(prefix, i, options, history);
+      Threads.Step visit = role.apply(client);
+      threads.repeat(
+          client.name(),
+          RECONNECT,
+          () -> {
+            try {
+              visit.run();
+            } catch (Garbled e) {
+              client.record(Kind.GARBLED, 0, String.valueOf(e.getMessage()));
+            } catch (IOException e) {
+              client.record(Kind.NOTE, 0, e.toString());
+              lastFailure = client.name() + ": " + e.getMessage();
+            }
+          });
+    }
+  }
+
+  private void retainOnce(Client client) throws IOException {
+    if (isKept) {
+      return;
+    }
+    try (Connection connection = client.connect(client.connecting(client.name()))) {
+      byte[] payload = Topics.payload(Topics.KEPT, 1);
+      client.record(Kind.SENT, 1, Topics.KEPT);
+      connection.send(new Packet.Publish(false, 1, true, Topics.KEPT, 1, Properties.NONE, payload));
+      long until = System.nanoTime() + Connection.ANSWER_MAX.toNanos();
+      if (connection.receive(until) instanceof Packet.Puback answer && !answer.reason().isError()) {
+        client.record(Kind.ACKED, 1, Topics.KEPT);
+        isKept = true;
+      }
+    }
+  }
+
+  /// Subscribes again and again, because each SUBSCRIBE brings the retained message. Each node has
+  /// its own reader, which stays. A node that is cut off would accept no new one.
+  private void readRetained(Client client) throws IOException {
+    int node = client.number();
+    try (var connection = new Connection(node, client.connecting(client.name()).packet())) {
+      while (true) {
+        String topic = READ_TOPICS.get(reads.getAndIncrement() % READ_TOPICS.size());
+        client.record(Kind.READING, 0, topic);
+        connection.subscribe(0, List.of(topic));
+        int messages = readUntil(Packet.Suback.class, connection, client);
+        connection.send(new Packet.Unsubscribe(2, Properties.NONE, List.of(topic)));
+        messages += readUntil(Packet.Unsuback.class, connection, client);
+        if (messages == 0) {
+          client.record(Kind.MISSED, 0, topic);
+        }
+        idle(connection, System.nanoTime() + BETWEEN_READS.toNanos());
+      }
+    }
+  }
+
+  /// A message that is published just then may come in place of the retained one.
+  ///
+  /// @return how many messages of both kinds have arrived
+  private static int readUntil(Class<? extends Packet> answer, Connection from, Client client)
+      throws IOException {
+    int messages = 0;
+    long until = System.nanoTime() + Connection.ANSWER_MAX.toNanos();
+    for (Packet next = from.receive(until); !answer.isInstance(next); next = from.receive(until)) {
+      if (System.nanoTime() > until) {
+        throw new IOException(from.node() + " sends no " + answer.getSimpleName());
+      }
+      if (next instanceof Packet.Publish message) {
+        messages++;
+        if (message.retain()) {
+          client.record(
+              Kind.READ, Topics.number(message.topic(), message.payload()), message.topic());
+        }
+      }
+    }
+    return messages;
+  }
+
+  private static void idle(Connection connection, long untilNanos) throws IOException {
+    while (System.nanoTime() < untilNanos) {
+      connection.receive(untilNanos);
+    }
+  }
+
+  /// Connects with a new client ID and a will. It never sends DISCONNECT, and never comes back.
+  private void liveAndDie(Client client) throws IOException {
+    int number = wills.incrementAndGet();
+    Connecting how = client.connecting("mortal-" + number);
+    var properties = Properties.builder();
+    if (client.version().isV5()) {
+      how.sessionExpiry(number % 2 * 30L);
+      properties.add(Property.WILL_DELAY_INTERVAL, (long) (number % 3));
+    }
+    byte[] payload = Topics.payload(Topics.WILLS, number);
+    how.will(new Packet.Will(Topics.WILLS, payload, 2, false, properties.build()));
+    client.record(Kind.SENT, number, Topics.WILLS);
+    Connection connection = client.connect(how);
+    try (connection) {
+      idle(connection, Client.leavingNanos());
+    } finally {
+      client.record(Kind.DIED, number, Topics.WILLS);
+    }
+  }
+}

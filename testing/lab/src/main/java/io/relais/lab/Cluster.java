@@ -1,0 +1,217 @@
+package io.relais.lab;
+
+import io.relais.lab.Event.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+
+/// The nodes of the lab, and what an operator does with them.
+///
+/// Owner: the thread of the [Lab]. Each node also has a thread that restarts it, and one that
+/// records its alarms.
+final class Cluster {
+  static final int MQTT_PORT = 1883;
+
+  /// How long the nodes may take to become ready.
+  static final Duration READY_MAX = Duration.ofMinutes(2);
+
+  private static final int VOTERS_MAX = 5;
+  private static final int PEER_PORT = 7881;
+  private static final int PEER_PORTS = 50;
+  private static final Duration RETRY = Duration.ofMillis(100);
+  private static final Duration WATCH = Duration.ofSeconds(1);
+
+  /// Something to try until it succeeds.
+  private interface Attempt<T> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  private final Options options;
+  private final History history;
+  private final List<Node> nodes = new ArrayList<>();
+  private final Certificates certificates;
+  private final Path file;
+  private final Map<Integer, Integer> moves = new ConcurrentHashMap<>(); // by node
+  private final Api api = new Api();
+
+  /// @param program the `relais` command that the nodes begin with
+  Cluster(Options options, Path home, List<String> program, Network network, History history)
+      throws IOException {
+    this.options = options;
+    this.history = history;
+    this.certificates = new Certificates(home, program);
+    // Always a file, so that the nodes do not find one by themselves.
+    this.file =
+        options.configuration != null
+            ? options.configuration
+            : Files.writeString(home.resolve("empty.yaml"), "{}\n");
+    for (int number = 1; number <= options.nodes; number++) {
+      int own = number;
+      nodes.add(new Node(number, home, network, history, program, () -> settings(own)));
+    }
+  }
+
+  /// Later settings win: first what the load needs, then those of the user, then ours.
+  private List<String> settings(int number) {
+    List<String> settings = new ArrayList<>(options.limits());
+    settings.addAll(options.settings);
+    settings.addAll(
+        List.of(
+            "node.id=" + Node.name(number),
+            "store=disk",
+            "listeners.0.allow-anonymous=true",
+            "admin.bind=0.0.0.0:" + Api.PORT,
+            "cluster.bind=" + peerAddress(number),
+            IntStream.rangeClosed(1, options.nodes)
+                .filter(member -> member <= VOTERS_MAX || member == number)
+                .mapToObj(member -> Node.name(member) + "=" + peerAddress(member))
+                .collect(Collectors.joining(",", "cluster.members=", ""))));
+    settings.addAll(certificates.settings());
+    List<String> all =
+        new ArrayList<>(List.of("--config", file.toString(), "--listen", "0.0.0.0:" + MQTT_PORT));
+    settings.forEach(setting -> all.addAll(List.of("--set", setting)));
+    return all;
+  }
+
+  private String peerAddress(int number) {
+    return Network.address(number) + ":" + peerPort(number);
+  }
+
+  int peerPort(int number) {
+    return PEER_PORT + moves.getOrDefault(number, 0) % PEER_PORTS;
+  }
+
+  /// Gives a node another address in all settings. Each node reads them at its next start.
+  void move(Node node) {
+    moves.merge(node.number(), 1, Integer::sum);
+  }
+
+  Certificates certificates() {
+    return certificates;
+  }
+
+  List<Node> nodes() {
+    return nodes;
+  }
+
+  List<Node> voters() {
+    return nodes.subList(0, Math.min(nodes.size(), VOTERS_MAX));
+  }
+
+  /// Returns when all nodes are ready.
+  void create(Threads threads) throws IOException, InterruptedException, Stuck {
+    for (Node node : nodes) {
+      threads.repeat(node + " supervisor", WATCH, node::supervise);
+      Set<String> raised = new HashSet<>();
+      threads.repeat(node + " alarms", WATCH, () -> recordAlarms(node, raised));
+    }
+    for (Node node : voters()) {
+      node.start();
+    }
+    addNonVoters();
+  }
+
+  /// Returns when all nodes are ready. The voters must run.
+  void addNonVoters() throws IOException, InterruptedException, Stuck {
+    awaitReady(voters());
+    for (Node node : nodes.subList(voters().size(), nodes.size())) {
+      var member =
+          Map.of("id", node.name(), "address", peerAddress(node.number()), "voting", false);
+      insist(node + " is not added", () -> api.call(leading(), "POST", "/api/v1/nodes", member));
+      node.start();
+      awaitReady(List.of(node));
+    }
+  }
+
+  private void recordAlarms(Node node, Set<String> raised) throws InterruptedException {
+    Set<String> now = new HashSet<>();
+    try {
+      for (JsonNode alarm : api.get(node, "/api/v1/alarms?node=" + node.name()).path("items")) {
+        now.add(alarm.path("name").asString());
+      }
+    } catch (IOException e) {
+      history.note(node.name(), "shows no alarms: " + e);
+      return;
+    }
+    raised.retainAll(now);
+    now.stream()
+        .filter(raised::add)
+        .forEach(name -> history.record(node.name(), Kind.ALARM, 0, name));
+  }
+
+  void awaitReady(List<Node> some) throws InterruptedException, Stuck {
+    for (Node node : some) {
+      insist(
+          node + " is not ready",
+          () -> {
+            api.requireReady(node);
+            return node;
+          });
+    }
+  }
+
+  /// Waits until a node has said something after a position in its output.
+  void awaitOutput(Node node, long from, String words) throws InterruptedException, Stuck {
+    insist(
+        node + " does not say '" + words + "'",
+        () -> {
+          if (!node.outputFrom(from).contains(words)) {
+            throw new IOException("see its output");
+          }
+          return node;
+        });
+  }
+
+  /// The time of day on a node.
+  Instant clock(Node node) throws IOException, InterruptedException {
+    return api.clock(node);
+  }
+
+  Node leader() throws InterruptedException, Stuck {
+    return insist("there is no leader", this::leading);
+  }
+
+  private Node leading() throws IOException, InterruptedException {
+    JsonNode members = api.get(nodes.getFirst(), "/api/v1/nodes").path("items");
+    for (JsonNode member : members) {
+      if (member.path("role").asString().equals("leader")) {
+        return nodes.get(Integer.parseInt(member.path("id").asString().substring(1)) - 1);
+      }
+    }
+    throw new IOException("n1 shows " + members);
+  }
+
+  void finalizeUpgrade() throws InterruptedException, Stuck {
+    insist(
+        "the upgrade is not finalized",
+        () -> api.call(leading(), "PUT", "/api/v1/cluster/finalize", Map.of()));
+  }
+
+  private <T> T insist(String failure, Attempt<T> attempt) throws InterruptedException, Stuck {
+    long end = System.nanoTime() + READY_MAX.toNanos();
+    while (true) {
+      try {
+        return attempt.run();
+      } catch (IOException e) {
+        if (history.ask(checker -> checker.count(Violation.Rule.STOPPED)) > 0) {
+          throw new Stuck(failure + ", and a node has stopped");
+        }
+        if (System.nanoTime() > end) {
+          throw new Stuck("%s after %d s: %s".formatted(failure, READY_MAX.toSeconds(), e));
+        }
+        Thread.sleep(RETRY);
+      }
+    }
+  }
+}

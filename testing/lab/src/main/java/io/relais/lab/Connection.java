@@ -1,0 +1,151 @@
+package io.relais.lab;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.ReasonCode;
+import io.relais.testkit.Wire;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An MQTT connection to a node. Every way in which it can end is an [IOException].
+///
+/// Owner: the thread of its client.
+final class Connection implements AutoCloseable {
+  /// A client that waits longer for an answer goes to another node.
+  static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+
+  static final int KEEP_ALIVE_SECONDS = 5;
+
+  private static final int DIAL_MILLIS = 1_500;
+  private static final Duration PING = Duration.ofSeconds(1);
+
+  private final String node;
+  private final ProtocolVersion version;
+  private final Socket socket = new Socket();
+  private final DataInputStream in;
+  private final boolean isSessionPresent;
+  private long sentNanos;
+  private long heardNanos = System.nanoTime();
+
+  /// Returns when the node has accepted the client.
+  Connection(int node, Packet.Connect connect) throws IOException {
+    this.node = Node.name(node);
+    this.version = connect.version();
+    try {
+      socket.setTcpNoDelay(true);
+      socket.setSoLinger(true, 0); // so that closing is like the death of the client
+      socket.setSendBufferSize(1 << 20); // so that sending never blocks
+      socket.connect(new InetSocketAddress(Network.address(node), Cluster.MQTT_PORT), DIAL_MILLIS);
+      in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+      send(connect);
+      switch (read(ANSWER_MAX.toNanos())) {
+        case null -> throw new IOException(this.node + " does not answer CONNECT");
+        case Packet.Connack(boolean present, ReasonCode reason, Properties _) -> {
+          if (reason != ReasonCode.SUCCESS) {
+            throw new IOException(this.node + " refuses CONNECT with " + reason);
+          }
+          isSessionPresent = present;
+        }
+        case Packet other -> throw unexpected(other);
+      }
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  String node() {
+    return node;
+  }
+
+  boolean isSessionPresent() {
+    return isSessionPresent;
+  }
+
+  void send(Packet packet) throws IOException {
+    socket.getOutputStream().write(Wire.encode(packet, version));
+    sentNanos = System.nanoTime();
+  }
+
+  void subscribe(int qos, List<String> filters) throws IOException {
+    send(
+        new Packet.Subscribe(
+            1,
+            Properties.NONE,
+            filters.stream()
+                .map(one -> new Packet.Subscription(one, qos, false, false, 0))
+                .toList()));
+  }
+
+  /// Also keeps the connection alive.
+  ///
+  /// @param untilNanos as [System#nanoTime]
+  /// @return null if nothing has arrived until then
+  @Nullable Packet receive(long untilNanos) throws IOException {
+    while (true) {
+      long now = System.nanoTime();
+      if (now - heardNanos > ANSWER_MAX.toNanos()) {
+        throw new IOException(node + " is silent");
+      }
+      if (now - sentNanos > PING.toNanos()) {
+        send(new Packet.Pingreq());
+      }
+      Packet packet = read(Math.min(untilNanos - now, PING.toNanos()));
+      if (packet instanceof Packet.Disconnect disconnect) {
+        throw new IOException(node + " disconnects with " + disconnect.reason());
+      }
+      if (packet != null && !(packet instanceof Packet.Pingresp)) {
+        return packet;
+      }
+      if (System.nanoTime() >= untilNanos) {
+        return null;
+      }
+    }
+  }
+
+  /// Does not keep the connection alive.
+  @Nullable Packet read(long withinNanos) throws IOException {
+    int first;
+    try {
+      socket.setSoTimeout((int) Math.max(1, withinNanos / 1_000_000));
+      first = in.read();
+    } catch (SocketTimeoutException _) {
+      return null;
+    }
+    if (first < 0) {
+      throw new EOFException(node + " has closed the connection");
+    }
+    socket.setSoTimeout((int) ANSWER_MAX.toMillis());
+    int length = 0;
+    for (int shift = 0, next = 0x80; next >= 0x80 && shift < 28; shift += 7) {
+      next = in.readUnsignedByte();
+      length |= (next & 0x7F) << shift;
+    }
+    byte[] body = new byte[length];
+    in.readFully(body);
+    heardNanos = System.nanoTime();
+    try {
+      return Wire.decode(first, body, version);
+    } catch (RuntimeException | AssertionError e) {
+      throw new Garbled("a malformed packet from " + node + ": " + e);
+    }
+  }
+
+  Garbled unexpected(Packet packet) {
+    return new Garbled("an unexpected " + packet + " from " + node);
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}

@@ -1,0 +1,63 @@
+package io.relais.lab;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/// What the lab can do to a cluster. [Injector] does it, and docs/internals/fault-lab.md describes
+/// it.
+enum Fault {
+  KILL(true),
+  PARTITION(false),
+  POWER_CUT(true),
+  DELAY(false),
+  KILL_MAJORITY(true),
+  SLOW_DISK(false),
+  PAUSE(true),
+  PARTIAL_PARTITION(false),
+  LOST_DATA(true),
+  CLOCK_JUMP(false),
+  POWER_CUT_ALL(true),
+  ONE_WAY(false),
+  FAILING_DISK(true),
+  LOSS(false),
+  KILL_ALL(true),
+  FULL_DISK(false),
+  KILL_STARTING(true),
+  UNPLUG(false),
+  ROLLING_RESTART(true),
+  HUNG_DISK(false),
+  MOVE(true),
+  BLOCKED_PORT(false),
+  LOST_MAJORITY(true),
+  LARGE_MESSAGE(true),
+  NEW_AUTHORITY(true),
+
+  /// Happens once, in the first round of a run with `--previous`.
+  UPGRADE(true);
+
+  /// Whether it ends or pauses processes, or [#isRolling]. A round has at most one such fault.
+  final boolean endsNodes;
+
+  Fault(boolean endsNodes) {
+    this.endsNodes = endsNodes;
+  }
+
+  /// The faults that can be repeated.
+  static List<Fault> all() {
+    return Arrays.stream(values()).filter(fault -> fault != UPGRADE).toList();
+  }
+
+  /// Whether it takes several steps, and waits for each. That needs a cluster that works.
+  boolean isRolling() {
+    return switch (this) {
+      case ROLLING_RESTART, UPGRADE, MOVE, LOST_MAJORITY, LARGE_MESSAGE, NEW_AUTHORITY -> true;
+      default -> false;
+    };
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,325 @@
+package io.relais.lab;
+
+import io.relais.lab.Network.Damage;
+import io.relais.testkit.FaultyDisk;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+
+/// Causes a fault, and ends it.
+///
+/// Owner: the thread of the [Lab].
+final class Injector {
+  private static final List<Long> CLOCK_JUMPS_SECONDS = List.of(30L, 600L, 7_200L, 86_400L * 400);
+
+  // Before a power cut, syncs are slow, so there is always data that is not synced yet. Before that
+  // of all nodes, they do not end at all. A node that does not wait for them then loses much.
+  private static final Duration SLOW_SYNC = Duration.ofMillis(250);
+  private static final Duration ENDLESS_SYNC = Duration.ofMinutes(1);
+
+  private interface Effect {
+    boolean isSeen() throws IOException, InterruptedException;
+  }
+
+  private final Cluster cluster;
+  private final Network network;
+  private final Options options;
+  private final List<String> program;
+  private final Random random;
+  private final Node leader;
+  private final Deque<Threads.Step> repairs = new ArrayDeque<>();
+  private final Client client;
+  private Effect effect = () -> true; // procedures check theirs
+
+  /// @param program the `relais` command of this build
+  /// @param leader at the start of the round
+  /// @param client for faults that publish
+  Injector(
+      Cluster cluster,
+      Network network,
+      Options options,
+      List<String> program,
+      Random random,
+      Node leader,
+      Client client) {
+    this.client = client;
+    this.cluster = cluster;
+    this.network = network;
+    this.options = options;
+    this.program = program;
+    this.random = random;
+    this.leader = leader;
+  }
+
+  /// @return what it has done
+  String inject(Fault fault) throws IOException, InterruptedException, Stuck {
+    List<Node> victims = victims();
+    Node one = victims.getFirst();
+    var procedures = new Procedures(cluster, program, leader);
+    return switch (fault) {
+      case KILL -> kill(List.of(one));
+      case KILL_MAJORITY -> kill(voters(victims, cluster.voters().size() / 2 + 1));
+      case KILL_ALL -> kill(victims);
+      case KILL_STARTING -> killWhileStarting(one);
+      case PAUSE -> pause(one);
+      case POWER_CUT -> cutPower(List.of(one), SLOW_SYNC);
+      case POWER_CUT_ALL -> cutPower(victims, ENDLESS_SYNC);
+      case LOST_DATA -> loseData(one);
+      case UNPLUG -> damage(Damage.cut(touches(one)), "cuts " + told(one) + " off from everybody");
+      case PARTITION -> partition(voters(victims, cluster.voters().size() / 2));
+      case PARTIAL_PARTITION -> cutLink(one, victims.get(1));
+      case ONE_WAY -> cutOneWay(one);
+      case DELAY -> impair(one, 0, random.nextInt(20, 300));
+      case LOSS -> impair(one, random.nextInt(2, 30), 0);
+      case SLOW_DISK -> slowDisk(one);
+      case FULL_DISK -> fillDisk(one);
+      case FAILING_DISK -> failDisk(one);
+      case CLOCK_JUMP -> moveClock(one);
+      case HUNG_DISK -> hangDisk(one);
+      case BLOCKED_PORT -> blockPort(one);
+      case ROLLING_RESTART -> procedures.restartInTurn();
+      case UPGRADE -> procedures.upgrade(options.previousProgram());
+      case MOVE -> procedures.move(random.nextBoolean() ? victims : List.of(one));
+      case LOST_MAJORITY -> procedures.loseMajority();
+      case NEW_AUTHORITY -> procedures.changeAuthority();
+      case LARGE_MESSAGE -> procedures.publishLarge(one, network, client);
+    };
+  }
+
+  /// Whether the fault has reached a node. One that does not would prove nothing.
+  boolean hasEffect() throws IOException, InterruptedException {
+    return effect.isSeen();
+  }
+
+  /// Ends the fault. It does not wait for the nodes.
+  void heal() throws IOException, InterruptedException {
+    while (!repairs.isEmpty()) {
+      repairs.pop().run();
+    }
+  }
+
+  /// All nodes in random order. In half of the cases, the leader comes first. The seed decides the
+  /// roles, whichever node leads.
+  private List<Node> victims() {
+    List<Node> nodes = followers();
+    Collections.shuffle(nodes, random);
+    nodes.add(random.nextBoolean() ? 0 : 1 + random.nextInt(nodes.size()), leader);
+    return nodes;
+  }
+
+  private List<Node> followers() {
+    List<Node> nodes = new ArrayList<>(cluster.nodes());
+    nodes.remove(leader);
+    return nodes;
+  }
+
+  private List<Node> voters(List<Node> from, int count) {
+    return from.stream().filter(cluster.voters()::contains).limit(count).toList();
+  }
+
+  private String told(Node node) {
+    return node == leader ? node + " (leader)" : node.name();
+  }
+
+  private String told(List<Node> nodes) {
+    return nodes.stream().map(this::told).collect(Collectors.joining(", "));
+  }
+
+  // ---- processes
+
+  private String kill(List<Node> nodes) throws IOException, InterruptedException {
+    expectEnd(nodes);
+    Node.kill(nodes);
+    nodes.forEach(node -> repairs.push(node::start));
+    return "kills " + told(nodes);
+  }
+
+  /// A kill has an effect if there is something to kill.
+  private void expectEnd(List<Node> nodes) throws IOException {
+    boolean any = false;
+    for (Node node : nodes) {
+      any |= node.isRunning();
+    }
+    boolean hasRun = any;
+    effect = () -> hasRun;
+  }
+
+  private String killWhileStarting(Node node) throws IOException, InterruptedException {
+    kill(List.of(node));
+    for (int i = 0; i < 3; i++) {
+      interruptStart(node);
+    }
+    return "kills " + told(node) + ", and three more times while it starts";
+  }
+
+  private void interruptStart(Node node) throws IOException, InterruptedException {
+    node.start();
+    Thread.sleep(random.nextInt(500, 5_000));
+    if (random.nextBoolean()) {
+      Node.kill(List.of(node));
+    } else {
+      Node.cutPower(List.of(node), random);
+    }
+  }
+
+  private String pause(Node node) {
+    node.signal("STOP");
+    effect = () -> !node.isRunning();
+    repairs.push(() -> node.signal("CONT"));
+    return "pauses " + told(node);
+  }
+
+  private String cutPower(List<Node> nodes, Duration lastSyncs)
+      throws IOException, InterruptedException {
+    nodes.forEach(node -> node.disk().slowSyncs(lastSyncs));
+    Thread.sleep(random.nextInt(1_000, 2_000));
+    expectEnd(nodes);
+    Node.cutPower(nodes, random);
+    for (Node node : nodes) {
+      node.disk().slowSyncs(Duration.ZERO);
+      repairs.push(node::start);
+    }
+    return "cuts the power of " + told(nodes);
+  }
+
+  private String loseData(Node node) throws IOException, InterruptedException {
+    kill(List.of(node));
+    node.replaceDisk();
+    if (random.nextBoolean()) {
+      return "gives " + told(node) + " an empty disk";
+    }
+    interruptStart(node);
+    return "gives " + told(node) + " an empty disk, and kills it while it starts";
+  }
+
+  // ---- the network
+
+  private String damage(Damage damage, String told) {
+    repairs.push(network.add(damage)::run);
+    effect = damage::hasHit;
+    return told;
+  }
+
+  private static BiPredicate<Integer, Integer> touches(Node node) {
+    return (from, to) -> from == node.number() || to == node.number();
+  }
+
+  /// Clients still reach all nodes.
+  private static Damage cutBetweenNodes(BiPredicate<Integer, Integer> affects) {
+    return Damage.cut(affects.and((from, to) -> from != Network.CLIENTS && to != Network.CLIENTS));
+  }
+
+  private String partition(List<Node> minority) {
+    Set<Integer> side = minority.stream().map(Node::number).collect(Collectors.toSet());
+    return damage(
+        cutBetweenNodes((from, to) -> side.contains(from) != side.contains(to)),
+        "cuts " + told(minority) + " off from the other nodes");
+  }
+
+  private String cutLink(Node one, Node other) {
+    return damage(
+        Damage.cut(touches(one).and(touches(other))),
+        "cuts the link between " + told(one) + " and " + told(other));
+  }
+
+  private String cutOneWay(Node node) {
+    boolean isDeaf = random.nextBoolean();
+    return damage(
+        cutBetweenNodes((from, to) -> (isDeaf ? to : from) == node.number()),
+        isDeaf
+            ? "drops what the other nodes send to " + told(node)
+            : "drops what " + told(node) + " sends to the other nodes");
+  }
+
+  private String blockPort(Node node) {
+    return damage(
+        Damage.cut((_, to) -> to == node.number()).onlyTo(cluster.peerPort(node.number())),
+        "blocks the first cluster port of " + told(node));
+  }
+
+  private String impair(Node node, int lossPercent, int delayMillis) {
+    boolean isEverywhere = random.nextBoolean();
+    String packets = isEverywhere ? "all packets" : "the packets of " + told(node);
+    return damage(
+        new Damage(isEverywhere ? (_, _) -> true : touches(node))
+            .losing(lossPercent)
+            .delaying(delayMillis),
+        lossPercent > 0
+            ? "drops %d %% of %s".formatted(lossPercent, packets)
+            : "delays %s by %d ms".formatted(packets, delayMillis));
+  }
+
+  // ---- disks and clocks
+
+  private FaultyDisk disk(Node node) {
+    FaultyDisk disk = node.disk();
+    repairs.push(disk::heal);
+    return disk;
+  }
+
+  private String slowDisk(Node node) {
+    int millis = random.nextInt(100, 3_000);
+    slowSyncs(node, Duration.ofMillis(millis));
+    return "makes each sync of %s take %d ms".formatted(told(node), millis);
+  }
+
+  private String hangDisk(Node node) {
+    slowSyncs(node, Duration.ofHours(1));
+    return "lets the syncs of " + told(node) + " hang";
+  }
+
+  private void slowSyncs(Node node, Duration each) {
+    FaultyDisk disk = disk(node);
+    disk.slowSyncs(each);
+    long before = disk.syncs();
+    effect = () -> disk.syncs() > before;
+  }
+
+  private String fillDisk(Node node) throws IOException {
+    int mebibytes = random.nextInt(3) == 0 ? 1 : 200;
+    if (mebibytes == 1) {
+      node.endanger();
+    }
+    long said = node.outputBytes();
+    disk(node).free((long) mebibytes << 20);
+    effect = () -> node.outputFrom(said).contains("MiB free");
+    return "leaves %d MiB free on the disk of %s".formatted(mebibytes, told(node));
+  }
+
+  private String failDisk(Node node) {
+    FaultyDisk.Fault[] errors = FaultyDisk.Fault.values();
+    FaultyDisk.Fault error = errors[random.nextInt(errors.length)];
+    boolean isSync = random.nextBoolean();
+    node.endanger();
+    long before = node.disk().faults();
+    effect = () -> node.disk().faults() > before;
+    if (isSync) {
+      disk(node).failSyncs(error, 0);
+    } else {
+      disk(node).failWrites(error, 0);
+    }
+    return "lets the %s of %s fail with %s"
+        .formatted(isSync ? "syncs" : "writes", told(node), error);
+  }
+
+  private String moveClock(Node node) throws IOException, InterruptedException {
+    long seconds = CLOCK_JUMPS_SECONDS.get(random.nextInt(CLOCK_JUMPS_SECONDS.size()));
+    long ahead = random.nextBoolean() ? seconds : -seconds;
+    node.endanger(); // at a start, it may refuse its own certificate
+    node.setClock(ahead);
+    Thread.sleep(Node.CLOCK_DELAY);
+    repairs.push(() -> node.setClock(0));
+    effect =
+        () -> Duration.between(Instant.now(), cluster.clock(node)).abs().toSeconds() > seconds / 2;
+    return "moves the clock of %s by %+d s".formatted(told(node), ahead);
+  }
+}

@@ -1,0 +1,218 @@
+package io.relais.lab;
+
+import io.relais.lab.Event.Kind;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+
+/// A run: starts a cluster and its clients, and then plays rounds. Each round injects faults, ends
+/// them, and waits until everything that was acknowledged has arrived. The load never pauses.
+///
+/// Owner: the main thread.
+final class Lab {
+  /// Of the lab in the history.
+  static final String NAME = "lab";
+
+  private static final Duration LOOKS_EACH = Duration.ofMillis(100);
+  private static final Duration BETWEEN_HINTS = Duration.ofSeconds(10);
+  private static final Duration EFFECT_MAX = Duration.ofSeconds(30);
+  private static final int HINTS_MAX = 9;
+
+  private final Options options;
+  private final List<String> program;
+  private final History history;
+  private final PrintStream out;
+  private final Threads threads = new Threads();
+  private final Network network = new Network();
+  private final Cluster cluster;
+  private final Clients clients;
+  private volatile boolean faulty;
+
+  /// @param program the `relais` command of this build
+  Lab(Options options, List<String> program, Path home, History history, PrintStream out)
+      throws IOException {
+    this.options = options;
+    this.program = program;
+    this.history = history;
+    this.out = out;
+    List<String> first = options.previous == null ? program : options.previousProgram();
+    this.cluster = new Cluster(options, home, first, network, history);
+    this.clients = new Clients(options, history, threads);
+  }
+
+  /// Returns when the cluster serves all clients.
+  ///
+  /// @throws IOException if it does not, even without a fault
+  void start() throws IOException, InterruptedException {
+    try {
+      cluster.create(threads);
+    } catch (Stuck e) {
+      throw new IOException(
+          "The cluster does not start: %s. This is the output of n1:%n%s"
+              .formatted(e.getMessage(), cluster.nodes().getFirst().tail()),
+          e);
+    }
+    clients.startSubscribers(() -> faulty);
+    awaitClients("subscribe", clients::areSubscribed);
+    clients.startOthers();
+    awaitClients(
+        "publish", () -> history.ask(checker -> checker.statistics().count(Kind.READ) > 0));
+  }
+
+  private void awaitClients(String action, BooleanSupplier haveSucceeded)
+      throws IOException, InterruptedException {
+    for (int i = 1; !await(BETWEEN_HINTS, haveSucceeded); i++) {
+      String hint = "The clients cannot " + action + ". " + clients.lastFailure();
+      if (i == HINTS_MAX) {
+        throw new IOException(hint + ". Check that your settings allow them to use lab/#");
+      }
+      out.println(hint + ". Trying again");
+    }
+  }
+
+  /// @return false if the checker has found a violation
+  boolean play(int round, Plan plan) throws IOException, InterruptedException {
+    history.record(NAME, Kind.ROUND, round, plan.names());
+    history.note(NAME, "seed " + plan.seed());
+    out.printf("Round %d, seed %d: %s%n", round, plan.seed(), plan.names());
+    try {
+      disturb(plan);
+      if (hasFailed()) {
+        return false;
+      }
+      cluster.awaitReady(cluster.nodes());
+      history.record(NAME, Kind.DUE, round, "");
+      awaitBacklog();
+      if (hasFailed()) {
+        return false; // without a deadline, because the rest may still be on its way
+      }
+      history.record(NAME, Kind.DEADLINE, round, "");
+    } catch (Stuck e) {
+      history.record(NAME, Kind.STUCK, round, String.valueOf(e.getMessage()));
+    }
+    threads.requireAllRunning();
+    for (Node node : cluster.nodes()) {
+      if (node.disk().violations() > 0) {
+        throw new IOException(node + " uses its disk in a way that the lab cannot simulate");
+      }
+    }
+    Statistics.Round measured = history.ask(checker -> checker.statistics().rounds().getLast());
+    out.printf(
+        Locale.ROOT,
+        "           Gap %.1f s, wait %.1f s, recovery %.1f s.%n",
+        measured.gapMillis / 1e3,
+        measured.waitMillis / 1e3,
+        measured.recoveryMillis / 1e3);
+    return !hasFailed();
+  }
+
+  /// Waits as long as the backlog shrinks. The load is light meanwhile, because subscribers on a
+  /// machine that is already busy would never catch up.
+  private void awaitBacklog() throws IOException, InterruptedException {
+    clients.goLight(true);
+    BooleanSupplier isOver = () -> history.ask(Checker::isSettled) || hasFailed();
+    boolean shrinks = true;
+    while (shrinks && !isOver.getAsBoolean()) {
+      long before = history.ask(Checker::backlog);
+      shrinks =
+          await(
+              options.patience(),
+              () -> isOver.getAsBoolean() || history.ask(Checker::backlog) < before);
+      Thread.sleep(LOOKS_EACH);
+    }
+    clients.goLight(false);
+  }
+
+  private void disturb(Plan plan) throws IOException, InterruptedException, Stuck {
+    Node leader = cluster.leader();
+    Random random = plan.random();
+    Duration step = plan.duration().dividedBy(plan.faults().size());
+    Deque<Injector> active = new ArrayDeque<>();
+    var client = new Client("large", 1, options, history);
+    faulty = true;
+    for (Fault fault : plan.faults()) {
+      active.push(new Injector(cluster, network, options, program, random, leader, client));
+      tell(active.element().inject(fault));
+      if (!fault.isRolling()) {
+        await(step, this::hasFailed);
+        awaitEffect(fault, active.element(), active.size() == 1);
+      }
+    }
+    for (Fault fault : plan.faults().reversed()) {
+      active.pop().heal();
+      if (!fault.isRolling()) {
+        tell("ends " + fault);
+      }
+      if (!active.isEmpty()) {
+        await(step, this::hasFailed); // the nodes must recover while the earlier fault lasts
+      }
+    }
+    faulty = false;
+    history.record(NAME, Kind.HEALED, 0, "");
+  }
+
+  /// @param isFirst otherwise, an earlier fault can shield the victim
+  private void awaitEffect(Fault fault, Injector injector, boolean isFirst)
+      throws IOException, InterruptedException {
+    long end = System.nanoTime() + (isFirst ? EFFECT_MAX.toNanos() : 0);
+    String why = "";
+    do {
+      try {
+        if (injector.hasEffect() || hasFailed()) {
+          return;
+        }
+      } catch (IOException e) {
+        why = " (" + e + ")";
+      }
+      Thread.sleep(LOOKS_EACH);
+    } while (System.nanoTime() < end);
+    if (isFirst) {
+      throw new IOException(
+          "The fault " + fault + " has had no effect" + why + ", so this run proves nothing");
+    }
+    tell("sees no effect of " + fault + " behind the earlier fault");
+  }
+
+  private void tell(String what) throws IOException {
+    history.note(NAME, what);
+    long seconds = history.ask(checker -> checker.statistics().millis()) / 1_000;
+    out.printf(Locale.ROOT, "  %5d s  The lab %s.%n", seconds, what);
+    for (Node node : cluster.nodes()) {
+      node.tell(what);
+    }
+  }
+
+  /// A weakening can have several symptoms. The run goes on until the intended one appears.
+  private boolean hasFailed() {
+    Weakening bug = options.weakening;
+    return history.ask(
+        checker -> bug == null ? !checker.violations().isEmpty() : checker.count(bug.breaks) > 0);
+  }
+
+  /// @return whether the condition came true in time
+  private boolean await(Duration most, BooleanSupplier condition)
+      throws IOException, InterruptedException {
+    long end = System.nanoTime() + most.toNanos();
+    while (!condition.getAsBoolean()) {
+      threads.requireAllRunning();
+      if (System.nanoTime() > end) {
+        return false;
+      }
+      Thread.sleep(LOOKS_EACH);
+    }
+    return true;
+  }
+
+  /// Ends the nodes and deletes their data. Their logs stay.
+  void clear() throws IOException, InterruptedException {
+    Node.kill(cluster.nodes());
+    cluster.nodes().forEach(Node::deleteDisk);
+  }
+}

@@ -1,0 +1,126 @@
+package io.relais.lab;
+
+import io.relais.lab.Network.Damage;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The faults that take several steps, see [Fault#isRolling]. Each checks its own effect, and
+/// returns what it has done.
+///
+/// Owner: the thread of the [Lab].
+final class Procedures {
+  private static final int LARGE_BYTES = 15 << 20;
+  private static final int THIN_MEGABITS = 20;
+  private static final Duration LARGE_MAX = Duration.ofSeconds(30);
+
+  private final Cluster cluster;
+  private final List<String> program;
+  private final Node leader;
+
+  /// @param program the `relais` command of this build
+  /// @param leader at the start of the round
+  Procedures(Cluster cluster, List<String> program, Node leader) {
+    this.cluster = cluster;
+    this.program = program;
+    this.leader = leader;
+  }
+
+  private List<Node> followers() {
+    List<Node> nodes = new ArrayList<>(cluster.nodes());
+    nodes.remove(leader);
+    return nodes;
+  }
+
+  String restartInTurn() throws IOException, InterruptedException, Stuck {
+    for (Node node : followers()) {
+      restart(node, program);
+    }
+    restart(leader, program);
+    return "has restarted each node with SIGTERM, the leader last";
+  }
+
+  String upgrade(List<String> previous) throws IOException, InterruptedException, Stuck {
+    Node first = followers().getFirst();
+    restart(first, program);
+    restart(first, previous);
+    restartInTurn();
+    cluster.finalizeUpgrade();
+    return "has upgraded " + first + ", taken it back, upgraded all nodes and finalized";
+  }
+
+  private void restart(Node node, List<String> with)
+      throws IOException, InterruptedException, Stuck {
+    node.stop();
+    node.install(with);
+    node.start();
+    cluster.awaitReady(List.of(node));
+  }
+
+  /// The other nodes keep running with the old addresses.
+  String move(List<Node> nodes) throws IOException, InterruptedException, Stuck {
+    Node.kill(nodes);
+    nodes.forEach(cluster::move);
+    for (Node node : nodes) {
+      node.start();
+    }
+    cluster.awaitReady(nodes);
+    return "has killed " + nodes + ", and started them at other addresses";
+  }
+
+  /// The leader keeps its disk, because only the leader has every acknowledged message.
+  String loseMajority() throws IOException, InterruptedException, Stuck {
+    Node.kill(cluster.nodes());
+    for (Node node : followers()) {
+      node.replaceDisk();
+    }
+    long said = leader.outputBytes();
+    for (Node node : cluster.voters()) {
+      node.start();
+    }
+    cluster.awaitOutput(leader, said, "Most nodes have lost their data");
+    leader.stop();
+    leader.recover();
+    leader.start();
+    cluster.addNonVoters();
+    return "has given all nodes but " + leader + " empty disks, and recovered the cluster from it";
+  }
+
+  /// Ends with a restart, so that the nodes need new connections.
+  String changeAuthority() throws IOException, InterruptedException, Stuck {
+    cluster.certificates().changeAuthority(program);
+    restart(leader, program);
+    return "has changed the authority of the certificates, and restarted " + leader;
+  }
+
+  String publishLarge(Node node, Network network, Client client) throws Stuck {
+    var thin =
+        new Damage(
+                (from, to) ->
+                    (from == node.number() || to == node.number())
+                        && from != Network.CLIENTS
+                        && to != Network.CLIENTS)
+            .limiting(THIN_MEGABITS);
+    Runnable repair = network.add(thin);
+    Packet.Connect connect = client.connecting(client.name()).keepAlive(0).packet();
+    try (var connection = new Connection(node.number(), connect)) {
+      for (int bytes : List.of(LARGE_BYTES, 0)) { // the second deletes the first
+        connection.send(
+            new Packet.Publish(false, 1, true, Topics.LARGE, 1, Properties.NONE, new byte[bytes]));
+        if (!(connection.read(LARGE_MAX.toNanos()) instanceof Packet.Puback answer)
+            || answer.reason().isError()) {
+          throw new IOException("it is not acknowledged");
+        }
+      }
+    } catch (IOException e) {
+      throw new Stuck("a large message does not get through " + node + ": " + e.getMessage());
+    } finally {
+      repair.run();
+    }
+    return "has published %d MiB on %s, whose links had %d Mbit/s"
+        .formatted(LARGE_BYTES >> 20, node, THIN_MEGABITS);
+  }
+}

@@ -1,0 +1,57 @@
+package io.relais.lab;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.Arrays;
+import java.util.SplittableRandom;
+
+/// The topics of the lab and their messages. Each topic has one publisher and one QoS, and its
+/// messages are numbered from 1.
+final class Topics {
+  /// Below it are `PUBLISHER/q1` and `PUBLISHER/q2`. All subscribers must get these, in order.
+  static final String DATA = "lab/data/";
+
+  /// Below it are `q1` and `q2`.
+  static final String RETAINED = "lab/retained/";
+
+  /// Has a single retained message. So no later one can hide its loss.
+  static final String KEPT = RETAINED + "kept";
+
+  /// Each will has its own number. All subscribers must get it once, in any order.
+  static final String WILLS = "lab/wills/q2";
+
+  /// Nobody subscribes to it.
+  static final String LARGE = "lab/large";
+
+  private static final int LARGE_BYTES = 20_000;
+
+  private Topics() {}
+
+  static int qos(String topic) {
+    return topic.endsWith("/q2") ? 2 : 1;
+  }
+
+  /// The number, and then bytes that depend on it. One message in fifty is large.
+  static byte[] payload(String topic, int number) {
+    var random = new SplittableRandom(((long) topic.hashCode() << 32) + number);
+    byte[] payload = new byte[random.nextInt(50) == 0 ? LARGE_BYTES : random.nextInt(20, 200)];
+    random.nextBytes(payload);
+    byte[] head = (number + " ").getBytes(US_ASCII);
+    System.arraycopy(head, 0, payload, 0, head.length);
+    return payload;
+  }
+
+  /// The number of a message.
+  ///
+  /// @throws Garbled if any byte is wrong
+  static int number(String topic, byte[] payload) throws Garbled {
+    int number = 0;
+    for (int i = 0; i < Math.min(payload.length, 9) && payload[i] != ' '; i++) {
+      number = number * 10 + payload[i] - '0';
+    }
+    if (!Arrays.equals(payload, payload(topic, number))) {
+      throw new Garbled("a damaged message of %d bytes on %s".formatted(payload.length, topic));
+    }
+    return number;
+  }
+}

@@ -1,0 +1,116 @@
+package io.relais.systemtests;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.relais.cli.Main;
+import io.relais.testkit.RelaisProcess;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/// A process that runs one command of `relais` after the other. Most commands of `manager` and
+/// `ctl` cost far less than the start of a JVM, and they keep nothing in memory.
+///
+/// Owner: the thread of the test.
+public final class WarmProgram implements AutoCloseable {
+  private static final String BETWEEN_WORDS = "\0";
+  private static final String BEFORE_CODE = "\0ended with ";
+
+  public record Ended(int code, String output) {}
+
+  private final Map<String, String> environment;
+  private final Process process;
+
+  /// @param errors a file that gets standard error. Null: it is a part of the output
+  public WarmProgram(Path folder, Map<String, String> environment, @Nullable Path errors)
+      throws IOException {
+    this.environment = Map.copyOf(environment);
+    List<String> command = new ArrayList<>(RelaisProcess.command(List.of()));
+    command.removeLast();
+    command.add(command.removeLast() + File.pathSeparator + classesOfTheLoop(folder));
+    command.add(Loop.class.getName());
+    var builder = new ProcessBuilder(command).directory(folder.toFile());
+    if (errors == null) {
+      builder.redirectErrorStream(true);
+    } else {
+      builder.redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()));
+    }
+    builder.environment().putAll(environment);
+    process = builder.start();
+  }
+
+  /// Local nodes inherit the class path, so it must not have the other files of the tests.
+  private static Path classesOfTheLoop(Path folder) throws IOException {
+    Path classes = Files.createTempDirectory(folder, "classes");
+    String name = Loop.class.getName().replace('.', '/') + ".class";
+    Path file = classes.resolve(name);
+    Files.createDirectories(file.getParent());
+    try (InputStream in = requireNonNull(Loop.class.getResourceAsStream("/" + name))) {
+      Files.copy(in, file);
+    }
+    return classes;
+  }
+
+  public boolean has(Map<String, String> variables) {
+    return environment.equals(variables);
+  }
+
+  public Ended run(List<String> arguments, Duration patience) throws IOException {
+    process.outputWriter(UTF_8).append(String.join(BETWEEN_WORDS, arguments) + "\n").flush();
+    CompletableFuture<Void> limit =
+        CompletableFuture.runAsync(
+            process.toHandle()::destroy,
+            CompletableFuture.delayedExecutor(patience.toSeconds(), TimeUnit.SECONDS));
+    try {
+      var output = new StringJoiner("\n");
+      BufferedReader lines = process.inputReader(UTF_8);
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.startsWith(BEFORE_CODE)) {
+          return new Ended(Integer.parseInt(line.replace(BEFORE_CODE, "")), output.toString());
+        }
+        output.add(line);
+      }
+      throw new AssertionError(arguments + " died or ran out of time; its output:\n" + output);
+    } finally {
+      limit.cancel(false);
+    }
+  }
+
+  @Override
+  public void close() {
+    process.destroy();
+    process.onExit().join();
+  }
+
+  /// Does what [Main#main] does for each line of its input, but does not exit.
+  static final class Loop {
+    private Loop() {}
+
+    static void main() throws IOException, ReflectiveOperationException {
+      Method parser = Main.class.getDeclaredMethod("commandLine", String[].class);
+      parser.setAccessible(true);
+      var lines = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+      System.setIn(InputStream.nullInputStream());
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        String[] arguments = line.split(BETWEEN_WORDS, -1);
+        var command = (CommandLine) parser.invoke(null, (Object) arguments);
+        System.out.println(BEFORE_CODE + command.execute(arguments));
+      }
+    }
+  }
+}

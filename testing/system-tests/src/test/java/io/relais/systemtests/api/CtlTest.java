@@ -1,0 +1,403 @@
+package io.relais.systemtests.api;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.api.Json;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.WarmProgram;
+import io.relais.systemtests.clients.Certificates;
+import io.relais.systemtests.telemetry.Asking;
+import io.relais.testkit.Clients;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.RelaisProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The commands of `relais ctl`. Those of a test with the same environment share a process.
+class CtlTest {
+  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
+  private final Clients clients = relais.clients();
+
+  private final Map<Map<String, String>, WarmProgram> programs = new HashMap<>();
+
+  @TempDir private Path folder;
+
+  private record Ran(int code, String out, String err) {
+    Ran done() {
+      assertThat(code).as(out + err).isZero();
+      return this;
+    }
+  }
+
+  private Ran ctl(Map<String, String> environment, String... arguments) throws IOException {
+    Path err = Files.writeString(folder.resolve("err"), "");
+    WarmProgram program = programs.get(environment);
+    if (program == null) {
+      Map<String, String> all = new HashMap<>(environment);
+      all.putIfAbsent("RELAIS_URL", "http://127.0.0.1:" + relais.api().getPort());
+      program = relais.closing(new WarmProgram(folder, all, err));
+      programs.put(environment, program);
+    }
+    List<String> words = Stream.concat(Stream.of("ctl"), Stream.of(arguments)).toList();
+    WarmProgram.Ended ended = program.run(words, Duration.ofMinutes(1));
+    return new Ran(ended.code(), ended.output(), Files.readString(err));
+  }
+
+  /// In a process of its own.
+  ///
+  /// @param whileItRuns gets the file that it writes to
+  private Ran ctl(Map<String, String> environment, Consumer<Path> whileItRuns, String... arguments)
+      throws IOException, InterruptedException {
+    List<String> all = new ArrayList<>(List.of("ctl"));
+    all.addAll(List.of(arguments));
+    Path out = folder.resolve("out");
+    Path err = folder.resolve("err");
+    ProcessBuilder builder =
+        new ProcessBuilder(RelaisProcess.command(List.of(), all.toArray(String[]::new)))
+            .redirectOutput(out.toFile())
+            .redirectError(err.toFile());
+    builder.environment().put("RELAIS_URL", "http://127.0.0.1:" + relais.api().getPort());
+    builder.environment().putAll(environment);
+    Process process = builder.start();
+    process.getOutputStream().close();
+    whileItRuns.accept(out);
+    assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("ends within a minute").isTrue();
+    return new Ran(process.exitValue(), Files.readString(out, UTF_8), Files.readString(err, UTF_8));
+  }
+
+  @Test
+  @Tag("slow")
+  void an_administrator_goes_from_the_first_password_to_rules_and_explanations() throws Exception {
+    var first = Map.of("RELAIS_PASSWORD", "public", "RELAIS_NEW_PASSWORD", "another password");
+    var admin =
+        Map.of("RELAIS_PASSWORD", "another password", "RELAIS_NEW_PASSWORD", "anns password");
+    MqttSocket client = clients.open(MQTT_5);
+    client.connect("press/7", Connecting::persistent);
+    client.subscribe("plant/#", 1);
+
+    Ran early = ctl(first, "clients");
+    assertThat(early.code()).isEqualTo(1);
+    assertThat(early.err()).contains("Password change required", "relais ctl password");
+    assertThat(ctl(first, "password").done().err()).isEmpty();
+    Ran wrong = ctl(first, "clients");
+    assertThat(wrong.code()).isEqualTo(1);
+    assertThat(wrong.err()).contains("Wrong account or password");
+
+    assertThat(ctl(admin, "clients").done().out()).contains("client id").contains("press/7");
+    assertThat(Json.MAPPER.readTree(ctl(admin, "clients", "--json").done().out())).hasSize(1);
+    assertThat(ctl(admin, "devices", "show", "press/7").done().out())
+        .contains("Connections:", "127.0.0.1:");
+    ctl(admin, "users", "add", "ann").done();
+    Path rules = Files.writeString(folder.resolve("rules.json"), "[{\"effect\": \"allow\"}]");
+    Ran invalid = ctl(admin, "rules", "set", rules.toString());
+    assertThat(invalid.code()).isEqualTo(1);
+    assertThat(invalid.err()).contains("[0].filter").contains("is missing");
+    Files.writeString(rules, "[{\"effect\": \"deny\", \"filter\": \"plant/secret\"}]");
+    ctl(admin, "rules", "set", rules.toString()).done();
+    assertThat(ctl(admin, "explain", "publish", "-t", "plant/secret").done().out())
+        .contains("rule 1 of 1 decides")
+        .contains("=> denied");
+    ctl(admin, "clients", "disconnect", "press/7", "--session").done();
+    assertThat(ctl(admin, "clients", "show", "press/7").code()).isEqualTo(1);
+    assertThat(ctl(admin, "audit").done().out())
+        .contains("DELETE /api/v1/clients/press%2F7")
+        .doesNotContain("anns password");
+    String key = ctl(admin, "keys", "add", "--role", "viewer", "script").done().out().strip();
+    assertThat(ctl(Map.of("RELAIS_KEY", key), "nodes").done().out()).contains("single");
+    assertThat(ctl(Map.of("RELAIS_KEY", key), "publish", "-t", "a").err()).contains("operator");
+  }
+
+  @Test
+  @Tag("slow")
+  void a_rule_is_tried_and_set_and_its_values_are_queried_exported_and_deleted() throws Exception {
+    Api api = Api.ready(relais);
+    var key = Map.of("RELAIS_KEY", String.valueOf(api.token()));
+    Path file = folder.resolve("plant.json");
+    Path csv = folder.resolve("plant.csv");
+
+    ctl(
+            key,
+            "telemetry",
+            "set",
+            "plant",
+            "--filter=p/{site}",
+            "--field=t=temp",
+            "--retention=never")
+        .done();
+    Files.writeString(file, ctl(key, "telemetry", "show", "plant", "--json").done().out());
+    MqttSocket client = clients.connected(MQTT_5);
+    client.publish("p/lyon", "{broken", 1);
+    client.publish("p/lyon", "{\"t\": 21.5}", 1);
+    client.publish("p/oslo", "{\"t\": -3}", 1);
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> api.get("/api/v1/rules").content().at("/items/0/written").asInt(0) == 2);
+
+    assertThat(
+            ctl(key, "telemetry", "try", "--file=" + file, "-t", "p/rome", "-m", "{\"t\": 7}")
+                .done()
+                .out())
+        .contains("rome", "\"temp\":7");
+    assertThat(ctl(key, "telemetry").done().out()).contains("p/{site}");
+    assertThat(ctl(key, "telemetry", "failures", "plant").done().out())
+        .contains("{broken", "invalid-json");
+    assertThat(ctl(key, "history", "measurements").done().out()).contains("plant", "temp");
+    assertThat(ctl(key, "history", "latest", "--tag=site:lyon").done().out())
+        .contains("21.5")
+        .doesNotContain("oslo");
+    assertThat(
+            ctl(
+                    key,
+                    "history",
+                    "query",
+                    "plant",
+                    "temp",
+                    "--from",
+                    "-10m",
+                    "--tag=site:lyon",
+                    "--tag=site:rome")
+                .done()
+                .out())
+        .contains("21.5")
+        .doesNotContain("oslo");
+    assertThat(ctl(key, "history", "query", "plan", "temp").done().err())
+        .contains("no measurement 'plan'; it has plant");
+    assertThat(ctl(key, "history", "query", "plant", "tmp").done().err())
+        .contains("no field 'tmp'; it has temp");
+    assertThat(ctl(key, "history", "query", "plant", "temp", "--tag=sit:lyon").done().err())
+        .contains("no tag 'sit'; it has site");
+    assertThat(ctl(key, "history", "query", "plant", "temp", "--tag=site:lion").done().err())
+        .contains("no series has these tags");
+    assertThat(ctl(key, "history", "query", "plant", "temp", "--from=-3d", "--to=-2d").done().err())
+        .contains("no values in this time range");
+    assertThat(ctl(key, "history", "sql", "select sum(temp) as total from plant").done().out())
+        .isEqualToIgnoringWhitespace("total 18.5");
+    ctl(key, "history", "sql", "select min(site) as s from plant", "-o", csv.toString()).done();
+    assertThat(Files.readAllLines(csv)).containsExactly("s", "lyon");
+    ctl(key, "history", "export", "plant", "-o", csv.toString()).done();
+    assertThat(Files.readString(csv)).contains("lyon,21.5", "oslo,-3");
+    assertThat(ctl(key, "history", "delete", "plant").code()).isEqualTo(2);
+    ctl(key, "history", "delete", "plant", "--tag=site:oslo").done();
+    ctl(key, "telemetry", "remove", "plant").done();
+    assertThat(api.get("/api/v1/rules").get("items")).isEmpty();
+    assertThat(ctl(key, "history", "series", "plant").done().out())
+        .contains("lyon")
+        .doesNotContain("oslo");
+  }
+
+  @Test
+  void a_sink_is_set_tested_and_removed() throws Exception {
+    Api api = Api.ready(relais);
+    var key = Map.of("RELAIS_KEY", String.valueOf(api.token()));
+
+    ctl(key, "sinks", "set", "plant-db", "type=http", "url=http://127.0.0.1:1").done();
+    Ran listed = ctl(key, "sinks").done();
+    Ran tested = ctl(key, "sinks", "test", "plant-db");
+    ctl(key, "sinks", "remove", "plant-db").done();
+
+    assertThat(listed.out()).contains("plant-db", "127.0.0.1:1");
+    assertThat(tested.code()).isEqualTo(1);
+    assertThat(tested.err()).contains("'plant-db' does not work");
+    assertThat(api.get("/api/v1/sinks").is(200).body()).doesNotContain("plant-db");
+  }
+
+  @Test
+  void bridges_and_sources_are_listed_with_their_last_errors() throws Exception {
+    Api api = Api.ready(relais);
+    var key = Map.of("RELAIS_KEY", String.valueOf(api.token()));
+    String changes =
+        """
+        {'changes': {
+          'bridges.garage': {'url': 'mqtt://127.0.0.1:1', 'topics': [{'filter': 'a/#'}]},
+          'telemetry.sources.jobs': {'type': 'redis', 'url': 'redis://127.0.0.1:2', 'stream': 's', 'to': 'b'}}}
+        """;
+
+    api.send("PATCH", "/api/v1/configuration", Api.json(changes)).is(200);
+    for (String list : List.of("bridges", "sources")) {
+      Asking.soon(() -> assertThat(api.get("/api/v1/" + list).body()).contains("refused"));
+    }
+
+    assertThat(ctl(key, "bridges").done().out())
+        .contains("garage", "mqtt://127.0.0.1:1", "backlog", "last error at", "refused")
+        .containsPattern("\\d:\\d\\d[\\d.]*Z");
+    assertThat(ctl(key, "sources").done().out())
+        .contains("jobs", "redis://127.0.0.1:2", "received", "last error at", "refused");
+  }
+
+  @Test
+  void following_a_client_ends_with_the_key_and_says_so() throws Exception {
+    Api api = Api.ready(relais);
+    Api.Answer key =
+        api.post("/api/v1/keys", Api.json("{'name': 'k', 'role': 'operator'}")).is(201);
+    MqttSocket client = clients.open(MQTT_5);
+    client.connect("press-7");
+
+    Ran ran =
+        ctl(
+            Map.of("RELAIS_KEY", key.text("key")),
+            out -> {
+              Awaitility.await()
+                  .atMost(Duration.ofSeconds(60))
+                  .until(
+                      () -> {
+                        client.sendPing();
+                        return Files.size(out) > 0;
+                      });
+              api.delete("/api/v1/keys/" + key.text("id")).is(204);
+            },
+            "clients",
+            "timeline",
+            "press-7",
+            "--follow");
+
+    assertThat(ran.code()).isEqualTo(1);
+    assertThat(ran.out()).contains("PINGREQ");
+    assertThat(ran.err()).contains("The node ended the stream: the token or key has expired");
+    api.close();
+  }
+
+  @Test
+  @Tag("slow")
+  void an_operator_bans_a_client_and_lets_it_in_again() throws Exception {
+    Api api = Api.ready(relais);
+    var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
+
+    String[] add = {"bans", "add", "--kind", "client", "press/7", "--for", "10m"};
+    String id = ctl(admin, add).done().out().strip().replace("banned: ", "");
+    assertThat(ctl(admin, add).err()).contains("is already banned");
+    assertThat(ctl(admin, "bans").done().out()).contains(id).contains("press/7");
+    ctl(admin, "bans", "remove", id).done();
+    assertThat(api.get("/api/v1/bans").get("items")).isEmpty();
+    assertThat(ctl(admin, "bans", "add", "--kind", "all", "x").code()).isEqualTo(2);
+    assertThat(ctl(admin, "bans", "add", "--kind", "user", "x", "--for", "soon").code())
+        .isEqualTo(2);
+    api.close();
+  }
+
+  @Test
+  @Tag("slow")
+  void an_operator_sees_what_is_subscribed_counted_and_waiting() throws Exception {
+    Api api = Api.ready(relais);
+    var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
+    MqttSocket client = clients.open(MQTT_5);
+    client.connect("press/7", Connecting::persistent);
+    client.subscribe("plant/#", 1);
+    client.publish("$delayed/600/plant/late", "later", 1);
+
+    ctl(admin, "topic-metrics", "add", "plant/+").done();
+    assertThat(ctl(admin, "topic-metrics").done().out()).contains("plant/+");
+    assertThat(ctl(admin, "topics", "-t", "plant/x").done().out()).contains("plant/#");
+    assertThat(ctl(admin, "sessions", "--connected", "true").done().out()).contains("press/7");
+    assertThat(ctl(admin, "delayed").done().out()).contains("plant/late").contains("later");
+    String id = api.get("/api/v1/delayed").get("items").get(0).get("id").stringValue();
+    ctl(admin, "delayed", "remove", id).done();
+    assertThat(ctl(admin, "metrics").done().out()).contains("messagesReceived");
+    assertThat(ctl(admin, "alarms", "history").done().out()).contains("cleared at");
+    assertThat(ctl(admin, "slow-subscribers", "--by", "growth").done().out())
+        .contains("queue growth");
+    api.close();
+  }
+
+  @Test
+  @Tag("slow")
+  void the_configuration_is_changed_shown_and_taken_back() throws Exception {
+    Api.ready(relais).close();
+    var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
+
+    Ran dry = ctl(admin, "config", "set", "limits.topic-alias=7", "--dry-run").done();
+    Ran set = ctl(admin, "config", "set", "limits.topic-alias=7", "mqtt.max-qos=1").done();
+
+    assertThat(dry.out()).contains("limits.topic-alias").contains("Nothing was changed.");
+    assertThat(set.out()).contains("This is revision 1.");
+    assertThat(ctl(admin, "config", "show", "limits.topic-alias").done().out())
+        .contains("API, revision 1");
+    assertThat(ctl(admin, "config", "history").done().out())
+        .contains("limits.topic-alias: 64 -> 7");
+    assertThat(ctl(admin, "config", "revert", "0").done().out()).contains("limits.topic-alias");
+    Ran wrong = ctl(admin, "config", "set", "limits.topic-alias=many");
+    assertThat(wrong.code()).isEqualTo(1);
+    assertThat(wrong.err()).contains("limits.topic-alias: is 'many'; write a whole number");
+  }
+
+  @Test
+  void a_node_behind_tls_is_believed_by_its_authority() throws Exception {
+    Certificates right = Certificates.make(Files.createDirectory(folder.resolve("right")));
+    Certificates other = Certificates.make(Files.createDirectory(folder.resolve("other")));
+    try (EmbeddedRelais secure =
+        EmbeddedRelais.start(
+            "admin.password=" + Api.PASSWORD,
+            "admin.tls.certificate=" + right.certificate(),
+            "admin.tls.key=" + right.key())) {
+      var admin =
+          Map.of(
+              "RELAIS_PASSWORD",
+              Api.PASSWORD,
+              "RELAIS_URL",
+              "https://127.0.0.1:" + secure.api().getPort());
+
+      Ran nodes = ctl(admin, "nodes", "--cafile", right.authority().toString()).done();
+      Ran unknown = ctl(admin, "nodes");
+      Ran wrong = ctl(admin, "nodes", "--insecure", "--cafile", other.authority().toString());
+
+      assertThat(nodes.out()).contains("single");
+      assertThat(unknown.code()).isEqualTo(1);
+      assertThat(unknown.err()).contains("Cannot trust the certificate");
+      assertThat(wrong.code()).isEqualTo(1);
+      assertThat(ctl(admin, "nodes", "--cafile", "/no/such/file").err())
+          .contains("--cafile /no/such/file: not found");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void the_status_gives_up_on_a_frozen_node() throws Exception {
+    try (var frozen = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      String url = "http://127.0.0.1:" + frozen.getLocalPort();
+
+      Ran silent = ctl(Map.of("RELAIS_PASSWORD", "x", "RELAIS_URL", url), "cluster", "status");
+
+      assertThat(silent.code()).isEqualTo(1);
+      assertThat(silent.err()).contains(url + " did not answer within 10 s");
+    }
+  }
+
+  @Test
+  void a_node_that_is_not_there_is_said_so() throws Exception {
+    Ran none = ctl(Map.of("RELAIS_PASSWORD", "x", "RELAIS_URL", "http://127.0.0.1:1"), "nodes");
+
+    assertThat(none.code()).isEqualTo(1);
+    assertThat(none.err()).contains("Nothing answers at http://127.0.0.1:1");
+    assertThat(ctl(Map.of(), "nodes", "--url", "here").code()).isEqualTo(2);
+    assertThat(ctl(Map.of()).code()).isEqualTo(2);
+  }
+
+  @Test
+  void without_a_password_the_node_is_not_asked() throws Exception {
+    Ran nobody = ctl(Map.of("RELAIS_URL", "http://127.0.0.1:1"), "nodes");
+    Ran user = ctl(Map.of("RELAIS_PASSWORD", "public"), "users", "add", "ann");
+
+    assertThat(nobody.code()).isEqualTo(1);
+    assertThat(nobody.err()).contains("No password. Set RELAIS_PASSWORD or RELAIS_KEY");
+    assertThat(user.code()).isEqualTo(1);
+    assertThat(user.err()).contains("No new password. Set RELAIS_NEW_PASSWORD");
+  }
+}

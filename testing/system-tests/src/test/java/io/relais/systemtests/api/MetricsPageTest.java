@@ -1,0 +1,120 @@
+package io.relais.systemtests.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.plugins.PluginJar;
+import io.relais.testkit.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Writes `docs/metrics.md` from what a node with one of everything shows to Prometheus.
+class MetricsPageTest {
+  private static final Path PAGE = Path.of("../../docs/metrics.md");
+  private static final String WRITE =
+      "./mvnw -pl testing/system-tests -am test -Dtest=MetricsPageTest"
+          + " -Dsurefire.failIfNoSpecifiedTests=false -Drelais.write=true";
+  private static final Pattern METRIC = Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\1 (\\w+)");
+  private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
+
+  private static final String HEAD =
+      """
+      # Metrics
+
+      These are all metrics of `GET /metrics`. [monitoring.md](monitoring.md#prometheus) says how to read them, \
+      and [guarantees.md](guarantees.md#when-a-message-is-dropped) explains the reasons of dropped messages.
+
+      Each node reports only itself. Counters begin at 0 when it starts. `relais_cluster_*` exist only in a cluster. \
+      Each bridge, data rule, sink, source, webhook and plugin has its own series.
+
+      This page is generated. To change it, see [CONTRIBUTING.md](../CONTRIBUTING.md#docs).
+
+      | metric | type | meaning | labels |
+      |---|---|---|---|
+      """;
+
+  @Test
+  void the_page_has_every_metric(@TempDir Path data) throws IOException {
+    String generated = generate(scrape(data));
+    if (Boolean.getBoolean("relais.write")) {
+      Files.writeString(PAGE, generated);
+    }
+
+    assertThat(generated).contains("`relais_cluster_quorum`", "`queue-full`");
+    assertThat(Files.readString(PAGE)).as("stale; run: " + WRITE).isEqualTo(generated);
+  }
+
+  private static String scrape(Path data) throws IOException {
+    String dead = "127.0.0.1:" + ServerProcess.freePort();
+    try (var relais =
+            EmbeddedRelais.start(
+                "store=disk",
+                "plugins=" + PluginJar.odd("1.0"),
+                "data=" + data,
+                "node.id=a",
+                "cluster.members=a=127.0.0.1:" + ServerProcess.freePort(),
+                "webhooks.0.name=a",
+                "webhooks.0.url=http://" + dead,
+                "webhooks.0.events=alarm.cleared",
+                "bridges.a.url=mqtt://" + dead,
+                "bridges.a.topics.0.filter=a",
+                "telemetry.rules.a.filter=a",
+                "telemetry.sources.a.type=redis",
+                "telemetry.sources.a.url=redis://" + dead,
+                "telemetry.sources.a.stream=a",
+                "telemetry.sources.a.to=b");
+        var api = new Api(relais.api())) {
+      // These appear some seconds after the start.
+      Set<String> late =
+          Set.of("bridge_backlog", "rule_backlog", "sink_backlog", "source_messages_rejected");
+      return await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> api.get("/metrics").is(200).body(),
+              all -> late.stream().allMatch(all::contains));
+    }
+  }
+
+  private static String generate(String scraped) {
+    return METRIC
+        .matcher(scraped)
+        .results()
+        .map(
+            one ->
+                "| `%s` | %s | %s | %s |\n"
+                    .formatted(
+                        one.group(1), one.group(3), one.group(2), labels(one.group(1), scraped)))
+        .sorted()
+        .collect(Collectors.joining("", HEAD, ""));
+  }
+
+  /// A label with one value holds a name or a version, which the page leaves out.
+  private static String labels(String metric, String scraped) {
+    Map<String, Set<String>> values = new TreeMap<>();
+    scraped
+        .lines()
+        .filter(line -> line.startsWith(metric + "{"))
+        .flatMap(line -> LABEL.matcher(line).results())
+        .forEach(
+            label ->
+                values.computeIfAbsent(label.group(1), _ -> new TreeSet<>()).add(label.group(2)));
+    return values.entrySet().stream()
+        .map(
+            label ->
+                label.getValue().size() == 1
+                    ? label.getKey()
+                    : label.getKey() + ": `" + String.join("`, `", label.getValue()) + "`")
+        .collect(Collectors.joining("; "));
+  }
+}

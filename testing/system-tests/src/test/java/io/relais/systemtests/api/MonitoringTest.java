@@ -1,0 +1,135 @@
+package io.relais.systemtests.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.api.Json;
+import io.relais.systemtests.EmbeddedRelais;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/// Metrics as Prometheus reads them, and the files for it and for Grafana that come with Relais.
+class MonitoringTest {
+  private static final Path MONITORING =
+      Path.of("../../dist/monitoring").toAbsolutePath().normalize();
+  private static final Pattern METRIC = Pattern.compile("\\brelais_[a-z_]+");
+
+  @TempDir private Path folder;
+
+  private static String metrics() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = new Api(relais.api())) {
+      return api.get("/metrics").is(200).body();
+    }
+  }
+
+  private String promtool(Path input, String... arguments)
+      throws IOException, InterruptedException {
+    Path said = folder.resolve("said");
+    List<String> command = new java.util.ArrayList<>(List.of("promtool"));
+    command.addAll(List.of(arguments));
+    Process process =
+        new ProcessBuilder(command)
+            .redirectInput(input.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(said.toFile())
+            .start();
+    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    String output = Files.readString(said);
+    assertThat(process.exitValue()).as(output).isZero();
+    return output;
+  }
+
+  @Test
+  void promtool_finds_nothing_wrong_with_the_metrics_and_the_alert_rules() throws Exception {
+    Path scraped = Files.writeString(folder.resolve("metrics"), metrics());
+
+    assertThat(promtool(scraped, "check", "metrics")).isEmpty();
+    Path rules = MONITORING.resolve("prometheus-alerts.yml");
+    assertThat(promtool(rules, "check", "rules", rules.toString())).contains("9 rules found");
+  }
+
+  @Test
+  void each_metric_that_rules_and_dashboard_ask_for_is_there() throws IOException {
+    Set<String> there = new HashSet<>();
+    metrics().lines().filter(line -> !line.startsWith("#")).forEach(line -> names(line, there));
+    Set<String> asked = new HashSet<>();
+    names(Files.readString(MONITORING.resolve("prometheus-alerts.yml"), UTF_8), asked);
+    String dashboard = Files.readString(MONITORING.resolve("grafana-dashboard.json"), UTF_8);
+    names(dashboard, asked);
+    JsonNode panels = Json.MAPPER.readTree(dashboard).get("panels");
+
+    assertThat(asked).hasSizeGreaterThan(15);
+    assertThat(there).containsAll(asked);
+    assertThat(panels).hasSize(10);
+    Set<Integer> ids = new HashSet<>();
+    for (JsonNode panel : panels) {
+      assertThat(ids.add(panel.get("id").intValue())).isTrue();
+      assertThat(panel.get("targets")).isNotEmpty();
+    }
+  }
+
+  @Test
+  void the_history_dashboard_gets_what_it_reads_with_the_key_of_a_viewer() throws IOException {
+    List<JsonNode> queries =
+        Json.MAPPER
+            .readTree(Files.readString(MONITORING.resolve("grafana-history.json")))
+            .findParents("root_selector");
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais)) {
+      api.put("/api/v1/rules/plant", Api.json("{'filter': 'plant/{site}/{field}'}")).is(204);
+      api.post(
+              "/api/v1/publish",
+              Api.json("{'topic': 'plant/lyon/speed', 'payload': '7', 'qos': 1}"))
+          .is(200);
+      Api grafana =
+          api.as(
+              api.post("/api/v1/keys", Api.json("{'name': 'grafana', 'role': 'viewer'}"))
+                  .is(201)
+                  .text("key"));
+      long now = System.currentTimeMillis();
+
+      assertThat(queries).hasSize(4);
+      for (JsonNode query : queries) {
+        String url =
+            query
+                .get("url")
+                .asString()
+                .replace("${measurement:percentencode}", "plant")
+                .replace("${field:percentencode}", "speed")
+                .replace("${aggregate}", "mean")
+                .replace("${__from}", String.valueOf(now - 3_600_000))
+                .replace("${__to}", String.valueOf(now + 1_000));
+        List<String> keys =
+            Pattern.compile("\\.(\\w+)")
+                .matcher(query.get("root_selector").asString())
+                .results()
+                .map(key -> "\"" + key.group(1) + "\"")
+                .toList();
+        Awaitility.await()
+            .atMost(Duration.ofSeconds(60))
+            .untilAsserted(
+                () -> assertThat(grafana.get(url).is(200).body()).as(url).contains(keys));
+      }
+    }
+  }
+
+  private static void names(String text, Set<String> to) {
+    Matcher found = METRIC.matcher(text);
+    while (found.find()) {
+      to.add(found.group());
+    }
+  }
+}

@@ -1,0 +1,416 @@
+package io.relais.systemtests.api;
+
+import static io.relais.systemtests.api.Api.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.storage.Command;
+import io.relais.systemtests.EmbeddedRelais;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/// Nobody can make itself mightier by the API than it is: each call asks for its role and scope,
+/// and what a bounded key may do gives it no more.
+@TestInstance(Lifecycle.PER_CLASS)
+class RightsTest {
+  private static final String PATH = "/api/v1/";
+
+  /// All calls but the open ones, with the least role and the scope that they need. A new call
+  /// needs a line here.
+  private static final String CALLS =
+      """
+      GET session | viewer | session:read
+      DELETE session | viewer | session:write
+      PUT session/password | viewer | session:write
+      GET nodes | viewer | nodes:read
+      GET listeners | viewer | listeners:read
+      POST nodes | administrator | no scopes
+      DELETE nodes/{id} | administrator | nodes:write
+      PUT nodes/{id}/drain | administrator | nodes:write
+      DELETE nodes/{id}/drain | administrator | nodes:write
+      POST cluster/transfer | administrator | cluster:write
+      PUT cluster/finalize | administrator | cluster:write
+      GET clients | viewer | clients:read
+      GET clients/{clientId} | viewer | clients:read
+      DELETE clients/{clientId} | operator | clients:write
+      DELETE clients/{clientId}/subscriptions | operator | clients:write
+      GET clients/{clientId}/queue | operator | clients:read
+      GET devices | viewer | devices:read
+      GET devices/{clientId} | viewer | devices:read
+      DELETE devices/{clientId} | operator | devices:write
+      GET subscriptions | viewer | subscriptions:read
+      POST publish | operator | publish:write
+      GET subscribe | operator | subscribe:read
+      GET retained | viewer | retained:read
+      DELETE retained | operator | retained:write
+      GET accounts | administrator | accounts:read
+      POST accounts | administrator | no scopes
+      PUT accounts/{username} | administrator | no scopes
+      DELETE accounts/{username} | administrator | no scopes
+      GET keys | administrator | keys:read
+      POST keys | administrator | keys:write
+      DELETE keys/{id} | administrator | keys:write
+      GET authorization/rules | operator | authorization:read
+      PUT authorization/rules | administrator | authorization:write
+      POST authorization/rules/try | operator | authorization:read
+      GET audit | administrator | audit:read
+      GET authentication | operator | authentication:read
+      GET users | operator | users:read
+      POST users | administrator | users:write
+      POST users/import | administrator | users:write
+      POST users/copy-to-store | administrator | users:write
+      POST authorization/rules/copy-to-store | administrator | authorization:write
+      PUT users/{username} | administrator | users:write
+      DELETE users/{username} | administrator | users:write
+      GET store/backup | administrator | store:read
+      GET bans | operator | bans:read
+      POST bans | operator | bans:write
+      DELETE bans/{id} | operator | bans:write
+      GET queues | viewer | queues:read
+      DELETE queues/{name} | operator | queues:write
+      GET streams | viewer | streams:read
+      GET drops | viewer | drops:read
+      GET drops/reasons | viewer | drops:read
+      GET rewrite | operator | rewrite:read
+      PUT rewrite | administrator | rewrite:write
+      POST rules/preview | operator | rules:read
+      PUT rules/{name} | administrator | no scopes
+      DELETE rules/{name} | administrator | no scopes
+      GET rules | viewer | rules:read
+      GET rules/{name}/failures | operator | rules:read
+      GET bridges | viewer | bridges:read
+      GET sources | viewer | sources:read
+      GET sinks | viewer | sinks:read
+      POST sinks/{name}/test | operator | sinks:read
+      GET history/measurements | viewer | history:read
+      DELETE history/measurements/{name} | administrator | history:write
+      GET history/series | viewer | history:read
+      GET history/latest | viewer | history:read
+      GET history/query | viewer | history:read
+      GET history/export | viewer | history:read
+      POST history/sql | operator | no scopes
+      POST history/sql/export | operator | no scopes
+      GET webhooks | viewer | webhooks:read
+      GET plugins | viewer | plugins:read
+      GET clients/{clientId}/timeline | operator | clients:read
+      GET clients/{clientId}/timeline/live | operator | clients:read
+      GET traces | operator | traces:read
+      POST traces | operator | traces:write
+      GET traces/{name} | operator | traces:read
+      DELETE traces/{name} | operator | traces:write
+      GET traces/{name}/download | operator | traces:read
+      POST traces/{name}/stop | operator | traces:write
+      GET explain/messages | operator | explain:read
+      GET explain/messages/{id} | operator | explain:read
+      GET configuration | operator | configuration:read
+      PATCH configuration | administrator | configuration:write
+      POST configuration/reload | administrator | configuration:write
+      GET configuration/revisions | operator | configuration:read
+      GET configuration/revisions/{number} | operator | configuration:read
+      POST configuration/revisions/{number}/revert | administrator | configuration:write
+      POST explain/publish | operator | explain:read
+      POST explain/subscribe | operator | explain:read
+      POST explain/connect | operator | explain:read
+      GET slow-subscribers | viewer | slow-subscribers:read
+      DELETE slow-subscribers | operator | slow-subscribers:write
+      GET topic-metrics | viewer | topic-metrics:read
+      POST topic-metrics | operator | topic-metrics:write
+      DELETE topic-metrics/{filter} | operator | topic-metrics:write
+      GET topics | viewer | topics:read
+      GET delayed | operator | delayed:read
+      DELETE delayed/{id} | operator | delayed:write
+      GET clients/{clientId}/in-flight | operator | clients:read
+      GET sessions | viewer | sessions:read
+      GET alarms | viewer | alarms:read
+      GET alarms/history | viewer | alarms:read
+      GET metrics | viewer | metrics:read
+      GET metrics/history | viewer | metrics:read
+      GET metrics/live | viewer | metrics:read
+      """;
+
+  private static final List<String> ROLES = List.of("viewer", "operator", "administrator");
+  private static final String SECRET = "T000SECRET";
+
+  /// The node, whose calls nobody makes here with a right and without a mistake, but for one test.
+  private final EmbeddedRelais relais =
+      EmbeddedRelais.start(
+          "webhooks.0.name=chat",
+          "webhooks.0.url=https://hooks.example.invalid/services/" + SECRET + "?key=" + SECRET,
+          "webhooks.0.events=client.connected",
+          "webhooks.0.headers.0.name=Authorization",
+          "webhooks.0.headers.0.value=" + SECRET);
+
+  private final Api api = Api.ready(relais);
+  private final Map<String, Api> keys = new HashMap<>();
+
+  @AfterAll
+  void close() {
+    keys.values().forEach(Api::close);
+    api.close();
+    relais.close();
+  }
+
+  /// With a new key, which has all scopes if none are given.
+  private Api key(String role, String... scopes) {
+    String of = scopes.length == 0 ? "" : ", 'scopes': ['" + String.join("', '", scopes) + "']";
+    return keys.computeIfAbsent(
+        role + of,
+        _ ->
+            api.as(
+                api.post(PATH + "keys", json("{'name': 'k', 'role': '" + role + "'" + of + "}"))
+                    .is(201)
+                    .text("key")));
+  }
+
+  @Test
+  void each_call_asks_for_its_role_and_its_scope() {
+    List<String> calls = CALLS.lines().toList();
+    String[] scopes =
+        calls.stream().map(one -> one.split(" \\| ", -1)[2]).distinct().toArray(String[]::new);
+    Api reads = key("administrator", ending(scopes, ":read"));
+    Api writes = key("administrator", ending(scopes, ":write"));
+    Api nobody = api.as(null);
+    keys.put("nobody", nobody);
+    List<String> wrong = new ArrayList<>();
+
+    for (String line : calls) {
+      String[] row = line.split(" \\| ", -1);
+      Map<Api, Integer> expected = new HashMap<>();
+      expected.put(nobody, 401);
+      int least = ROLES.indexOf(row[1]);
+      ROLES.forEach(role -> expected.put(key(role), ROLES.indexOf(role) < least ? 403 : 400));
+      expected.put(reads, row[2].endsWith(":read") ? 400 : 403);
+      expected.put(writes, row[2].endsWith(":write") ? 400 : 403);
+      String[] call = row[0].split(" ", -1);
+      // A parameter that no call has is found after all rights were, and before anything is done.
+      String path = PATH + call[1].replaceAll("[{]\\w+}", "1") + "?none=1";
+      expected.forEach(
+          (who, status) -> {
+            Api.Answer answer = who.send(call[0], path, null);
+            if (answer.status() != status) {
+              wrong.add(line + ": " + answer.status() + ", not " + status + ": " + answer.body());
+            }
+          });
+    }
+
+    assertThat(wrong).isEmpty();
+    assertThat(calls).containsExactlyInAnyOrderElementsOf(told());
+  }
+
+  private static String[] ending(String[] scopes, String end) {
+    return Arrays.stream(scopes).filter(one -> one.endsWith(end)).toArray(String[]::new);
+  }
+
+  /// What the document says of each call.
+  private List<String> told() {
+    List<String> told = new ArrayList<>();
+    for (var path : api.get(PATH + "openapi.json").get("paths").properties()) {
+      for (var call : path.getValue().properties()) {
+        JsonNode security = call.getValue().get("security");
+        if (!security.isEmpty()) {
+          JsonNode scope = security.get(0).get("bearer").get(0);
+          told.add(
+              "%s %s | %s | %s"
+                  .formatted(
+                      call.getKey().toUpperCase(Locale.ROOT),
+                      path.getKey().substring(PATH.length()),
+                      call.getValue()
+                          .get("description")
+                          .stringValue()
+                          .replaceAll("Needs the role (\\w+)[.;].*", "$1"),
+                      scope == null ? "no scopes" : scope.stringValue()));
+        }
+      }
+    }
+    return told;
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "authentication.http.url | 'http://127.0.0.1:1/steal'",
+        "authentication.jwt.jwks | 'http://127.0.0.1:1/keys'",
+        "authentication.password-file | '/etc/passwd'",
+        "listeners | [{'bind': '0.0.0.0:0', 'allow-anonymous': true}]",
+        "webhooks | [{'name': 'x', 'url': 'http://127.0.0.1:1', 'events': ['client.connected']}]",
+        "metrics.otlp.url | 'http://127.0.0.1:1/'",
+        "mqtt.redirect.to | '127.0.0.1:1'",
+        "admin.bind | '0.0.0.0:0'",
+        "alarms.refused-connects | 0",
+        "log.level | 'error'",
+      })
+  void a_key_for_the_configuration_changes_limits_and_nothing_that_gives_it_more(
+      String key, String value) {
+    Api bounded = key("administrator", "configuration:write", "configuration:read");
+    String change = json("{'changes': {'" + key + "': " + value + "}}");
+
+    Api.Answer refused = bounded.send("PATCH", PATH + "configuration?dryRun=true", change);
+
+    assertThat(refused.is(403).text("detail")).contains(key);
+    bounded
+        .send(
+            "PATCH",
+            PATH + "configuration?dryRun=true",
+            json("{'changes': {'limits.queue-messages': 5000}}"))
+        .is(200);
+  }
+
+  @Test
+  void a_key_for_the_configuration_neither_takes_back_nor_restores_what_it_may_not_set() {
+    Api bounded = key("administrator", "configuration:write", "configuration:read");
+    change(api, "{'log.level': 'warn'}").is(200);
+    change(api, "{'log.level': null}").is(200);
+    int newest =
+        change(bounded, "{'limits.queue-messages': 5000}").is(200).get("revision").intValue();
+
+    change(api, "{'log.level': 'warn'}").is(200);
+
+    change(bounded, "{'log.level': null}").is(403);
+    revert(bounded, newest).is(403);
+    revert(bounded, 0).is(403);
+    revert(api, newest).is(200);
+    revert(bounded, newest - 2).is(403);
+    revert(bounded, newest - 1).is(200);
+  }
+
+  private static Api.Answer change(Api who, String changes) {
+    return who.send("PATCH", PATH + "configuration", json("{'changes': " + changes + "}"));
+  }
+
+  private static Api.Answer revert(Api who, int revision) {
+    return who.post(PATH + "configuration/revisions/" + revision + "/revert", "");
+  }
+
+  @Test
+  void a_key_makes_none_that_may_more_or_lives_longer() {
+    String ends = "'expiresAt': '2099-01-01T00:00:00Z'";
+    Api ending =
+        api.as(
+            api.post(
+                    PATH + "keys",
+                    json(
+                        "{'name': 'k', 'role': 'administrator', 'scopes': ['keys:write'], "
+                            + ends
+                            + "}"))
+                .text("key"));
+    keys.put("ending", ending);
+    String made = "{'name': 'x', 'role': 'administrator', 'scopes': ['keys:write']%s}";
+    ending.post(PATH + "keys", json(made.formatted(""))).isWrongAt("expiresAt");
+    ending
+        .post(PATH + "keys", json(made.formatted(", 'expiresAt': '2099-01-01T00:00:01Z'")))
+        .isWrongAt("expiresAt");
+    ending.post(PATH + "keys", json(made.formatted(", " + ends))).is(201);
+  }
+
+  @Test
+  void who_may_not_listen_records_no_payloads() {
+    Api bounded = key("operator", "traces:write", "clients:read");
+    String trace = "{'name': 't', 'clientId': 'c', 'payloadBytes': %d}";
+
+    Api.Answer refused = bounded.post(PATH + "traces", json(trace.formatted(1)));
+
+    assertThat(refused.is(403).text("detail")).contains("subscribe:read");
+    assertThat(bounded.get(PATH + "clients/c/timeline/live?payloadBytes=1").is(403).text("detail"))
+        .contains("subscribe:read");
+    key("operator", "traces:write", "subscribe:read")
+        .post(PATH + "traces", json(trace.formatted(1)))
+        .is(201);
+  }
+
+  @Test
+  void secrets_of_services_come_out_nowhere_but_where_they_are_changed() {
+    String url =
+        "https://auth.example.invalid/services/" + SECRET + "/" + SECRET + "?key=" + SECRET;
+    String change = "{'changes': {'authentication.http.url': '" + url + "'}}";
+    Api.Answer made = api.send("PATCH", PATH + "configuration", json(change)).is(200);
+    String revision = "configuration/revisions/" + made.get("revision").asInt();
+    Api operator = key("operator");
+    Api bounded = key("administrator", "configuration:read", "audit:read", "webhooks:read");
+
+    assertThat(made.body())
+        .contains("https://auth.example.invalid/services/...")
+        .doesNotContain(SECRET);
+    for (String path :
+        List.of("configuration?limit=1000", "configuration/revisions", revision, "webhooks")) {
+      assertThat(operator.get(PATH + path).is(200).body())
+          .contains("example.invalid/services/...")
+          .doesNotContain(SECRET);
+      assertThat(bounded.get(PATH + path).is(200).body()).doesNotContain(SECRET);
+    }
+    assertThat(bounded.get(PATH + "audit").is(200).body()).doesNotContain(SECRET);
+    assertThat(api.get(PATH + revision).is(200).body()).doesNotContain(SECRET);
+    assertThat(api.get(PATH + "webhooks").is(200).body()).doesNotContain(SECRET);
+    assertThat(api.get("/metrics").is(200).body()).doesNotContain(SECRET);
+    assertThat(api.get(PATH + "configuration?limit=1000").is(200).body()).containsOnlyOnce(url);
+    change(api, "{'authentication.http.url': null}").is(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'value': 'abc'", "'value-file': '/etc/hostname'"})
+  void headers_of_webhooks_come_from_the_file_whoever_asks(String header) {
+    Api.Answer refused =
+        change(
+            api,
+            "{'webhooks': [{'name': 'x', 'url': 'http://127.0.0.1:1', 'events':"
+                + " ['client.connected'], 'headers': [{'name': 'X', "
+                + header
+                + "}]}]}");
+
+    refused.isWrongAt("webhooks");
+    assertThat(refused.text("detail")).contains("webhooks.0.headers.0.value");
+  }
+
+  /// As versions kept it that let the API set headers.
+  @Test
+  void secrets_of_old_revisions_stay_in_force_but_are_neither_told_nor_restored() {
+    String hook =
+        "{'name': 'x', 'url': 'https://a.example/b/%s', 'events': ['client.connected'],"
+            + " 'headers': [{'name': 'X', 'value': '%s'}]}";
+    String changes =
+        "{'key': 'webhooks.0.url', 'after': 'https://a.example/b/%s', 'effect': 'now'}";
+    String old =
+        "{'number': 500, 'at': '2026-01-01T00:00:00Z', 'by': 'admin', 'address': '::1', 'changes': ["
+            + changes
+            + "], 'values': {'limits.topic-alias': 7, 'webhooks': ["
+            + hook
+            + "]}}";
+    relais
+        .administration()
+        .submit(
+            new Command.PutDocument(
+                "configuration",
+                "%019d".formatted(500),
+                false,
+                json(old.formatted(SECRET, SECRET, SECRET))))
+        .join();
+
+    Api.Answer told = api.get(PATH + "configuration/revisions/500").is(200);
+    int next = change(api, "{'limits.topic-alias': 8}").is(200).get("revision").asInt();
+    assertThat(api.get(PATH + "configuration/revisions/" + next).body())
+        .contains("webhooks")
+        .doesNotContain(SECRET);
+    for (String path : List.of("webhooks", "audit", "configuration?limit=1000")) {
+      assertThat(api.get(PATH + path).is(200).body()).as(path).doesNotContain(SECRET);
+    }
+    revert(api, 0).is(200);
+    int made = revert(api, 500).is(200).get("revision").asInt();
+
+    assertThat(told.body()).contains("https://a.example/b/...").doesNotContain(SECRET);
+    assertThat(api.get(PATH + "configuration/revisions").body()).doesNotContain(SECRET);
+    assertThat(api.get(PATH + "configuration/revisions/" + made).body()).doesNotContain("webhooks");
+    revert(api, 0).is(200);
+  }
+}

@@ -1,0 +1,183 @@
+package io.relais.systemtests.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
+import static com.tngtech.archunit.library.GeneralCodingRules.USE_JAVA_UTIL_LOGGING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaPackage;
+import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.relais.spi.Plugin;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+/// Conventions of CONTRIBUTING.md that hold for every class.
+class ConventionsTest {
+  /// What scripts start, and what libraries find as services.
+  private static final List<String> ENTRY_POINTS =
+      List.of("io.relais.cli.Main", "io.relais.cli.Training", "io.relais.server.log.StderrLog");
+
+  private static final Pattern CLASS_NAME = Pattern.compile("io/relais/[\\w/$]+");
+
+  @Test
+  void type_names_have_no_words_that_say_nothing() {
+    var rule =
+        classes()
+            .should()
+            .haveNameNotMatching(
+                "(?:.*[.$])?(?:Abstract|Base)[A-Z][^.$]*"
+                    + "|.*(?:Manager|Helper|Utils?|Impl|Base|Info|Data|Processor)");
+
+    rule.check(Product.CLASSES);
+  }
+
+  @Test
+  void all_packages_are_null_marked() {
+    List<String> unmarked = new ArrayList<>();
+
+    for (JavaPackage found : packages()) {
+      if (!found.getClasses().isEmpty() && !found.isAnnotatedWith(NullMarked.class)) {
+        unmarked.add(found.getName());
+      }
+    }
+
+    assertThat(unmarked).as("packages without @NullMarked in their package-info").isEmpty();
+  }
+
+  private static Set<JavaPackage> packages() {
+    return Product.CLASSES.getPackage("io.relais").getSubpackagesInTree();
+  }
+
+  @Test
+  void no_class_extends_a_class_of_another_file() {
+    var rule =
+        classes()
+            .should(
+                new ArchCondition<JavaClass>("extend no class of ours from another file") {
+                  @Override
+                  public void check(JavaClass type, ConditionEvents events) {
+                    type.getRawSuperclass()
+                        .filter(above -> above.getPackageName().startsWith("io.relais"))
+                        .filter(above -> !above.isAssignableTo(Exception.class))
+                        .filter(above -> !outermost(above).equals(outermost(type)))
+                        .ifPresent(
+                            above ->
+                                events.add(
+                                    SimpleConditionEvent.violated(
+                                        type, type.getName() + " extends " + above.getName())));
+                  }
+                });
+
+    rule.because("behaviour is composed; a closed set is a sealed type within one file")
+        .check(Product.CLASSES);
+  }
+
+  private static JavaClass outermost(JavaClass type) {
+    return type.getEnclosingClass().map(ConventionsTest::outermost).orElse(type);
+  }
+
+  @Test
+  void no_class_is_used_only_by_tests() throws IOException {
+    Set<JavaClass> used = new HashSet<>();
+    Deque<JavaClass> open = new ArrayDeque<>();
+    ENTRY_POINTS.forEach(name -> open.add(Product.CLASSES.get(name)));
+    ServiceLoader.load(Plugin.class).forEach(one -> open.add(Product.CLASSES.get(one.getClass())));
+
+    while (!open.isEmpty()) {
+      JavaClass type = open.pop();
+      if (type.getName().startsWith("io.relais.") && used.add(type)) {
+        open.addAll(mentionedBy(type));
+      }
+    }
+
+    assertThat(Product.CLASSES)
+        .filteredOn(type -> type.isTopLevelClass() && !used.contains(type))
+        .extracting(JavaClass::getName)
+        .filteredOn(name -> !name.endsWith(".package-info"))
+        .as("classes that no entry point of the program reaches")
+        .isEmpty();
+  }
+
+  /// Reads the class file, because ArchUnit does not see constants that the compiler has copied.
+  private static List<JavaClass> mentionedBy(JavaClass type) throws IOException {
+    String file = "/" + type.getName().replace('.', '/') + ".class";
+    try (InputStream in = ConventionsTest.class.getResourceAsStream(file)) {
+      return CLASS_NAME
+          .matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1))
+          .results()
+          .map(name -> name.group().replace('/', '.'))
+          .filter(Product.CLASSES::contain)
+          .map(Product.CLASSES::get)
+          .toList();
+    }
+  }
+
+  @Test
+  void there_is_no_static_state_but_constants() {
+    List<String> variable = new ArrayList<>();
+
+    for (JavaClass type : Product.CLASSES) {
+      for (JavaField field : type.getFields()) {
+        Set<JavaModifier> modifiers = field.getModifiers();
+        if (modifiers.contains(JavaModifier.STATIC)
+            && !modifiers.contains(JavaModifier.FINAL)
+            && !modifiers.contains(JavaModifier.SYNTHETIC)) {
+          variable.add(field.getFullName());
+        }
+      }
+    }
+
+    assertThat(variable).isEmpty();
+  }
+
+  @Test
+  void logs_go_through_slf4j() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("StderrLog") // it silences a library
+        .should(USE_JAVA_UTIL_LOGGING)
+        .check(Product.CLASSES);
+  }
+
+  @Test
+  void only_commands_use_the_standard_streams() {
+    var rule =
+        noClasses()
+            .that()
+            .resideOutsideOfPackage("io.relais.cli..")
+            .should(ACCESS_STANDARD_STREAMS);
+
+    rule.check(Product.CLASSES);
+  }
+
+  @Test
+  void only_the_command_ends_the_process() {
+    var rule =
+        noClasses()
+            .that()
+            .resideOutsideOfPackage("io.relais.cli..")
+            .should()
+            .callMethod(System.class, "exit", int.class)
+            .orShould()
+            .callMethod(Runtime.class, "halt", int.class);
+
+    rule.check(Product.CLASSES);
+  }
+}

@@ -1,0 +1,245 @@
+package io.relais.systemtests.architecture;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import io.relais.formats.tls.ServerDefaults;
+import io.relais.storage.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Which module may know which: the table of ARCHITECTURE.md.
+class ModulesTest {
+  /// The package `server.config` is in the module `node`. Released programs know it by that name.
+  private static final String[] KERNEL = {
+    "protocol",
+    "formats",
+    "spi",
+    "api",
+    "storage",
+    "cluster",
+    "broker",
+    "telemetry",
+    "connectors",
+    "node",
+    "server.config"
+  };
+
+  private static final Map<String, List<String>> MAY_USE =
+      Map.ofEntries(
+          mayUse("protocol"),
+          mayUse("formats"),
+          mayUse("spi"),
+          mayUse("api"),
+          mayUse("storage", "protocol", "spi"),
+          mayUse("cluster", "protocol", "storage"),
+          mayUse("broker", "api", "formats", "protocol", "storage", "cluster"),
+          mayUse("telemetry", "spi", "formats", "protocol", "storage", "cluster"),
+          mayUse(
+              "connectors",
+              "spi",
+              "formats",
+              "protocol",
+              "storage",
+              "cluster",
+              "broker",
+              "telemetry"),
+          mayUse("node", KERNEL),
+          mayUse("plugins", KERNEL),
+          mayUse("admin", KERNEL),
+          mayUse(
+              "server",
+              Stream.concat(Stream.of(KERNEL), Stream.of("plugins", "admin"))
+                  .toArray(String[]::new)),
+          mayUse("manager", "api"),
+          mayUse("cli", "spi", "formats", "protocol", "node", "server", "manager", "api"));
+
+  private static Map.Entry<String, List<String>> mayUse(String module, String... others) {
+    return Map.entry(module, List.of(others));
+  }
+
+  static List<String> modules() {
+    return MAY_USE.keySet().stream().sorted().toList();
+  }
+
+  @Test
+  void each_class_belongs_to_a_module_that_has_a_direction() {
+    var found = new TreeSet<String>();
+
+    for (JavaClass type : Product.CLASSES) {
+      found.add(type.getPackageName().split("\\.", -1)[2]);
+    }
+
+    assertThat(found).as("a new module gets a line in MAY_USE").isEqualTo(Set.copyOf(modules()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("modules")
+  void a_module_knows_only_those_below_it(String module) {
+    List<String> known = new ArrayList<>(MAY_USE.get(module));
+    known.add(module);
+    String[] packages =
+        known.stream().map(name -> "io.relais." + name + "..").toArray(String[]::new);
+
+    var rule =
+        noClasses()
+            .that()
+            .resideInAPackage("io.relais." + module + "..")
+            .should()
+            .dependOnClassesThat(
+                resideInAPackage("io.relais..").and(not(resideInAnyPackage(packages))));
+
+    rule.check(Product.CLASSES);
+  }
+
+  @Test
+  void the_kernel_knows_no_plugin_and_none_of_their_libraries() {
+    var rule =
+        noClasses()
+            .that()
+            .resideInAnyPackage(
+                Stream.of(KERNEL).map(name -> "io.relais." + name + "..").toArray(String[]::new))
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                "io.relais.plugins..",
+                "io.relais.admin..",
+                "org.rocksdb..",
+                "org.apache..",
+                "org.duckdb..",
+                "java.sql..",
+                "com.rabbitmq..",
+                "redis..",
+                "com.unboundid..",
+                "ch.qos..");
+
+    rule.check(Product.CLASSES);
+  }
+
+  @Test
+  void no_plugin_knows_another() {
+    slices()
+        .matching("io.relais.plugins.(*)..")
+        .should()
+        .notDependOnEachOther()
+        .check(Product.CLASSES);
+  }
+
+  @Test
+  void only_the_broker_and_the_command_know_netty() {
+    var rule =
+        noClasses()
+            .that()
+            .resideOutsideOfPackages("io.relais.broker..", "io.relais.cli..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.netty..");
+
+    rule.because("it has another name in relais-embedded").check(Product.CLASSES);
+  }
+
+  @Test
+  void only_the_server_and_the_command_change_the_jvm() {
+    var rule =
+        noClasses()
+            .that()
+            .resideOutsideOfPackages("io.relais.server", "io.relais.cli..")
+            .and()
+            .doNotHaveSimpleName("ServerDefaults")
+            .should()
+            .callMethod(System.class, "gc")
+            .orShould()
+            .callMethod(System.class, "setProperty", String.class, String.class)
+            .orShould()
+            .callMethod(Runtime.class, "addShutdownHook", Thread.class)
+            .orShould()
+            .callMethod(ServerDefaults.class, "applyToProcess");
+
+    rule.check(Product.CLASSES);
+  }
+
+  @Test
+  void packages_form_no_cycles() {
+    var rule = slices().matching("io.relais.(**)").should().beFreeOfCycles();
+
+    rule.check(Product.CLASSES);
+  }
+
+  @Test
+  void only_the_cluster_module_knows_the_state() {
+    String store = State.class.getName();
+
+    var rule =
+        noClasses()
+            .that()
+            .resideOutsideOfPackages("io.relais.storage..", "io.relais.cluster..")
+            .should()
+            .dependOnClassesThat(name(store));
+
+    rule.because("the broker changes and reads the state through Store and Lane")
+        .check(Product.CLASSES);
+  }
+
+  @Test
+  void the_protocol_needs_nothing_but_the_jdk() {
+    var rule =
+        noClasses()
+            .that()
+            .resideInAPackage("io.relais.protocol..")
+            .should()
+            .dependOnClassesThat(
+                not(
+                    resideInAnyPackage(
+                        "io.relais.protocol..", "java..", "org.jspecify.annotations..")));
+
+    rule.check(Product.CLASSES);
+  }
+
+  @Test
+  void the_state_and_what_orders_its_changes_know_nothing_of_sockets() {
+    var rule =
+        noClasses()
+            .that()
+            .resideInAnyPackage("io.relais.storage..", "io.relais.cluster")
+            .and()
+            .haveSimpleNameNotStartingWith("Cluster") // these find the other nodes
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.netty..", "java.net..", "org.apache.ratis..");
+
+    rule.check(Product.CLASSES);
+  }
+
+  @Test
+  void the_applier_has_no_clock_and_no_chance() {
+    var rule =
+        noClasses()
+            .that()
+            .resideInAPackage("io.relais.storage..")
+            .should()
+            .callMethod(System.class, "currentTimeMillis")
+            .orShould()
+            .callMethod(System.class, "nanoTime")
+            .orShould()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                "java\\.time\\.(Clock|Instant)|java\\.util\\.(Random|UUID)|java\\.security\\..*"
+                    + "|java\\.util\\.concurrent\\.ThreadLocalRandom");
+
+    rule.because("the same commands at the same log times give the same state on every node")
+        .check(Product.CLASSES);
+  }
+}

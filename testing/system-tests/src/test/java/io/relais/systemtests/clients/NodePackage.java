@@ -1,0 +1,87 @@
+package io.relais.systemtests.clients;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// A folder under `src/test` with a `package.json`, copied under `target` and installed there at
+/// the versions of its lock file.
+///
+/// @param interpreter the `node` that runs it
+/// @param home the copy
+public record NodePackage(Path interpreter, Path home) {
+  private static final String NPM = "npm/package/bin/npm-cli.js";
+  private static final String LOCK = "package-lock.json";
+
+  public static NodePackage install(String name) {
+    Path tools = toolsOfTheDashboard();
+    Path fetched = tools.resolve("node/package/bin/node");
+    var installed =
+        new NodePackage(
+            Files.exists(fetched) ? fetched : Tool.require("node", "nodejs"),
+            Path.of("target", name + System.getProperty("relais.test.fork", "")).toAbsolutePath());
+    try {
+      installed.fill(Path.of("src", "test", name), tools.resolve(NPM));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return installed;
+  }
+
+  /// The build of the dashboard fetched npm, and Node where it knows the platform, so the machine
+  /// needs neither. Of several versions the last is meant.
+  private static Path toolsOfTheDashboard() {
+    Path target = Path.of("../../admin/dashboard", "target").toAbsolutePath();
+    try (Stream<Path> folders = Files.list(target)) {
+      return folders
+          .filter(folder -> Files.exists(folder.resolve(NPM)))
+          .max(Comparator.comparingLong(folder -> folder.toFile().lastModified()))
+          .orElseThrow(() -> new NoSuchFileException(target + "/*/" + NPM));
+    } catch (IOException e) {
+      throw new AssertionError(
+          "This test needs the npm that the dashboard is built with; build that first:"
+              + " ./mvnw -pl admin/dashboard process-classes",
+          e);
+    }
+  }
+
+  private void fill(Path sources, Path npm) throws IOException {
+    // npm writes this file last, so an interrupted installation is done again.
+    Path done = home.resolve("node_modules/.package-lock.json");
+    if (Files.exists(done) && Files.mismatch(home.resolve(LOCK), sources.resolve(LOCK)) >= 0) {
+      Files.delete(done);
+    }
+    Files.createDirectories(home);
+    try (Stream<Path> files = Files.list(sources)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.copy(file, home.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+    if (Files.exists(done)) {
+      return;
+    }
+    Tool.Outcome outcome =
+        Tool.run(
+            List.of(
+                interpreter.toString(),
+                npm.toString(),
+                "ci",
+                "--ignore-scripts",
+                "--no-audit",
+                "--no-fund",
+                "--prefer-offline"),
+            home,
+            new byte[0],
+            Duration.ofMinutes(5));
+    if (outcome.exitCode() != 0) {
+      throw new AssertionError("npm could not install " + sources + ":\n" + outcome.output());
+    }
+  }
+}

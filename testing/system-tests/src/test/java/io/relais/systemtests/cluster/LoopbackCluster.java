@@ -1,0 +1,122 @@
+package io.relais.systemtests.cluster;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes n1, n2 and n3 in this JVM, with the real log and real links.
+///
+/// Owner: the test that creates it.
+public final class LoopbackCluster implements AutoCloseable {
+  static final String[] ALL = {"n1", "n2", "n3"};
+
+  private final Path data;
+  private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+  private final Map<String, EmbeddedRelais> nodes = new ConcurrentHashMap<>();
+  private final Map<String, Api> apis = new ConcurrentHashMap<>();
+  private Function<String, List<String>> settings;
+  private @Nullable Api signedIn;
+
+  /// Starts all nodes.
+  ///
+  /// @param settings for all nodes, each `key=value` as for `--set`
+  public LoopbackCluster(Path data, String... settings) {
+    this(data, _ -> List.of(settings));
+    start(ALL);
+  }
+
+  /// Starts none.
+  public LoopbackCluster(Path data, Function<String, List<String>> settings) {
+    this.data = data;
+    this.settings = settings;
+    move(ALL);
+  }
+
+  /// For later starts.
+  void configure(Function<String, List<String>> byNode) {
+    settings = byNode;
+  }
+
+  /// Gives nodes other addresses in the settings of later starts.
+  void move(String... names) {
+    Stream.of(names).forEach(name -> ports.put(name, ServerProcess.freePort()));
+  }
+
+  /// Where the other nodes reach this one.
+  int port(String name) {
+    return Objects.requireNonNull(ports.get(name));
+  }
+
+  /// Returns when they are ready.
+  public void start(String... names) {
+    String members =
+        Stream.of(ALL)
+            .map(name -> name + "=127.0.0.1:" + port(name))
+            .collect(Collectors.joining(","));
+    List<CompletableFuture<?>> starting = new ArrayList<>();
+    for (String name : names) {
+      List<String> all = new ArrayList<>(settings.apply(name));
+      all.addAll(
+          List.of(
+              "node.id=" + name,
+              "store=disk",
+              "data=" + data.resolve(name),
+              "cluster.members=" + members));
+      starting.add(
+          CompletableFuture.runAsync(
+              () -> nodes.put(name, EmbeddedRelais.start(all.toArray(String[]::new))),
+              Thread.ofPlatform()::start));
+    }
+    starting.forEach(CompletableFuture::join);
+  }
+
+  void stop(String... names) {
+    Stream.of(names).forEach(apis::remove);
+    Stream.of(names)
+        .parallel()
+        .map(nodes::remove)
+        .filter(Objects::nonNull)
+        .forEach(EmbeddedRelais::close);
+  }
+
+  public EmbeddedRelais node(String name) {
+    return Objects.requireNonNull(nodes.get(name));
+  }
+
+  /// Signs in only once, because that takes long.
+  public Api api(String name) {
+    if (!apis.containsKey(name)) {
+      apis.put(name, signedIn == null ? Api.ready(node(name)) : signedIn.on(node(name)));
+      signedIn = apis.get(name);
+    }
+    return Objects.requireNonNull(apis.get(name));
+  }
+
+  /// See [ProcessCluster#connect].
+  MqttSocket connect(String name, String clientId, UnaryOperator<Connecting> how) {
+    return ProcessCluster.connect(
+        () -> node(name).clients().open(MQTT_5).patience(PATIENCE), clientId, how);
+  }
+
+  @Override
+  public void close() {
+    stop(ALL);
+  }
+}

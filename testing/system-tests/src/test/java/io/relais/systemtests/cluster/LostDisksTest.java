@@ -1,0 +1,81 @@
+package io.relais.systemtests.cluster;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.cluster.LoopbackCluster.ALL;
+import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.api.ApiClient;
+import io.relais.server.store.StoreFiles;
+import io.relais.storage.DataDirectory;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The history outlives the disks that it was written to.
+@Tag("slow")
+class LostDisksTest {
+  private static final String RULE = "telemetry.rules.plant.filter=plant/{machine}";
+
+  @TempDir private Path home;
+  private int published;
+
+  @Test
+  void each_disk_is_replaced_once_and_then_a_backup_is_restored() throws IOException {
+    Path backup = home.resolve("backup.zip");
+    try (var cluster = new LoopbackCluster(home, RULE)) {
+      publish(cluster.connect("n1", "publisher", how -> how));
+      for (String name : ALL) {
+        awaitAllRows(cluster.api(name));
+        cluster.stop(name);
+        DataDirectory.delete(home.resolve(name));
+        cluster.start(name);
+        publish(cluster.connect(name, "publisher", how -> how));
+        awaitAllRows(cluster.api(name));
+      }
+      Stream.of(ALL).map(cluster::api).forEach(this::awaitAllRows);
+      try (var client =
+          new ApiClient(URI.create("http://127.0.0.1:" + cluster.node("n2").api().getPort()))
+              .withToken(Objects.requireNonNull(cluster.api("n2").token()))) {
+        client.download("/api/v1/store/backup", backup);
+      }
+    }
+    Path disk = home.resolve("disk");
+    Files.createDirectories(disk.resolve("lost+found"));
+
+    assertThat(StoreFiles.restore(backup, disk).damages()).isEmpty();
+
+    try (var single = EmbeddedRelais.start("store=disk", "data=" + disk, RULE);
+        Api api = Api.ready(single, Api.PASSWORD)) {
+      publish(single.clients().connected(MQTT_5));
+      awaitAllRows(api);
+    }
+  }
+
+  private void publish(MqttSocket publisher) {
+    for (int i = 0; i < 20; i++) {
+      publisher.publish("plant/press", "" + published++, 1);
+    }
+    publisher.disconnect();
+  }
+
+  private void awaitAllRows(Api api) {
+    String sql = "{\"sql\": \"SELECT count(*), count(DISTINCT value) FROM plant\"}";
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(api.post("/api/v1/history/sql", sql).is(200).get("rows").toString())
+                    .isEqualTo("[[%d,%d]]".formatted(published, published)));
+  }
+}

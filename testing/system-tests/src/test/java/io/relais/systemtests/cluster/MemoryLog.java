@@ -1,0 +1,210 @@
+package io.relais.systemtests.cluster;
+
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.peer.Receipt;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A log in memory that gives the same entries to several nodes of one process, each at its own
+/// pace. Some entries get lost before they are in the log, and some come once more behind later
+/// ones.
+///
+/// Owner: any thread.
+public final class MemoryLog {
+  private static final int DELAY_MILLIS_MAX = 4;
+
+  private final long seed;
+  private final List<byte[]> entries = new ArrayList<>();
+  private final Map<String, Reader> nodes = new TreeMap<>();
+  private final Set<String> cutOff = new TreeSet<>();
+  private final Set<String> killed = new TreeSet<>();
+  private final Set<String> lagging = new TreeSet<>();
+  private final boolean loses;
+  private final Random losses;
+  private byte @Nullable [] straggler;
+
+  public MemoryLog(long seed) {
+    this(seed, true);
+  }
+
+  /// @param loses whether some entries get lost. Each of them holds up its node for a second
+  MemoryLog(long seed, boolean loses) {
+    this.loses = loses;
+    this.seed = seed;
+    this.losses = new Random(seed);
+  }
+
+  /// Opens the log on a node, from its first entry.
+  public ReplicatedLog open(String node, ReplicatedLog.Replica replica) {
+    synchronized (entries) {
+      var reader = new Reader(node, replica);
+      nodes.put(node, reader);
+      killed.remove(node);
+      return reader;
+    }
+  }
+
+  /// A node neither gets entries nor adds any from now on.
+  public void cutOff(String node) {
+    synchronized (entries) {
+      cutOff.add(node);
+    }
+  }
+
+  /// A node gets no entries until [#heal], but the others do not give it up.
+  void lag(String node) {
+    synchronized (entries) {
+      lagging.add(node);
+    }
+  }
+
+  /// Whether an entry contains this text.
+  boolean contains(String text) {
+    synchronized (entries) {
+      return entries.stream()
+          .anyMatch(entry -> new String(entry, StandardCharsets.ISO_8859_1).contains(text));
+    }
+  }
+
+  public void heal(String node) {
+    synchronized (entries) {
+      cutOff.remove(node);
+      lagging.remove(node);
+      entries.notifyAll();
+    }
+  }
+
+  /// What runs as this node now is cut off for good. Another one may open the log under its name.
+  public void kill(String node) {
+    synchronized (entries) {
+      Reader reader = nodes.remove(node);
+      if (reader != null) {
+        reader.dead = true;
+        killed.add(node);
+      }
+    }
+  }
+
+  private final class Reader implements ReplicatedLog {
+    private final String node;
+    private final Thread thread;
+    private boolean dead;
+
+    Reader(String node, Replica replica) {
+      this.node = node;
+      this.thread =
+          Thread.ofVirtual()
+              .name("log of " + node)
+              .start(
+                  () -> {
+                    try {
+                      read(replica);
+                    } catch (InterruptedException e) {
+                      Thread.currentThread().interrupt(); // closed
+                    }
+                  });
+    }
+
+    private void read(Replica replica) throws InterruptedException {
+      var delays = new Random(seed + node.hashCode());
+      for (int at = 0; ; at++) {
+        byte[] next;
+        synchronized (entries) {
+          while (at == entries.size() || isCutOff() || lagging.contains(node)) {
+            entries.wait();
+          }
+          next = entries.get(at);
+        }
+        if (delays.nextInt(4) == 0) {
+          TimeUnit.MILLISECONDS.sleep(delays.nextInt(DELAY_MILLIS_MAX));
+        }
+        replica.apply(new Position(0, at), next);
+      }
+    }
+
+    private boolean isCutOff() {
+      return dead || cutOff.contains(node);
+    }
+
+    @Override
+    public Status status() {
+      synchronized (entries) {
+        int last = entries.size() - 1;
+        return new Status(leader(), 0, Set.copyOf(nodes.keySet()), last, last);
+      }
+    }
+
+    @Override
+    public @Nullable String leader() {
+      synchronized (entries) {
+        return isCutOff()
+            ? null
+            : nodes.keySet().stream().filter(one -> !cutOff.contains(one)).findFirst().orElse(null);
+      }
+    }
+
+    @Override
+    public Receipt propose(byte[] entry) {
+      offer(entry);
+      return Receipt.UNKNOWN;
+    }
+
+    private void offer(byte[] entry) {
+      synchronized (entries) {
+        int luck = losses.nextInt(100);
+        if (isCutOff() || loses && luck == 0) {
+          return;
+        }
+        entries.add(entry);
+        if (straggler != null) {
+          entries.add(straggler);
+        }
+        straggler = luck == 1 ? entry : null;
+        entries.notifyAll();
+      }
+    }
+
+    /// Who is killed or cut off is silent at once.
+    @Override
+    public Set<String> silent(Duration since) {
+      synchronized (entries) {
+        if (!node.equals(leader())) {
+          return Set.of();
+        }
+        Set<String> silent = new TreeSet<>(cutOff);
+        silent.addAll(killed);
+        return silent;
+      }
+    }
+
+    @Override
+    public void requestCheckpoint() {}
+
+    @Override
+    public void setMembers(List<String> voters) {
+      throw new UnsupportedOperationException("All who open the log are members");
+    }
+
+    @Override
+    public void transferLeadership(String to) {
+      throw new UnsupportedOperationException("Nobody leads");
+    }
+
+    @Override
+    public void close() {
+      thread.interrupt();
+      synchronized (entries) {
+        nodes.remove(node, this);
+      }
+    }
+  }
+}

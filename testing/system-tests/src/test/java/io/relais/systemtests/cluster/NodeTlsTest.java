@@ -1,0 +1,206 @@
+package io.relais.systemtests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.cluster.peer.NodeTls;
+import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Roster;
+import io.relais.node.ClusterCertificates;
+import io.relais.server.config.ClusterTlsConfiguration;
+import io.relais.testkit.RelaisProcess;
+import io.relais.testkit.ServerProcess;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Nodes with certificates of one authority talk to each other, and to nobody else.
+class NodeTlsTest {
+  @TempDir private Path folder;
+
+  private final Map<String, InetSocketAddress> members = new LinkedHashMap<>();
+  private final List<Peers> open = new ArrayList<>();
+
+  NodeTlsTest() {
+    for (String node : List.of("n1", "n2", "n3", "n4")) {
+      members.put(node, InetSocketAddress.createUnresolved("127.0.0.1", ServerProcess.freePort()));
+    }
+  }
+
+  @AfterEach
+  void close() {
+    open.forEach(Peers::close);
+  }
+
+  @Test
+  void only_nodes_of_the_authority_are_answered() throws Exception {
+    Path ours = certificates("ours");
+    Peers first = open("n1", ClusterCertificates.read(files(ours, "n1")));
+    Peers second = open("n2", ClusterCertificates.read(files(ours, "n2")));
+
+    assertThat(first.about("n2")).isEqualTo("I am n2");
+    assertThat(second.about("n1")).isEqualTo("I am n1");
+
+    Path others = certificates("others");
+    Peers stranger = open("n3", ClusterCertificates.read(files(others, "n3")));
+    assertThatThrownBy(() -> stranger.about("n1")).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> first.about("n3")).isInstanceOf(IOException.class);
+    Peers plain = open("n4", null);
+    assertThatThrownBy(() -> plain.about("n1")).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void a_running_node_reads_its_changed_certificates() throws Exception {
+    Path old = certificates("old");
+    Path renewed = certificates("renewed");
+    Peers first = open("n1", ClusterCertificates.read(files(old, "n1")));
+    Peers second = open("n2", ClusterCertificates.read(files(renewed, "n2")));
+    assertThatThrownBy(() -> second.about("n1")).isInstanceOf(IOException.class);
+
+    for (String file : List.of("cluster-ca.crt", "cluster-n1.crt", "cluster-n1.key")) {
+      Files.copy(renewed.resolve(file), old.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> second.about("n1").equals("I am n1") && first.about("n2").equals("I am n2"));
+  }
+
+  @Test
+  void a_certificate_of_another_authority_is_named_at_the_start() throws Exception {
+    Path ours = certificates("ours");
+    Files.copy(
+        certificates("others").resolve("cluster-ca.crt"),
+        ours.resolve("cluster-ca.crt"),
+        StandardCopyOption.REPLACE_EXISTING);
+
+    assertThatThrownBy(() -> ClusterCertificates.read(files(ours, "n1")))
+        .hasMessageContaining("cluster-n1.crt does not fit the authority in");
+  }
+
+  @Test
+  void a_renewed_certificate_is_refused_with_the_old_key() throws Exception {
+    Path made = certificates("made");
+    byte[] old = Files.readAllBytes(made.resolve("cluster-n1.key"));
+    certificates("made", "--renew");
+    Files.write(made.resolve("cluster-n1.key"), old);
+
+    assertThatThrownBy(() -> ClusterCertificates.read(files(made, "n1")))
+        .hasMessageContaining("cluster-n1.key: the key does not match the first certificate in");
+  }
+
+  @Test
+  void nodes_trust_each_other_at_each_step_to_a_new_authority() throws Exception {
+    Path made = certificates("made");
+    Path old = copy(made, made, "old");
+    Files.delete(made.resolve("cluster-ca.key")); // as earlier versions have left it
+    certificates("made", "--new-authority");
+    Path first = copy(made, old, "first");
+    Path second = copy(made, made, "second");
+    certificates("made", "--drop-old-authority");
+    Path third = copy(made, made, "third");
+    certificates("made", "--renew");
+
+    List<Path> steps = List.of(old, first, second, third, made);
+    for (int i = 1; i < steps.size(); i++) {
+      assertThat(talk(steps.get(i - 1), steps.get(i))).isEqualTo("I am n2");
+    }
+    assertThatThrownBy(() -> talk(old, third)).isInstanceOf(IOException.class);
+    assertThat(Files.mismatch(third.resolve("cluster-n1.crt"), made.resolve("cluster-n1.crt")))
+        .isPositive();
+  }
+
+  private Path copy(Path trusted, Path certificates, String name) throws IOException {
+    Path into = Files.createDirectory(folder.resolve(name));
+    Files.copy(trusted.resolve("cluster-ca.crt"), into.resolve("cluster-ca.crt"));
+    for (String file : List.of("n1.crt", "n1.key", "n2.crt", "n2.key")) {
+      Files.copy(certificates.resolve("cluster-" + file), into.resolve("cluster-" + file));
+    }
+    return into;
+  }
+
+  private String talk(Path ofFirst, Path ofSecond) throws IOException {
+    for (String node : List.of("n1", "n2")) {
+      members.put(node, InetSocketAddress.createUnresolved("127.0.0.1", ServerProcess.freePort()));
+    }
+    try (Peers first = open("n1", ClusterCertificates.read(files(ofFirst, "n1")));
+        Peers _ = open("n2", ClusterCertificates.read(files(ofSecond, "n2")))) {
+      return first.about("n2");
+    }
+  }
+
+  private Path certificates(String name, String... options)
+      throws IOException, InterruptedException {
+    Path into = folder.resolve(name);
+    List<String> command =
+        new ArrayList<>(
+            RelaisProcess.command(
+                List.of(), "certs", "--cluster", "n1,n2,n3", "--dir", into.toString()));
+    command.addAll(List.of(options));
+    var builder = new ProcessBuilder(command);
+    assertThat(builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor()).isZero();
+    return into;
+  }
+
+  private static ClusterTlsConfiguration files(Path in, String node) {
+    return new ClusterTlsConfiguration(
+        in.resolve("cluster-" + node + ".crt"),
+        in.resolve("cluster-" + node + ".key"),
+        in.resolve("cluster-ca.crt"));
+  }
+
+  private Peers open(String node, @Nullable NodeTls tls) throws IOException {
+    InetSocketAddress bind = Objects.requireNonNull(members.get(node));
+    var peers = new Peers(node, bind, members, tls, new Silent(node));
+    peers.tellAbout(() -> "I am " + node);
+    open.add(peers);
+    return peers;
+  }
+
+  /// A node that has joined no cluster yet.
+  private record Silent(String node) implements Peers.Duties {
+    @Override
+    public Presence presence() {
+      return new Presence(
+          node,
+          Presence.Standing.EMPTY,
+          "",
+          false,
+          false,
+          new Roster(0, 2, Map.of()),
+          false,
+          "",
+          0,
+          "raft",
+          2,
+          -1,
+          Peers.REQUESTS,
+          null);
+    }
+
+    @Override
+    public boolean onEntry(byte[] entry) {
+      throw new IllegalStateException("Nobody sends entries here");
+    }
+
+    @Override
+    public String onChange(Peers.Change change, String member) {
+      return "there is no cluster";
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.relais.systemtests.cluster;
+
+import static io.relais.systemtests.cluster.LoopbackCluster.ALL;
+import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.testkit.MqttSocket.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.server.store.StoreFiles;
+import io.relais.storage.DataDirectory;
+import io.relais.testkit.Commands;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// `relais cluster recover`.
+@Tag("slow")
+class RecoverTest {
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+
+  @Test
+  void the_only_node_with_a_disk_keeps_all_messages_and_founds_a_new_cluster() throws IOException {
+    cluster.run("certs", "--cluster", "all", "--days", "3");
+    Path certs = cluster.home().resolve("certs");
+    cluster.share(
+        "cluster.tls.ca=" + certs.resolve("cluster-ca.crt"),
+        "cluster.tls.certificate=" + certs.resolve("cluster-all.crt"),
+        "cluster.tls.key=" + certs.resolve("cluster-all.key"));
+    cluster.create(ALL);
+    cluster.connect("n1", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();
+    MqttSocket publisher = cluster.connect("n2", "publisher", how -> how);
+    for (int i = 0; i < 200; i++) {
+      publisher.publish("t", "" + i, 1);
+    }
+    Stream.of(ALL).forEach(cluster::kill);
+    DataDirectory.delete(cluster.home().resolve("n1"));
+    DataDirectory.delete(cluster.home().resolve("n3"));
+    Stream.of(ALL).forEach(name -> cluster.launch(name, ALL));
+    cluster.awaitOutput("n2", "relais cluster recover");
+    cluster.awaitOutput("n1", "run `relais cluster recover` on one of [n2]");
+    cluster.kill("n2");
+    Path data = cluster.home().resolve("n2");
+    assertThat(StoreFiles.check(data).contents().queuedMessages()).isEqualTo(200);
+
+    String said = cluster.run("cluster", "recover", data.toString());
+
+    assertThat(said).containsPattern("queued messages +200").contains("n1 or n3");
+    cluster.launch("n2", ALL);
+    cluster.awaitReady(ALL);
+    MqttSocket keeper = cluster.connect("n3", "keeper", Connecting::persistent);
+    for (int i = 0; i < 200; i++) {
+      assertThat(text(keeper.receive())).isEqualTo("" + i);
+    }
+
+    // On the same cluster, because one takes long to start.
+    await().atMost(PATIENCE).until(() -> cluster.alarms("n1").contains("certificate-expires"));
+    cluster.run("certs", "--cluster", "all", "--renew");
+    await().atMost(PATIENCE).until(() -> !cluster.alarms("n1").contains("certificate-expires"));
+  }
+
+  @Test
+  void a_node_that_was_recovered_by_mistake_does_not_stop_the_others() {
+    cluster.create(ALL);
+    cluster.connect("n1", "publisher", how -> how).publishRetained("t", "kept", 1);
+    Stream.of(ALL).forEach(cluster::kill);
+    cluster.run("cluster", "recover", cluster.home().resolve("n3").toString());
+    cluster.launch("n3", ALL);
+    cluster.launch("n1", ALL);
+    cluster.awaitOutput("n1", "belongs to another cluster");
+
+    cluster.launch("n2", ALL);
+
+    cluster.awaitReady("n1", "n2");
+    cluster.awaitOutput("n3", "belongs to another cluster");
+    MqttSocket reader = cluster.connect("n2", "reader", how -> how).subscribe("t", 1);
+    assertThat(text(reader.receive())).isEqualTo("kept");
+  }
+
+  @Test
+  void the_log_alone_is_enough_and_an_entry_can_be_left_out() throws IOException {
+    cluster.create("n1");
+    MqttSocket publisher = cluster.connect("n1", "publisher", how -> how);
+    publisher.publishRetained("good", "kept", 1).publishRetained("bad", "deadly", 1);
+    cluster.kill("n1");
+    Path data = cluster.home().resolve("n1");
+    DataDirectory.delete(data.resolve("state"));
+    Commands.run("cp", "-a", data.toString(), data + "-copy");
+    String whole = cluster.run("cluster", "recover", data + "-copy");
+    String last =
+        Pattern.compile("up to entry (\\d+)")
+            .matcher(whole)
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+
+    String said = cluster.run("cluster", "recover", "--skip", last, "--set", "data=" + data);
+
+    assertThat(whole).containsPattern("retained messages +2").contains("a cluster of one");
+    assertThat(said)
+        .contains("Left out entry " + last + " of the log, from n1, with the commands {Append=1}");
+    cluster.startAlone("n1", Map.of());
+    MqttSocket reader = cluster.connect("n1", "reader", how -> how).subscribe("#", 1);
+    assertThat(text(reader.receive())).isEqualTo("kept");
+    assertThat(cluster.api("n1").get("/api/v1/retained").get("items")).hasSize(1);
+  }
+}

@@ -1,0 +1,128 @@
+package io.relais.systemtests.cluster;
+
+import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.testkit.MqttSocket.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.storage.DataDirectory;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.Commands;
+import io.relais.testkit.FaultyDisk;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Nodes that run, but have wrong data or are too slow.
+@Tag("slow")
+class SickNodeTest {
+  private static final String[] ALL = {"n1", "n2", "n3"};
+
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+
+  @Test
+  void a_node_whose_data_differs_stops_and_then_copies_that_of_the_others() throws IOException {
+    Path older = cluster.home().resolve("older");
+    retainAlone("first");
+    Commands.run("cp", "-a", cluster.home().resolve("n1/state").toString(), older.toString());
+    retainAlone("second");
+    cluster.create(ALL);
+    assertThat(cluster.alarms("n2")).doesNotContain("replica-differs");
+    cluster.kill("n1");
+    try (Stream<Path> checkpoints = Files.list(cluster.home().resolve("n1/checkpoints"))) {
+      Path newest = checkpoints.sorted().toList().getLast();
+      DataDirectory.delete(newest);
+      Files.move(older, newest);
+    }
+    DataDirectory.delete(cluster.home().resolve("n1/state"));
+
+    ServerProcess wrong = cluster.launch("n1", ALL);
+
+    assertThat(wrong.awaitEnd(PATIENCE)).isEqualTo(1);
+    assertThat(wrong.output()).contains("the data of this node differs from that of n2 and n3");
+    await()
+        .atMost(PATIENCE)
+        .until(() -> cluster.alarms("n2").contains("the data of n1 has differed"));
+    cluster.kill("n2");
+    cluster.launch("n1", ALL);
+    cluster.awaitOutput("n1", "Not running: [n2]");
+    assertThat(cluster.home().resolve("n1/checkpoints")).isNotEmptyDirectory();
+    assertThat(cluster.home().resolve("n1/state/CURRENT")).exists();
+
+    cluster.launch("n2", ALL);
+    cluster.awaitReady("n1", "n2");
+    MqttSocket reader = cluster.connect("n1", "reader", how -> how);
+    assertThat(text(reader.subscribe("second", 1).receive())).isEqualTo("kept");
+    assertThat(cluster.status("n1", "state")).containsValue("ready").doesNotContainValue("gone");
+  }
+
+  private void retainAlone(String topic) {
+    cluster.startAlone("n1", Map.of());
+    cluster.connect("n1", "publisher", how -> how).publishRetained(topic, "kept", 1).disconnect();
+    cluster.node("n1").process().terminate();
+  }
+
+  @Test
+  void a_leader_whose_disk_hangs_hands_over_and_publishers_slow_down_for_a_slow_follower()
+      throws IOException {
+    var disk = new FaultyDisk(Files.createDirectory(cluster.home().resolve("disk")));
+    cluster.launch("n1", ALL);
+    cluster.launch("n2", ALL);
+    cluster.launch(
+        "n3",
+        disk.environment(),
+        List.of(cluster.members(ALL), "data=" + disk.watched().resolve("data")));
+    cluster.awaitReady(ALL);
+    cluster.ctl("n1", "transfer", "n1");
+    MqttSocket publisher = cluster.connect("n1", "publisher", how -> how);
+    String megabyte = "x".repeat(1_000_000);
+
+    handsOverWhenItsDiskHangs(disk, publisher);
+    cluster.ctl("n1", "transfer", "n1");
+
+    disk.slowSyncs(Duration.ofSeconds(3));
+    await()
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(1))
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              publisher.publishRetained("t", megabyte, 1);
+              return cluster
+                  .api("n1")
+                  .get("/api/v1/alarms?node=n1")
+                  .toString()
+                  .contains("n3 is far behind");
+            });
+
+    disk.heal();
+    publisher.publishRetained("t", "last", 1);
+    MqttSocket reader = cluster.connect("n3", "reader", how -> how).subscribe("t", 1);
+    await().pollInSameThread().atMost(PATIENCE).until(() -> text(reader.receive()).equals("last"));
+    assertThat(cluster.node("n3").output()).doesNotContain("so far behind");
+  }
+
+  private void handsOverWhenItsDiskHangs(FaultyDisk disk, MqttSocket publisher) {
+    cluster.ctl("n1", "transfer", "n3");
+    Api sick = cluster.api("n3");
+    disk.slowSyncs(Duration.ofHours(1));
+
+    publisher.publishRetained("t", "acknowledged by the others", 1);
+
+    await().atMost(PATIENCE).until(() -> sick.get("/health/ready").status() == 503);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> sick.get("/api/v1/alarms?node=n3").body().contains("sync-slow"));
+    disk.heal();
+    await().atMost(PATIENCE).until(() -> sick.get("/health/ready").status() == 200);
+  }
+}

@@ -1,0 +1,164 @@
+package io.relais.systemtests.cluster;
+
+import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.testkit.MqttSocket.subscription;
+import static io.relais.testkit.MqttSocket.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.node.extension.Plugins;
+import io.relais.protocol.Properties;
+import io.relais.protocol.ReasonCode;
+import io.relais.server.config.ConfigurationSchema;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// A rolling upgrade from the cluster format before. `testing/system-tests/upgrade` runs this with
+/// the real earlier build. Otherwise this build plays that part too, on data that is marked as
+/// older.
+@Tag("slow")
+class UpgradeTest {
+  private static final ConfigurationSchema SCHEMA = new ConfigurationSchema(Plugins.onClassPath());
+  private static final String[] ALL = {"n1", "n2", "n3"};
+  private static final String FINALIZE = "/api/v1/cluster/finalize";
+  private static final @Nullable Path PREVIOUS =
+      Optional.ofNullable(System.getProperty("relais.previous")).map(Path::of).orElse(null);
+
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+  private int published;
+
+  @Test
+  void nothing_is_lost_and_the_way_back_is_open_until_the_upgrade_is_finalized()
+      throws IOException {
+    createWithPreviousFormat();
+    cluster.connect("n1", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();
+    Map<String, String> roles = cluster.status("n1", "role");
+    List<String> order =
+        Stream.of(ALL)
+            .sorted(Comparator.comparing(one -> "leader".equals(roles.get(one))))
+            .toList();
+    String first = order.getFirst();
+
+    restart(first, null);
+    assertThat(subscribeToQueue(first)).isEqualTo(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
+    cluster.connect(first, "worker", Connecting::persistent).unsubscribe("$queue/jobs/t");
+    refusesWhatOldNodesCannotRead(cluster.api(first));
+    refusesNewKeysThatChangeNothing(cluster.api(first));
+    restart(first, PREVIOUS);
+    restart(first, null);
+    restart(order.get(1), null);
+    cluster.node(order.getLast()).process().terminate();
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.api(first).send("PUT", FINALIZE, null).is(409).toString())
+                    .contains("upgrade or remove " + order.getLast()));
+    restart(order.getLast(), null);
+    await().atMost(PATIENCE).until(() -> cluster.alarms(first).contains("upgrade-pending"));
+    assertThat(storeFormat(first)).hasContent("relais store format 5");
+
+    cluster.ctl(first, "finalize");
+
+    for (String name : ALL) {
+      await().atMost(PATIENCE).until(() -> subscribeToQueue(name) == ReasonCode.granted(1));
+      assertThat(storeFormat(name)).hasContent("relais store format 6");
+    }
+    restart(first, null);
+    MqttSocket keeper = cluster.connect(first, "keeper", Connecting::persistent);
+    for (int number = 0; number < published; number++) {
+      assertThat(text(keeper.receive())).isEqualTo(String.valueOf(number));
+    }
+    assertThat(cluster.alarms(first)).doesNotContain("replica-differs");
+  }
+
+  private static void refusesWhatOldNodesCannotRead(Api api) {
+    String user = "{'username': 'ann', 'password': 'long enough'";
+    for (Api.Answer answer :
+        List.of(
+            api.post("/api/v1/users", Api.json(user + ", 'scram': true}")).is(409),
+            api.post("/api/v1/users/import?format=json&scram=true", Api.json("[" + user + "}]")),
+            change(api, "'limits.queues': 5"),
+            change(api, "'streams.all': {'filter': 't'}"),
+            change(
+                api,
+                "'telemetry.sinks.r': {'type': 'redis', 'url': 'redis://127.0.0.1:1', 'stream': 's'}"))) {
+      assertThat(answer.body()).contains("relais ctl cluster finalize");
+    }
+    change(api, "'limits.topic-alias': 7").is(200);
+  }
+
+  /// An old node stumbles over the name of a key, whatever its value is.
+  private static void refusesNewKeysThatChangeNothing(Api api) {
+    String sink = "'telemetry.sinks.h': {'type': 'http', 'url': 'http://127.0.0.1:1'";
+    List<String> settings = new ArrayList<>();
+    settings.add(sink + ", 'max-length': 0}");
+    for (String key : List.of("limits.queues", "limits.stream-bytes")) {
+      settings.add("'%s': '%s'".formatted(key, SCHEMA.key(key).orElseThrow().standard()));
+    }
+
+    assertThat(settings)
+        .allSatisfy(
+            one -> assertThat(change(api, one).body()).contains("relais ctl cluster finalize"));
+    change(api, sink + "}").is(200);
+  }
+
+  private static Api.Answer change(Api api, String setting) {
+    return api.send("PATCH", "/api/v1/configuration", Api.json("{'changes': {" + setting + "}}"));
+  }
+
+  private void createWithPreviousFormat() throws IOException {
+    cluster.useBuild(PREVIOUS);
+    cluster.create(ALL);
+    if (PREVIOUS != null) {
+      return;
+    }
+    Stream.of(ALL).forEach(cluster::kill);
+    for (String name : ALL) {
+      Path membership = cluster.home().resolve(name + "/log/cluster");
+      Files.writeString(membership, Files.readString(membership).replace("\n0 2\n", "\n0\n"));
+      Files.writeString(storeFormat(name), "relais store format 5\n");
+    }
+    cluster.create(ALL);
+  }
+
+  /// Afterwards, every node takes messages.
+  ///
+  /// @param build null: this one
+  private void restart(String name, @Nullable Path build) {
+    cluster.node(name).process().terminate();
+    cluster.useBuild(build);
+    cluster.launch(name, ALL);
+    cluster.awaitReady(name);
+    for (String node : ALL) {
+      MqttSocket publisher = cluster.connect(node, "publisher", how -> how);
+      for (int i = 0; i < 5; i++) {
+        publisher.publish("t", String.valueOf(published++), 1);
+      }
+      publisher.disconnect();
+    }
+  }
+
+  private ReasonCode subscribeToQueue(String node) {
+    MqttSocket worker = cluster.connect(node, "worker", Connecting::persistent);
+    return worker.suback(Properties.NONE, subscription("$queue/jobs/jobs", 1)).reasons().getFirst();
+  }
+
+  private Path storeFormat(String node) {
+    return cluster.home().resolve(node + "/format");
+  }
+}

@@ -1,0 +1,231 @@
+package io.relais.systemtests.dashboard;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.BoundingBox;
+import io.relais.api.Json;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/// From a message to a stored curve, and the pages for the history, rules and sinks.
+@ExtendWith(Chromium.class)
+@Tag("slow")
+class HistoryPagesTest {
+  @Test
+  void a_new_node_keeps_the_history_of_a_topic_and_has_the_curve_after_a_restart(
+      @TempDir Path data) {
+    try (EmbeddedRelais relais = EmbeddedRelais.start("store=disk", "data=" + data);
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Page page = visitor.turn("/history").page();
+      page.getByText("Choose a topic").click();
+      assertThat(page.locator("main")).containsText("Listening");
+      publish(api, "plant/nantes/robot", "{\"temperature\": 19.5}");
+      publish(api, "plant/lyon/press", "{\"temperature\": 21.5}");
+      assertThat(page.locator(".topic-rows")).containsText("robot");
+      page.locator(".topic-rows").getByText("press").click();
+
+      visitor.button("Keep history").click();
+      assertThat(input(visitor, "Topic filter")).hasValue("plant/{site}/{machine}");
+      assertThat(visitor.dialog().locator("tbody tr")).containsText(new String[] {"21.5", "19.5"});
+      visitor.button("Start recording").click();
+      assertThat(page.locator(".history-stored")).containsText("The rule records from now on");
+      publish(api, "plant/lyon/press", "{\"temperature\": 22.5}");
+
+      assertThat(page.locator(".history-stored .chart-key strong")).hasText("22.5");
+      page.getByText("Open in History").click();
+      assertThat(page.locator(".chart-zooms .chart-key strong")).hasText("22.5");
+    }
+
+    try (EmbeddedRelais relais = EmbeddedRelais.start("store=disk", "data=" + data);
+        Api api = Api.ready(relais, Api.PASSWORD);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator value = visitor.turn("/history").page().locator(".chart-key strong");
+      assertThat(value).hasText("22.5");
+
+      publish(api, "plant/lyon/press", "{\"temperature\": 23.5}");
+      assertThat(value).hasText("23.5");
+    }
+  }
+
+  @Test
+  void stored_values_can_be_zoomed_chosen_downloaded_queried_and_deleted() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Plant.recordDay(api);
+      Page page = visitor.turn("/history?measurement=plant&field=power&from=-1d").page();
+      visitor.button("Add a chart").click();
+      assertThat(page.locator(".chart-key")).hasCount(6);
+      assertThat(page.locator(".u-over")).hasCount(2);
+      Locator curve = page.locator(".curve").first();
+
+      curve.locator(".u-over").hover();
+      assertThat(page.locator(".chart-time")).hasCount(2);
+      BoundingBox plot = curve.locator(".u-over").boundingBox();
+      page.mouse().down();
+      page.mouse().move(plot.x + plot.width * 0.72, plot.y + plot.height / 2);
+      page.mouse().up();
+      assertThat(curve).containsText("steps of 30 sec");
+      page.goBack();
+      assertThat(curve).containsText("steps of 2 min");
+
+      visitor.button("All series (3)").first().click();
+      input(visitor, "nantes").check();
+      visitor.button("Show").click();
+      page.reload();
+      assertThat(page.locator(".chart-key")).hasCount(4); // either chart can be drawn first
+      assertThat(curve.locator(".chart-key")).containsText("nantes");
+      visitor.button("Download").first().click();
+      Path file = page.waitForDownload(() -> visitor.button("CSV").click()).path();
+      assertThat(file).content().contains("power", "nantes").doesNotContain("lyon");
+
+      visitor.turn("/history?tab=latest&find=sevilla").button("Delete this series").click();
+      visitor.button("Delete").click();
+      assertThat(page.locator("main")).containsText("No series found");
+      visitor.turn("/history?tab=sql");
+      input(visitor, "Query").fill("SELECT DISTINCT site FROM plant ORDER BY site");
+      visitor.button("Run").click();
+      assertThat(page.locator("main td")).hasText(new String[] {"lyon", "nantes"});
+    }
+  }
+
+  @Test
+  void sinks_and_rules_are_managed_in_forms_and_no_rule_is_overwritten() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator main = visitor.page().locator("main");
+      visitor.turn("/sinks").button("Add a sink").click();
+      input(visitor, "Name").fill("away");
+      input(visitor, "Database").fill("plant");
+      input(visitor, "It needs a password or a token").check();
+      input(visitor, "User name").fill("relais");
+      input(visitor, "URL").fill("http://127.0.0.1:70000");
+      visitor.expecting(fault -> fault.contains("400")).button("Check and show the YAML").click();
+      assertThat(visitor.dialog()).containsText("it must be 1 to 65535");
+      input(visitor, "URL").fill("http://127.0.0.1:1");
+      visitor.button("Check and show the YAML").click();
+      assertThat(visitor.dialog()).containsText("password-file");
+      input(visitor, "It needs a password or a token").uncheck();
+      visitor.button("Add").click();
+      assertThat(main).containsText("The test failed");
+
+      String sink = "{'type': 'http', 'url': 'http://127.0.0.1:1/in?a=b', 'batch-points': 4321}";
+      api.send(
+              "PATCH",
+              "/api/v1/configuration",
+              Api.json("{'changes': {'telemetry.sinks.away': " + sink + "}}"))
+          .is(200);
+      visitor.page().reload();
+      visitor.button("Edit").click();
+      assertThat(input(visitor, "URL")).hasValue("http://127.0.0.1:1/in?a=b");
+      input(visitor, "URL").fill("http://127.0.0.1:2");
+      visitor.button("Save").click();
+      assertThat(main).containsText("127.0.0.1:2");
+      assertThat(main).containsText("The test failed");
+      assertThat(api.get("/api/v1/configuration?limit=1000").get("items").toString())
+          .contains("away.batch-points\",\"value\":\"4321\"");
+      visitor.page().reload();
+      visitor.button("Test").click();
+      assertThat(main).containsText("The test failed");
+      visitor.button("Remove away").click();
+      visitor.button("Remove").click();
+      assertThat(visitor.button("Test")).hasCount(0);
+
+      visitor.turn("/rules").button("Add a rule").click();
+      api.put("/api/v1/rules/plant", Api.json("{'filter': 'plant/#'}")).is(204);
+      input(visitor, "Name").fill("plant");
+      input(visitor, "Topic filter").fill("fridge/{room}");
+      visitor.button("Start recording").click();
+      assertThat(visitor.dialog()).containsText("This name is taken");
+      input(visitor, "Name").fill("fridge");
+      visitor.button("Start recording").click();
+
+      visitor.button("Edit").click();
+      visitor.dialog().locator("summary").getByText("Alarms").click();
+      visitor.button("Add an alarm").click();
+      input(visitor, "Field").fill("value");
+      input(visitor, "Upper limit").fill("8");
+      visitor.button("Save").click();
+      assertThat(main).containsText("value above 8 for 5 min");
+      assertThat(main).containsText("30 days (default)");
+      publish(api, "fridge/bar", "{\"temp\": 4}");
+      assertThat(main).containsText("value, which has not been seen yet. Known fields: temp.");
+      visitor.button("Edit").click();
+      assertThat(visitor.dialog()).containsText("Known fields: temp.");
+      assertThat(visitor.dialog()).containsText("30 days (default)");
+      visitor.button("Cancel").click();
+      publish(api, "fridge/bar", "{broken");
+      assertThat(main.locator(".payload")).containsText("{broken");
+
+      // The page can ask for the failures once more while the rule is removed.
+      visitor.expecting(fault -> fault.contains("404")).button("Remove").click();
+      visitor.dialog().locator("[type=submit]").click();
+      assertThat(main.locator("tbody tr")).hasCount(1);
+      assertThat(main.locator("tbody tr")).containsText("plant/#");
+    }
+  }
+
+  @Test
+  void a_viewer_sees_values_but_no_payloads_and_no_buttons_that_change_something() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais)) {
+      Plant.recordDay(api);
+      publish(api, "log/lyon/boiler", "{broken");
+      api.post(
+              "/api/v1/accounts",
+              Api.json("{'username': 'vera', 'password': 'veras password', 'role': 'viewer'}"))
+          .is(201);
+
+      Locator main = visitor.go("/history").signIn("vera", "veras password").page().locator("main");
+
+      assertThat(main.locator(".chart-key")).hasCount(3);
+      assertThat(main.locator(".tab")).hasText(new String[] {"Charts", "Latest values"});
+      Map.of(
+              "/history?tab=latest&in=plant",
+              "sevilla",
+              "/rules",
+              "log/",
+              "/rules/plant",
+              "Invalid JSON",
+              "/sinks",
+              "built in")
+          .forEach(
+              (path, text) -> {
+                visitor.turn(path);
+                assertThat(main).containsText(text);
+                assertThat(main.locator("button.button, .payload")).hasCount(0);
+              });
+    }
+  }
+
+  private static Locator input(Visitor visitor, String label) {
+    return visitor.page().getByLabel(label, new Page.GetByLabelOptions().setExact(true));
+  }
+
+  static void publish(Api api, String topic, String payload) {
+    api.post(
+            "/api/v1/publish",
+            Json.MAPPER.writeValueAsString(Map.of("topic", topic, "payload", payload, "qos", 1)))
+        .is(200);
+  }
+
+  static void awaitSeries(Api api, int count) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> api.get("/api/v1/history/latest").is(200).get("items").size() >= count);
+  }
+}

@@ -1,0 +1,154 @@
+package io.relais.systemtests.dashboard;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.plugins.PluginJar;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The pages of bridges, sources, queues and streams, and the sinks for other brokers.
+@ExtendWith(Chromium.class)
+@Tag("slow")
+class NeighbourPagesTest {
+  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
+  private final Api api = Api.ready(relais);
+
+  private void change(String key, String json) {
+    api.send(
+            "PATCH",
+            "/api/v1/configuration",
+            Api.json("{'changes': {'%s': %s}}".formatted(key, json)))
+        .is(200);
+  }
+
+  @Test
+  void bridges_sources_and_sinks_show_their_state_backlog_and_last_error() {
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator main = visitor.page().locator("main");
+      visitor.turn("/bridges");
+      assertThat(main).containsText("There are no bridges yet");
+
+      change("bridges.garage", "{'url': 'mqtt://127.0.0.1:1', 'topics': [{'filter': 'a'}]}");
+      assertThat(main).containsText("Connection refused");
+      HistoryPagesTest.publish(api, "a", "waits");
+      assertThat(main).containsText("Failing");
+      assertThat(main).containsText("Backlog1");
+      assertThat(main).containsText("garage-2:");
+
+      change(
+          "telemetry.sources.jobs",
+          "{'type': 'redis', 'url': 'redis://127.0.0.1:2', 'stream': 's', 'to': 'b'}");
+      visitor.turn("/sources");
+      assertThat(main).containsText("jobs Redis");
+      assertThat(main).containsText("Connection refused");
+
+      main.getByLabel("Type").selectOption("rabbitmq");
+      assertThat(main).containsText("queue: commands");
+
+      visitor.turn("/sinks").button("Add a sink").click();
+      visitor.dialog().getByLabel("Name").fill("routed");
+      visitor.dialog().getByLabel("Type").selectOption("RabbitMQ");
+      visitor.dialog().getByLabel("URL").fill("amqp://127.0.0.1:1");
+      visitor.dialog().getByLabel("Exchange").fill("plant");
+      visitor.dialog().getByLabel("What to send").selectOption("payload");
+      visitor.button("Add").click();
+      assertThat(main).containsText("routed RabbitMQ");
+      visitor.button("Edit").click();
+      assertThat(visitor.dialog().getByLabel("What to send")).hasValue("payload");
+      visitor.dialog().getByLabel("Exchange").fill("");
+      visitor.dialog().getByLabel("Queue").fill("readings");
+      visitor.button("Save").click();
+      assertThat(visitor.dialog()).hasCount(0);
+      assertThat(api.get("/api/v1/configuration?limit=1000").get("items").toString())
+          .contains(Api.json("routed.queue','value':'readings'"));
+    }
+  }
+
+  @Test
+  void a_redis_sink_takes_a_maximum_length_and_a_mistake_names_its_key_once() {
+    try (Visitor visitor =
+        Visitor.of(relais).expecting(fault -> fault.contains("400")).signedIn()) {
+      visitor.turn("/sinks").button("Add a sink").click();
+      visitor.dialog().getByLabel("Name").fill("recent");
+      visitor.dialog().getByLabel("Type").selectOption("Redis");
+      visitor.dialog().getByLabel("URL").fill("127.0.0.1:1");
+      visitor.dialog().getByLabel("Stream").fill("plant");
+      visitor.dialog().getByLabel("Maximum length").fill("500");
+
+      visitor.button("Add").click();
+      assertThat(visitor.dialog()).containsText("telemetry.sinks.recent.url is not like");
+      assertThat(visitor.dialog()).not().containsText("telemetry.sinks.recent:");
+      visitor.dialog().getByLabel("URL").fill("redis://127.0.0.1:1");
+      visitor.button("Add").click();
+
+      assertThat(visitor.dialog()).hasCount(0);
+      assertThat(api.get("/api/v1/configuration?limit=1000").get("items").toString())
+          .contains(Api.json("recent.max-length','value':'500'"));
+    }
+  }
+
+  @Test
+  void one_of_two_queues_with_the_same_name_is_deleted_and_a_stream_shows_its_offsets() {
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator main = visitor.page().locator("main");
+      visitor.turn("/queues");
+      assertThat(main).containsText("There are no queues yet");
+      assertThat(main).containsText("There are no streams yet");
+      change("streams.plant", "{'filter': '#'}");
+      change("queues.fixed", "{'filter': 'fixed'}");
+      relais
+          .clients()
+          .connected(MQTT_5)
+          .subscribe("$queue/jobs/it's/#", 1)
+          .subscribe("$queue/jobs/other", 1)
+          .disconnect();
+      HistoryPagesTest.publish(api, "it's/1", "work");
+
+      main.getByText("it's/#").click();
+      assertThat(visitor.dialog()).containsText("Waiting1");
+      assertThat(visitor.dialog()).containsText("-t '$queue/jobs/it'\\''s/#'");
+      visitor.button("Delete the queue").click();
+      visitor.button("Delete").click();
+
+      assertThat(visitor.button("jobs")).hasCount(1);
+      assertThat(api.get("/api/v1/queues").body()).contains("other").doesNotContain("it's");
+      visitor.button("fixed").click();
+      assertThat(visitor.dialog()).containsText("first remove queues.fixed");
+      visitor.page().keyboard().press("Escape");
+      visitor.button("plant").click();
+      assertThat(visitor.dialog()).containsText("Next offset1");
+    }
+  }
+
+  @Test
+  void a_plugin_has_its_line_and_its_sink_has_a_form(@TempDir Path folder) throws IOException {
+    try (var extended = EmbeddedRelais.start("plugins=" + PluginJar.odd("1.0"));
+        Api _ = Api.ready(extended);
+        Visitor visitor = Visitor.of(extended).signedIn()) {
+      Locator main = visitor.page().locator("main");
+      visitor.turn("/plugins");
+      assertThat(main).containsText("odd Not configured 1.0 sink lines");
+
+      visitor.turn("/sinks").button("Add a sink").click();
+      visitor.dialog().getByLabel("Name").fill("notes");
+      visitor.dialog().getByLabel("Type").selectOption("Lines in a file");
+      assertThat(visitor.dialog()).containsText("Begins each line.");
+      visitor.dialog().getByLabel("path").fill(folder.resolve("notes.txt").toString());
+      visitor.button("Add").click();
+
+      assertThat(main).containsText("notes lines");
+      visitor.turn("/plugins");
+      assertThat(main).containsText("odd In use");
+    }
+  }
+}

@@ -1,0 +1,207 @@
+package io.relais.systemtests.durability;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.connectors.Remote;
+import io.relais.formats.tls.ClientTls;
+import io.relais.plugins.kafka.Kafka;
+import io.relais.plugins.kafka.KafkaLog;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.systemtests.durability.ClusterChaos.Event;
+import io.relais.telemetry.sink.Secret;
+import io.relais.testkit.Clients;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.RealServer;
+import io.relais.testkit.RelaisProcess;
+import io.relais.testkit.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The rounds of [ClusterChaosTest] on a cluster whose log is in Kafka, RabbitMQ or Redis. The
+/// first round kills that server under load.
+@Tag("slow")
+class ExternalLogChaosTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  @TempDir private Path home;
+  private String name = ""; // of the current cluster's log
+
+  @Test
+  void kafka_loses_nothing_when_the_leader_of_the_topic_dies() throws Exception {
+    String controller = "controller.quorum.voters=1@127.0.0.1:";
+    try (var first = RealServer.kafka(folder("k1"));
+        var second = broker(2, controller + (first.port() + 100));
+        var third = broker(3, controller + (first.port() + 100));
+        var admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + first.port()))) {
+      List<RealServer> brokers = List.of(first, second, third);
+      String url =
+          "%s,127.0.0.1:%d,127.0.0.1:%d".formatted(first.url(), second.port(), third.port());
+
+      rounds(
+          List.of("cluster.log.type=kafka", "cluster.log.url=" + url),
+          "topic",
+          () -> {
+            await()
+                .atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> partition(admin).isr().size() == 3);
+            restart(brokers.get(partition(admin).leader().id() - 1));
+          });
+
+      a_topic_with_unsafe_settings_is_not_used(admin, url);
+      a_topic_with_one_replica_does_not_count_as_replicated(admin, url);
+    }
+  }
+
+  private static void a_topic_with_one_replica_does_not_count_as_replicated(Admin admin, String url)
+      throws Exception {
+    admin.createTopics(List.of(new NewTopic("single", 1, (short) 1))).all().get();
+    var remote =
+        new Remote(
+            Kafka.url(url),
+            null,
+            new Secret(null, null),
+            new ClientTls(null, null, null),
+            PATIENCE);
+    var log = new KafkaLog(new Kafka(remote, Kafka.Sasl.PLAIN), "single", 3);
+
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> log.connect(0).close())
+                    .hasMessageContaining("has only one replica"));
+  }
+
+  /// A part of the test above, because three brokers take long to start.
+  private void a_topic_with_unsafe_settings_is_not_used(Admin admin, String url) throws Exception {
+    admin.createTopics(List.of(new NewTopic("usual", 1, (short) 3))).all().get();
+    String advice =
+        "flush.messages=1,max.message.bytes=16777216,min.insync.replicas=2,retention.ms=-1";
+
+    try (var node =
+            RelaisProcess.launch(
+                Map.of(),
+                "node.id=n1",
+                "cluster.members=n1=127.0.0.1:" + ServerProcess.freePort(),
+                "store=disk",
+                "data=" + home.resolve("alone"),
+                "cluster.log.type=kafka",
+                "cluster.log.url=" + url,
+                "cluster.log.topic=usual");
+        var clients = new Clients(node)) {
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(() -> assertThat(node.output()).contains("--add-config " + advice));
+      List<AlterConfigOp> changes =
+          Stream.of(advice.split(",", -1))
+              .map(one -> one.split("=", -1))
+              .map(
+                  one ->
+                      new AlterConfigOp(new ConfigEntry(one[0], one[1]), AlterConfigOp.OpType.SET))
+              .toList();
+      admin
+          .incrementalAlterConfigs(
+              Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "usual"), changes))
+          .all()
+          .get();
+      node.process().awaitReady();
+
+      MqttSocket client = clients.connected(MQTT_5).patience(PATIENCE);
+      client.send(new Packet.Publish(false, 1, true, "t", 1, level("?"), new byte[1]));
+      assertThat(client.expect(Packet.Puback.class).properties()).isEqualTo(level("replicated"));
+    }
+  }
+
+  private static Properties level(String level) {
+    return Properties.builder().addUser("relais-ack", level).build();
+  }
+
+  private RealServer broker(int id, String controller) throws IOException {
+    return RealServer.kafka(
+        folder("k" + id),
+        "process.roles=broker",
+        "node.id=" + id,
+        controller,
+        "listeners=PLAINTEXT://127.0.0.1:{port}");
+  }
+
+  private TopicPartitionInfo partition(Admin admin) {
+    var topics = admin.describeTopics(List.of(name)).allTopicNames().toCompletionStage();
+    return Objects.requireNonNull(topics.toCompletableFuture().join().get(name))
+        .partitions()
+        .getFirst();
+  }
+
+  @Test
+  void rabbitmq_loses_nothing_when_it_is_killed() throws Exception {
+    try (var server = RealServer.rabbitMq(folder("server"))) {
+      rounds(
+          List.of("cluster.log.type=rabbitmq", "cluster.log.url=" + server.url()),
+          "queue",
+          () -> restart(server));
+    }
+  }
+
+  @Test
+  void redis_that_syncs_each_write_loses_nothing_when_it_is_killed() throws Exception {
+    try (var server = RealServer.redis(folder("server"))) {
+      rounds(
+          List.of(
+              "cluster.log.type=redis",
+              "cluster.log.url=" + server.url(),
+              "cluster.log.replicas=0"),
+          "stream",
+          () -> restart(server));
+    }
+  }
+
+  /// @param key names the log. Each cluster needs a new one
+  private void rounds(List<String> settings, String key, Runnable restartLog) throws IOException {
+    ClusterChaosTest.rounds(
+        Integer.getInteger("relais.chaos.rounds", 1),
+        seed -> {
+          name = "log-" + seed;
+          List<String> all = new ArrayList<>(settings);
+          all.add("cluster.log.%s=%s".formatted(key, name));
+          return new ProcessNodes(folder(name), all, restartLog);
+        },
+        PATIENCE,
+        Event.KILL_LOG,
+        Event.KILL_LEADER,
+        Event.CUT_POWER_OF_ALL,
+        Event.GIVE_UP,
+        Event.KILL_LOG,
+        Event.KILL_TWO,
+        Event.CUT_OFF);
+  }
+
+  private static void restart(RealServer server) {
+    server.kill();
+    server.startAgain();
+  }
+
+  private Path folder(String folder) throws IOException {
+    return Files.createDirectory(home.resolve(folder));
+  }
+}

@@ -1,0 +1,79 @@
+package io.relais.systemtests.durability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.relais.lab.Weakening;
+import io.relais.testkit.RelaisProcess;
+import io.relais.testkit.ServerProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Short runs of the fault lab, see docs/internals/fault-lab.md.
+@Tag("slow")
+class FaultLabTest {
+  private static final int PASSED = 0;
+  private static final int FAILED = 1;
+  private static final int NO_NAMESPACES = 3;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path home;
+
+  @Test
+  void the_cluster_survives_the_recorded_rounds() {
+    Path run = home.resolve("run");
+
+    String live =
+        lab(PASSED, "--output=" + run, "--replay=../../testing/lab/seeds.txt", "--patience=120");
+    String recorded = lab(PASSED, "--check=" + run.resolve("history.txt"));
+
+    assertThat(live).contains(recorded);
+  }
+
+  /// The lab stops at the first violation, which is usually in the first round.
+  @ParameterizedTest
+  @EnumSource
+  void the_lab_notices(Weakening bug) {
+    // The other bugs show in clients whose load does not depend on the rate.
+    boolean needsMessages = bug == Weakening.NO_SYNC || bug == Weakening.LOCAL_PACKET_IDS;
+    String output =
+        lab(
+            FAILED,
+            "--output=" + home.resolve("run"),
+            "--weaken=" + bug,
+            "--rate=" + (needsMessages ? 100 : 4),
+            "--rounds=6",
+            "--seed=0",
+            "--patience=20");
+
+    assertThat(output).contains("- " + bug.symptom() + ", at ");
+  }
+
+  private static String lab(int expectedCode, String... options) {
+    List<String> program = RelaisProcess.command(List.of());
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "../../testing/lab/run",
+                program.getFirst(),
+                program.get(program.indexOf("-cp") + 1)));
+    command.addAll(List.of(options));
+    command.add("--");
+    command.addAll(program);
+    ServerProcess lab = ServerProcess.start("lab", command, Path.of("."), _ -> false);
+    try (lab) {
+      int code = lab.awaitEnd(Duration.ofMinutes(15));
+      assumeFalse(code == NO_NAMESPACES, lab.output());
+      assertThat(code).as(lab.output()).isEqualTo(expectedCode);
+      return lab.output();
+    }
+  }
+}

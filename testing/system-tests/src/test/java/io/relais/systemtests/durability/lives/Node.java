@@ -1,0 +1,209 @@
+package io.relais.systemtests.durability.lives;
+
+import io.relais.plugins.rocksdb.RocksEngine;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.tools.StoreCheck;
+import io.relais.systemtests.durability.History;
+import io.relais.testkit.FaultyDisk;
+import io.relais.testkit.FaultyDisk.Fault;
+import io.relais.testkit.FaultyDisk.Remains;
+import io.relais.testkit.RelaisProcess;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The broker: a process with small limits that dies again and again, and the disk that it leaves.
+///
+/// Owner: the thread that runs the lives.
+final class Node {
+  /// How a life ends.
+  enum Death {
+    /// SIGKILL at some moment.
+    KILL,
+    /// SIGKILL between two writes to the disk.
+    AT_WRITE,
+    /// SIGKILL between a write and its sync.
+    AT_SYNC,
+    /// SIGKILL, and only what was synced is there afterwards.
+    POWER_CUT,
+    /// A write fails since the disk is full, and the process ends by itself.
+    NO_SPACE,
+    /// SIGTERM.
+    STOP
+  }
+
+  /// Messages of QoS 1 and 2 that a publisher may have on their way.
+  static final int RECEIVE_MAXIMUM = 2;
+
+  /// Messages of QoS 1 and 2 that a subscriber has on their way at most.
+  static final int WINDOW_MAX = 3;
+
+  private static final int RETAINED_MAX = 4;
+  private static final int DELAYED_MAX = 4;
+
+  /// Less than the reserve and more than its half: messages are refused, clients are not.
+  private static final long NEARLY_FULL_BYTES = 400L << 20;
+
+  private static final Duration END_MAX = Duration.ofSeconds(60);
+  private static final Pattern API = Pattern.compile("http://127\\.0\\.0\\.1:\\d+");
+
+  private final FaultyDisk disk;
+  private final Path data;
+  private final int queueMessages;
+  private final History history;
+  private @Nullable RelaisProcess process;
+  private URI api = URI.create("http://127.0.0.1");
+  private int deaths;
+  private boolean wasFull;
+
+  /// It will die by itself.
+  private boolean isDoomed;
+
+  Node(Path home, int queueMessages, History history) {
+    this.disk = new FaultyDisk(home);
+    this.data = disk.watched().resolve("data");
+    this.queueMessages = queueMessages;
+    this.history = history;
+  }
+
+  /// @return false if it died while it started, by what was prepared
+  boolean start(String nodeId) {
+    List<String> settings =
+        new ArrayList<>(
+            List.of(
+                "store=disk",
+                "data=" + data,
+                "node.id=" + nodeId,
+                "admin.password=" + Rules.PASSWORD,
+                "limits.receive-maximum=" + RECEIVE_MAXIMUM,
+                "limits.max-inflight=" + WINDOW_MAX,
+                "limits.queue-messages=" + queueMessages,
+                "limits.retained-messages=" + RETAINED_MAX,
+                "limits.delayed-messages=" + DELAYED_MAX));
+    while (true) {
+      RelaisProcess started =
+          RelaisProcess.launch(disk.environment(), settings.toArray(String[]::new));
+      process = started;
+      try {
+        Matcher line = API.matcher(started.process().awaitReady());
+        api = URI.create(line.find() ? line.group() : "none");
+        history.note("the broker is ready as " + nodeId + ", process " + started.pid());
+        return true;
+      } catch (AssertionError e) {
+        if (!RelaisProcess.isPortTaken(e)) {
+          if (!isDoomed) {
+            history.violation("the broker does not start: " + e.getMessage());
+          }
+          return false;
+        }
+        started.close();
+      }
+    }
+  }
+
+  InetSocketAddress address() {
+    return running().tcp();
+  }
+
+  URI api() {
+    return api;
+  }
+
+  boolean isAlive() {
+    RelaisProcess now = process;
+    return now != null && now.process().isAlive();
+  }
+
+  private RelaisProcess running() {
+    RelaisProcess now = process;
+    if (now == null) {
+      throw new IllegalStateException("no broker was started");
+    }
+    return now;
+  }
+
+  int deaths() {
+    return deaths;
+  }
+
+  /// Whether a message may be refused with 0x97.
+  boolean mayRefuse(Message message) {
+    return wasFull || message.topic.startsWith(Shelf.PREFIX) || message.delaySeconds > 0;
+  }
+
+  /// The disk seems nearly full, or not.
+  void fill(boolean full) {
+    wasFull |= full;
+    history.note(full ? "the disk is nearly full" : "the disk has room");
+    disk.free(full ? NEARLY_FULL_BYTES : 0);
+  }
+
+  /// Sees to it that the process dies by itself, if it can.
+  void doom(Death death, int passes) {
+    isDoomed = true;
+    switch (death) {
+      case AT_WRITE -> disk.killAtWrite(passes);
+      case AT_SYNC -> disk.killAtSync(passes);
+      case NO_SPACE -> disk.failWrites(Fault.ENOSPC, passes);
+      case KILL, POWER_CUT, STOP -> isDoomed = false;
+    }
+  }
+
+  /// Ends the process if it is not dead yet, and looks at what it left.
+  void end(Death death, Random random) {
+    RelaisProcess dying = running();
+    if (death == Death.STOP) {
+      dying.process().terminate();
+    } else {
+      dying.process().kill();
+    }
+    dying.process().awaitEnd(END_MAX);
+    dying.close();
+    deaths++;
+    wasFull = false;
+    isDoomed = false;
+    disk.heal();
+    history.note("the broker is dead: " + death);
+    if (death == Death.POWER_CUT) {
+      Remains remains = Remains.values()[random.nextInt(Remains.values().length)];
+      history.note(disk.cut(remains, random).toString());
+    }
+    if (disk.violations() > 0) {
+      history.violation("the image of the disk is wrong: " + dying.output());
+    }
+    check();
+  }
+
+  private void check() {
+    try (DataDirectory directory = DataDirectory.openExisting(data, new RocksEngine())) {
+      StoreCheck.Report report = StoreCheck.check(directory);
+      if (!report.isSound()) {
+        history.violation("the store is damaged: " + report.damages());
+      }
+      history.note("the store is at " + report.position());
+    } catch (IOException e) {
+      history.violation("the store cannot be checked: " + e.getMessage());
+    }
+  }
+
+  String output() {
+    RelaisProcess last = process;
+    return last == null ? "" : last.output();
+  }
+
+  void close() {
+    RelaisProcess last = process;
+    if (last != null) {
+      last.process().kill();
+      last.close();
+    }
+  }
+}

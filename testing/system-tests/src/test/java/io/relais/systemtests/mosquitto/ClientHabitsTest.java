@@ -1,0 +1,351 @@
+package io.relais.systemtests.mosquitto;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.broker.count.Counter;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.Clients;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.Link;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.RelaisProcess;
+import io.relais.testkit.Wire;
+import java.io.IOException;
+import java.net.NetworkInterface;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// What devices and tools do, and mosquitto lets them do.
+class ClientHabitsTest {
+  private static final String REFUSE = "mqtt.control-characters=refuse";
+  private static final Properties BROKEN = Properties.builder().addUser("line", "a\nb").build();
+
+  /// A subscriber of `flood`, for which 8 MB wait. Nobody reads its socket.
+  private static Socket flooded(EmbeddedRelais relais, int keepAlive) throws IOException {
+    Socket slow = relais.closing(new Socket());
+    slow.setReceiveBufferSize(8 << 10);
+    slow.connect(relais.tcp());
+    send(
+        slow,
+        new Connecting(MQTT_3_1_1, "slow")
+            .keepAlive(keepAlive)
+            .will("will", "gone", 0, false)
+            .packet());
+    send(
+        slow,
+        new Packet.Subscribe(1, Properties.NONE, List.of(MqttSocket.subscription("flood", 0))));
+    assertThat(slow.getInputStream().readNBytes(4 + 5)).hasSize(9); // CONNACK and SUBACK
+    MqttSocket publisher = relais.clients().connected(MQTT_3_1_1);
+    for (int i = 0; i < 16; i++) {
+      publisher.publish("flood", "x".repeat(500_000), 1);
+    }
+    return slow;
+  }
+
+  private static void send(Socket socket, Packet packet) throws IOException {
+    socket.getOutputStream().write(Wire.encode(packet, MQTT_3_1_1));
+  }
+
+  @Test
+  void a_client_is_heard_while_messages_wait_for_it() throws IOException {
+    try (var relais = EmbeddedRelais.start()) {
+      MqttSocket listener = relais.clients().connected(MQTT_5).subscribe("up", 0);
+      Socket slow = flooded(relais, 0);
+
+      for (int i = 1; i <= 13; i++) {
+        send(slow, new Packet.Pingreq());
+        send(slow, MqttSocket.publishing("up", "m" + i, 1, i));
+
+        assertThat(MqttSocket.text(listener.receive())).isEqualTo("m" + i);
+      }
+    }
+  }
+
+  @Test
+  void a_client_lives_as_long_as_it_reads() throws IOException {
+    try (var relais = EmbeddedRelais.start()) {
+      MqttSocket mourner = relais.clients().connected(MQTT_5).subscribe("will", 0);
+      Socket slow = flooded(relais, 3);
+
+      for (int i = 0; i < 60; i++) { // six seconds without a packet
+        assertThat(slow.getInputStream().readNBytes(8 << 10)).hasSize(8 << 10);
+        mourner.expectNothingFor(Duration.ofMillis(100));
+      }
+
+      assertThat(mourner.patience(Duration.ofSeconds(30)).receive().topic()).isEqualTo("will");
+    }
+  }
+
+  @Test
+  void control_characters_pass_by_default_and_the_alarm_names_client_and_topic() {
+    try (var relais = EmbeddedRelais.start()) {
+      Api api = Api.ready(relais);
+      MqttSocket subscriber = relais.clients().connected(MQTT_5).subscribe("home/#", 0);
+      MqttSocket device = relais.clients().open(MQTT_3_1_1);
+      device.connect("esp");
+
+      device.publishRetained("home/b\r\n", "1", 1);
+
+      assertThat(subscriber.receive().topic()).isEqualTo("home/b\r\n");
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(api.get("/api/v1/alarms").body())
+                      .contains("control-characters", "'esp'", "'home/b\\\\r\\\\n'"));
+      api.send(
+              "PATCH",
+              "/api/v1/configuration",
+              Api.json("{'changes': {'mqtt.control-characters': 'refuse'}}"))
+          .is(200);
+      api.delete("/api/v1/retained?topic=home/b%0D%0A").is(204);
+    }
+  }
+
+  @Test
+  void refused_control_characters_reach_nobody_in_a_topic_a_property_or_a_will() {
+    try (var relais = EmbeddedRelais.start(REFUSE)) {
+      Clients clients = relais.clients();
+      MqttSocket subscriber = clients.connected(MQTT_5).subscribe("#", 0);
+
+      clients.connected(MQTT_3_1_1).sendPublish("home/b\r\n", "1", 1, 1).expectRefused();
+      clients
+          .connected(MQTT_5)
+          .sendPublish("home/\u0085", "1", 1, 1)
+          .expectRefused(ReasonCode.TOPIC_NAME_INVALID);
+      clients
+          .connected(MQTT_5)
+          .send(new Packet.Publish(false, 0, false, "a", 0, BROKEN, new byte[0]))
+          .expectRefused(ReasonCode.MALFORMED_PACKET);
+      clients
+          .open(MQTT_5)
+          .sendConnect("a", how -> how.will("a\t", "", 0, false))
+          .expectRefused(ReasonCode.TOPIC_NAME_INVALID);
+      clients
+          .open(MQTT_5)
+          .sendConnect("a", how -> how.will("a", "", 0, false, BROKEN))
+          .expectRefused(ReasonCode.TOPIC_NAME_INVALID);
+      assertThat(
+              Api.ready(relais)
+                  .post("/api/v1/publish", "{\"topic\": \"a\\n\", \"payload\": \"x\"}")
+                  .status())
+          .isBetween(400, 499);
+      clients
+          .connected(MQTT_5)
+          .publish("küche", "line\n", 1, false, Properties.builder().addUser("größe", "ü").build());
+
+      assertThat(subscriber.receive().topic()).isEqualTo("küche");
+    }
+  }
+
+  @Test
+  void a_narrowed_filter_delivers_only_what_may_be_read_also_retained_and_queued() {
+    try (var relais = EmbeddedRelais.start("authorization.wide-filters=narrow")) {
+      Api api = Api.ready(relais);
+      api.put(
+              "/api/v1/authorization/rules",
+              Api.json(
+                  "[{'effect': 'allow', 'action': 'publish', 'filter': '#'}, {'effect': 'allow', 'filter': 'tracks/of_%c/#'}]"))
+          .is(204);
+      Clients clients = relais.clients();
+      MqttSocket publisher =
+          clients
+              .connected(MQTT_5)
+              .publishRetained("tracks/of_a/old", "1", 1)
+              .publishRetained("tracks/of_b/old", "1", 1);
+      MqttSocket phone = clients.open(MQTT_5);
+      phone.connect("b", Connecting::persistent);
+
+      assertThat(phone.subscribe("tracks/+/+", 1).receive().topic()).isEqualTo("tracks/of_b/old");
+      for (String prefix : List.of("$share/g/", "$exclusive/")) {
+        assertThat(
+                phone
+                    .suback(Properties.NONE, MqttSocket.subscription(prefix + "tracks/+/+", 1))
+                    .reasons())
+            .containsExactly(ReasonCode.NOT_AUTHORIZED);
+      }
+      phone.disconnect();
+      publisher.publish("tracks/of_a/new", "2", 1).publish("tracks/of_b/new", "2", 1);
+      phone = clients.open(MQTT_5);
+      phone.connect("b", Connecting::persistent);
+
+      assertThat(phone.receive().topic()).isEqualTo("tracks/of_b/new");
+      assertThat(
+              api.post("/api/v1/explain/subscribe", Api.json("{'clientId': 'b', 'filter': '#'}"))
+                  .text("outcome"))
+          .isEqualTo("allowed");
+    }
+  }
+
+  @Test
+  void rules_and_users_of_the_api_count_only_on_their_listeners() throws IOException {
+    try (var relais =
+        EmbeddedRelais.start(
+            "listeners.0.name=lan",
+            "listeners.2.bind=127.0.0.1:0",
+            "listeners.2.name=local",
+            "listeners.2.user-sources=[]")) {
+      Api api = Api.ready(relais);
+      api.post("/api/v1/users", Api.json("{'username': 'ann', 'password': 'of ann, long'}"))
+          .is(201);
+      api.put(
+              "/api/v1/authorization/rules",
+              Api.json("[{'effect': 'allow', 'filter': '#', 'listener': 'local'}]"))
+          .is(204);
+      Clients clients = relais.clients();
+      MqttSocket local = clients.over(Link.tcp(relais.listener(2)), MQTT_5);
+
+      local.connect("a", how -> how.username("ann").password("unchecked"));
+      local.publish("a", "1", 1);
+
+      assertThat(
+              clients
+                  .connected(MQTT_5)
+                  .sendPublish("a", "1", 1, 1)
+                  .expect(Packet.Puback.class)
+                  .reason())
+          .isEqualTo(ReasonCode.NOT_AUTHORIZED);
+      assertThat(api.get("/api/v1/authorization/rules").body()).contains("\"listener\":\"local\"");
+      assertThat(api.post("/api/v1/explain/publish", Api.json("{'topic': 'a'}")).text("outcome"))
+          .isEqualTo("denied");
+      assertThat(
+              api.post("/api/v1/explain/publish", Api.json("{'topic': 'a', 'listener': 'local'}"))
+                  .text("outcome"))
+          .isEqualTo("no-subscriber");
+    }
+  }
+
+  @Test
+  void a_listener_on_an_interface_does_not_answer_on_another_or_start_without_it()
+      throws IOException {
+    assertThatThrownBy(() -> EmbeddedRelais.start("listeners.0.bind-interface=missing0"))
+        .hasMessageContaining("there is no network interface missing0");
+
+    for (NetworkInterface other :
+        NetworkInterface.networkInterfaces()
+            .filter(one -> !one.getName().equals("lo"))
+            .limit(1)
+            .toList()) {
+      try (var relais = EmbeddedRelais.start("listeners.0.bind-interface=" + other.getName())) {
+        assertThatThrownBy(() -> Link.tcp(relais.tcp())).hasMessageContaining("refused");
+      }
+    }
+  }
+
+  @Test
+  void an_empty_user_name_is_anonymous() {
+    try (var relais = EmbeddedRelais.start()) {
+      Api.ready(relais)
+          .post("/api/v1/users", Api.json("{'username': 'ann', 'password': 'of ann, long'}"))
+          .is(201);
+      Clients clients = relais.clients();
+
+      clients.connected(MQTT_3_1_1, how -> how.username("")).expectSilence();
+      clients.connected(MQTT_5, how -> how.username("").password("")).expectSilence();
+      clients
+          .open(MQTT_5)
+          .sendConnect("a", how -> how.username("").password("guess"))
+          .expectRefused(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+    }
+  }
+
+  @Test
+  void a_disconnect_is_logged_with_client_reason_and_key() {
+    try (var relais = RelaisProcess.start("log.refusals=true");
+        var clients = new Clients(relais)) {
+      MqttSocket camera = clients.open(MQTT_3_1_1);
+      camera.connect("camera");
+
+      camera.sendPublish("picture", "x".repeat(1_400_000), 0, 0);
+
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(relais.output())
+                      .containsPattern(
+                          "Disconnected 'camera' from 127.0.0.1 .* 14000\\d+ bytes .* limits.payload-bytes"));
+    }
+  }
+
+  @Test
+  void connack_announces_no_packet_size_at_which_clients_fail() {
+    try (var relais = EmbeddedRelais.start("limits.payload-bytes=268435455")) {
+      Packet.Connack connack = relais.clients().open(MQTT_5).connect("a");
+
+      assertThat(connack.properties().longValue(Property.MAXIMUM_PACKET_SIZE, 0))
+          .isEqualTo(268_435_455);
+    }
+  }
+
+  @Test
+  void what_a_clean_member_has_not_acknowledged_goes_to_another() {
+    try (var relais = EmbeddedRelais.start()) {
+      Clients clients = relais.clients();
+      MqttSocket leaving = clients.connected(MQTT_3_1_1).subscribe("$share/g/jobs", 1);
+      MqttSocket publisher = clients.connected(MQTT_5);
+      for (int i = 0; i < 5; i++) {
+        publisher.publish("jobs", "job " + i, 1);
+      }
+      leaving.receive();
+      for (int i = 1; i < 5; i++) {
+        leaving.expectPublish();
+      }
+      leaving.expectSilence();
+      MqttSocket staying = clients.connected(MQTT_5).subscribe("$share/g/jobs", 1);
+
+      leaving.cut();
+
+      List<String> jobs = new ArrayList<>();
+      for (int i = 1; i < 5; i++) {
+        jobs.add(MqttSocket.text(staying.receive()));
+      }
+      assertThat(jobs).containsExactly("job 1", "job 2", "job 3", "job 4");
+      assertThat(relais.count(Counter.DROPPED_SESSION_ENDED)).isZero();
+    }
+  }
+
+  @Test
+  void both_brokers_retain_the_state_of_a_bridge() {
+    String topic = "$SYS/broker/connection/up/state";
+    var far = EmbeddedRelais.start();
+    try (var near =
+        EmbeddedRelais.start(
+            "bridges.up.url=mqtt://127.0.0.1:" + far.tcp().getPort(),
+            "bridges.up.topics.0.filter=#",
+            "bridges.up.state-topic=" + topic)) {
+      MqttSocket here =
+          near.clients().connected(MQTT_5).patience(Duration.ofSeconds(30)).subscribe(topic, 0);
+      MqttSocket there =
+          far.clients()
+              .connected(MQTT_5)
+              .patience(Duration.ofSeconds(30))
+              .subscribe("$SYS/broker/connection/#", 0);
+
+      awaitState(here, "1");
+      awaitState(there, "1");
+      far.close();
+
+      awaitState(here, "0");
+    } finally {
+      far.close();
+    }
+  }
+
+  private static void awaitState(MqttSocket subscriber, String wanted) {
+    String state;
+    do {
+      state = MqttSocket.text(subscriber.receive());
+    } while (!state.equals(wanted));
+  }
+}

@@ -1,0 +1,170 @@
+package io.relais.systemtests.mosquitto;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.Link;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/// Tries a broker as many kinds of clients, and lists all that it allowed. The broker must have one
+/// thread for clients: then the answer to a ping comes after all that was published before.
+final class Probes implements AutoCloseable {
+  private static final String VERSION = "$SYS/broker/version";
+  private static final List<String> TOPICS =
+      List.of(
+          "public/a",
+          "public/hidden",
+          "plant/press/state",
+          "plant/secret",
+          "owntracks/ann/phone",
+          "owntracks/bob/phone",
+          "dev_A-tcp-ann/x",
+          "dev_A-tcp-bob/x",
+          "with space",
+          "%u/x",
+          "a/b",
+          "$SYS/broker/connection/edge/state");
+  private static final List<String> WIDE = List.of("#", "plant/#", "owntracks/+/+", "$SYS/#");
+  private static final Map<String, UnaryOperator<Connecting>> LOGINS =
+      Map.of(
+          "anonymous", how -> how,
+          "ann", how -> how.username("ann").password("of ann"),
+          "bob", how -> how.username("bob").password("of bob"),
+          "carol", how -> how.username("carol").password("of carol"),
+          "impostor", how -> how.username("ann").password("a guess"));
+
+  private final OpenSslFiles certificates;
+  private final Map<String, MqttSocket> clients = new LinkedHashMap<>();
+  private final Set<String> allowed = new TreeSet<>();
+
+  Probes(OpenSslFiles certificates) {
+    this.certificates = certificates;
+  }
+
+  private interface Way {
+    Link open() throws IOException;
+  }
+
+  /// @param kind `tcp`, `tls`, `ws`, `wss` or `unix`
+  void knock(String door, String kind, int port, Path socket) {
+    var at = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
+    switch (kind) {
+      case "tcp" -> {
+        logIn(door + "-tcp", () -> Link.tcp(at));
+        connect(
+            door + "-ipv6",
+            () -> Link.tcp(new InetSocketAddress(InetAddress.ofLiteral("::1"), port)),
+            how -> how);
+        connect(
+            door + "-elsewhere",
+            () -> Link.tcp(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), port)),
+            how -> how);
+      }
+      case "tls" -> {
+        connect(door + "-plain", () -> Link.tcp(at), how -> how);
+        logIn(door + "-tls", () -> Link.tls(at, certificates.client(null)));
+        for (String name : List.of("ann", "twice", "nameless", "stranger", "revoked")) {
+          connect(
+              door + "-certificate-" + name,
+              () -> Link.tls(at, certificates.client(name)),
+              how -> how);
+        }
+      }
+      case "ws" -> {
+        logIn(door + "-ws", () -> Link.tcp(at).webSocket("localhost", "/", List.of("mqtt")));
+        connect(
+            door + "-path",
+            () -> Link.tcp(at).webSocket("localhost", "/mqtt/", List.of("mqtt")),
+            how -> how);
+      }
+      case "wss" ->
+          logIn(
+              door + "-wss",
+              () ->
+                  Link.tls(at, certificates.client(null))
+                      .webSocket("localhost", "/ws", List.of("mqtt")));
+      case "unix" -> logIn(door + "-unix", () -> Link.unix(socket));
+      default -> throw new IllegalArgumentException(kind);
+    }
+  }
+
+  private void logIn(String prefix, Way way) {
+    LOGINS.forEach((login, how) -> connect(prefix + "-" + login, way, how));
+  }
+
+  private void connect(String id, Way way, UnaryOperator<Connecting> how) {
+    MqttSocket client;
+    try {
+      client = new MqttSocket(id, way.open(), MQTT_5).patience(Duration.ofSeconds(30));
+    } catch (IOException refused) {
+      return; // the list will lack this client
+    }
+    try {
+      client.connect(id, how);
+      clients.put(id, client);
+      allowed.add(id + " connects");
+    } catch (AssertionError refused) {
+      client.close();
+    }
+  }
+
+  /// Lets all clients that got in publish and subscribe.
+  Set<String> allowed() {
+    exchange("a wide filter", WIDE);
+    exchange("its name", TOPICS);
+    return allowed;
+  }
+
+  private void exchange(String by, List<String> filters) {
+    Packet.Subscription[] wanted =
+        filters.stream()
+            .map(one -> MqttSocket.subscription(one, 0))
+            .toArray(Packet.Subscription[]::new);
+    clients.values().forEach(client -> client.suback(Properties.NONE, wanted));
+    clients.forEach(
+        (id, client) -> {
+          for (int i = 0; i < TOPICS.size(); i++) {
+            client.sendPublish(TOPICS.get(i), "x", 1, i + 1);
+          }
+          for (int acks = 0; acks < TOPICS.size(); ) {
+            acks += note(id, client.expectPacket(), by) instanceof Packet.Puback ? 1 : 0;
+          }
+        });
+    clients.forEach(
+        (id, client) -> {
+          client.send(new Packet.Unsubscribe(1, Properties.NONE, filters)).sendPing();
+          Packet last;
+          do {
+            last = note(id, client.expectPacket(), by);
+          } while (!(last instanceof Packet.Pingresp));
+        });
+  }
+
+  private Packet note(String id, Packet packet, String by) {
+    if (packet instanceof Packet.Puback ack && !ack.reason().isError()) {
+      allowed.add(id + " publishes " + TOPICS.get(ack.packetId() - 1));
+    } else if (packet instanceof Packet.Publish message
+        && (TOPICS.contains(message.topic()) || message.topic().equals(VERSION))) {
+      allowed.add(id + " gets " + message.topic() + " by " + by);
+    }
+    return packet;
+  }
+
+  @Override
+  public void close() {
+    clients.values().forEach(MqttSocket::close);
+  }
+}

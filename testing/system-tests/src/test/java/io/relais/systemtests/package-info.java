@@ -1,0 +1,5 @@
+/// Real clients and servers against the real program. See testing/system-tests/README.md.
+@NullMarked
+package io.relais.systemtests;
+
+import org.jspecify.annotations.NullMarked;

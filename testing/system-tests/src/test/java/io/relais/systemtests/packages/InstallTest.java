@@ -1,0 +1,196 @@
+package io.relais.systemtests.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.testkit.Commands;
+import io.relais.testkit.Hosts;
+import io.relais.testkit.Hosts.Host;
+import io.relais.testkit.Packages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Installs the packages on a bare Debian. The commands for the service come from the manual.
+@Tag("slow")
+class InstallTest {
+  /// Installing Debian for the first host leaves a processor free for the packages.
+  @BeforeAll
+  static void prepare() {
+    try (var threads = Executors.newSingleThreadExecutor()) {
+      var packages =
+          CompletableFuture.supplyAsync(() -> List.of(Packages.deb(), Packages.image()), threads);
+      Hosts.start(1).close();
+      packages.join();
+    }
+  }
+
+  @Test
+  void the_debian_package_is_installed_upgraded_removed_and_purged(@TempDir Path folder)
+      throws IOException {
+    try (Hosts hosts = Hosts.start(1)) {
+      Host host = hosts.host(0);
+      host.put(Packages.deb(), "/relais_1.deb");
+      host.run(documented("install", "Debian and Ubuntu"));
+      assertThat(host.run("systemctl is-active relais; ps -o user= -C java"))
+          .isEqualTo("active\nrelais");
+      assertThat(host.run("systemd-analyze verify relais.service")).isEmpty();
+      host.run("systemd-analyze security --threshold=20 relais");
+
+      host.run(
+          "export RELAIS_PASSWORD=secret-of-the-test RELAIS_NEW_PASSWORD=secret-of-the-test\n"
+              + documented("home", "As a service")
+                  .replace("relais ctl password", "RELAIS_PASSWORD=public relais ctl password"));
+      Path ca = Files.writeString(folder.resolve("ca"), host.run("cat /etc/relais/certs/ca.crt"));
+      String device =
+          " -h " + host + " -p 8883 --cafile " + ca + " -u sensor -P secret-of-the-test -t door";
+      Commands.run(("mosquitto_pub -q 1 -r -m open" + device).split(" "));
+      assertThatThrownBy(() -> Commands.run("mosquitto_pub", "-h", host.address(), "-t", "a", "-n"))
+          .hasMessageContaining("Connection Refused");
+
+      host.kill();
+      host.boot();
+      awaitOutput(host, "systemctl show -P SubState relais", "running");
+
+      host.run(
+          """
+          dpkg-deb --raw-extract relais_1.deb next
+          echo 99.0.0 >next/usr/lib/relais/VERSION
+          sed -i 's/^Version: .*/Version: 99.0.0/' next/DEBIAN/control
+          dpkg-deb -Znone --build next next.deb
+          dpkg -i next.deb
+          """);
+      assertThat(
+              host.run(
+                  "RELAIS_PASSWORD=secret-of-the-test relais ctl nodes --json --url https://localhost:18083"
+                      + " --cafile /etc/relais/certs/ca.crt"))
+          .contains("\"99.0.0\"");
+      assertThat(Commands.run(("mosquitto_sub -C 1 -W 60" + device).split(" ")))
+          .isEqualTo("open\n");
+      assertThat(host.run("journalctl -u relais"))
+          .contains("Relais is ready")
+          .doesNotContain("[aot", "ERROR");
+
+      String files = "find /etc /usr /var/lib -name 'relais*' -prune -not -path '/var/lib/dpkg/*'";
+      host.run("apt-get remove -y relais");
+      assertThat(host.run("ps -e -o comm=")).doesNotContain("java");
+      assertThat(host.run(files))
+          .contains("/etc/relais", "/var/lib/relais")
+          .doesNotContain("/usr/");
+
+      host.run("apt-get purge -y relais");
+      assertThat(host.run(files)).isEmpty();
+    }
+  }
+
+  @Test
+  void the_service_of_the_archive_is_active_only_when_the_node_serves() throws IOException {
+    try (Hosts hosts = Hosts.start(1)) {
+      Host host = hosts.host(0);
+      host.put(Packages.archive(), "/relais-1.tar.gz");
+      host.run(documented("install", "Other Linux systems"));
+
+      // DuckDB must also work within the limits that the unit sets.
+      host.run(
+          """
+          export RELAIS_NEW_PASSWORD=secret-of-the-test
+          RELAIS_PASSWORD=public relais ctl password
+          echo 'telemetry: { rules: { plant: { filter: plant } } }' >>/etc/relais/relais.yaml
+          systemctl reload relais
+          """);
+      awaitOutput(
+          host,
+          "relais pub -t plant -m 21.5; RELAIS_PASSWORD=secret-of-the-test relais ctl history latest",
+          "21.5");
+
+      host.run("echo RELAIS_STORE=wrong >/etc/default/relais");
+      assertThatThrownBy(() -> host.run("systemctl restart relais")).hasMessageContaining("failed");
+      assertThat(host.run("systemctl show -P SubState relais")).isEqualTo("failed");
+
+      host.run(
+          """
+          rm -r /etc/default/relais /var/lib/relais
+          echo 'node: { id: a }
+          cluster: { members: { a: "127.0.0.1:7881", b: "127.0.0.1:7882" } }' >>/etc/relais/relais.yaml
+          systemctl start --no-block relais
+          """);
+      awaitOutput(host, "ss -ltn", ":7881");
+      assertThat(host.run("systemctl show -p SubState -p TimeoutStartUSec relais").lines())
+          .containsExactlyInAnyOrder("SubState=start", "TimeoutStartUSec=infinity");
+      assertThat(host.run("systemctl stop relais; systemctl show -P SubState relais"))
+          .isEqualTo("dead");
+    }
+  }
+
+  @Test
+  void the_image_runs_under_podman_without_root_and_writes_only_to_its_volume() {
+    try (Hosts hosts = Hosts.start(1)) {
+      Host host = hosts.host(0);
+      String podman = podmanWithImage(host);
+
+      host.run(
+          podman
+              + "run -d --name relais --network host --ulimit host --cap-drop all"
+              + " --read-only --read-only-tmpfs=false relais:"
+              + Packages.version());
+      awaitOutput(host, podman + "logs relais", "/var/lib/relais/admin-password");
+      String password = host.run(podman + "exec relais cat admin-password");
+      String ctl =
+          podman
+              + "exec -e RELAIS_PASSWORD="
+              + password
+              + " -e RELAIS_NEW_PASSWORD=secret-of-the-test relais relais ctl ";
+      host.run(ctl + "users add sensor");
+      host.run(ctl + "telemetry set plant --filter plant");
+      String publish =
+          "mosquitto_pub -u sensor -P secret-of-the-test -q 1 -t plant -m 21.5 -h " + host;
+
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .untilAsserted(
+              () -> {
+                Commands.run(publish.split(" "));
+                assertThat(host.run(ctl + "history latest")).contains("21.5");
+              });
+      assertThat(host.run(ctl + "explain publish -t \"$(printf 'caf\\303\\251')\" --json"))
+          .contains("café");
+      assertThat(host.run("ps -o uid= -C java")).isEqualTo("10001");
+      assertThat(host.run(podman + "logs relais")).doesNotContain("[aot", "ERROR");
+      host.run(podman + "stop -t 120 relais");
+      assertThat(host.run(podman + "wait relais")).isEqualTo("0");
+    }
+  }
+
+  /// Installs Podman and loads the image. Returns the start of a command line.
+  static String podmanWithImage(Host host) {
+    host.put(Packages.image(), "/image.tar");
+    host.run("apt-get update && apt-get install -y podman runc catatonit");
+    // The default folder is on an overlay, which Podman cannot use.
+    String podman =
+        "podman --root /var/lib/docker --runroot /run/test "
+            + "--runtime runc --cgroup-manager cgroupfs ";
+    host.run(podman + "load -i image.tar");
+    return podman;
+  }
+
+  private static void awaitOutput(Host host, String script, String expected) {
+    await()
+        .atMost(Duration.ofMinutes(3))
+        .untilAsserted(() -> assertThat(host.run(script)).contains(expected));
+  }
+
+  /// The first block of commands under a heading.
+  private static String documented(String name, String heading) throws IOException {
+    String page = Files.readString(Path.of("../../docs/" + name + ".md"));
+    return page.substring(page.indexOf("# " + heading + "\n")).split("```(sh)?\n", 3)[1];
+  }
+}

@@ -1,0 +1,277 @@
+package io.relais.systemtests.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.ConfigurationLoader;
+import io.relais.testkit.Commands;
+import io.relais.testkit.Hosts;
+import io.relais.testkit.Hosts.Host;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+
+/// Checks the chart without a Kubernetes. The scripts in testing/system-tests/kubernetes use a real
+/// one.
+@Tag("slow")
+class KubernetesTest {
+  private static final Path PLAIN = Path.of("../../dist/deploy/kubernetes/relais.yaml");
+  private static final String OWN_SECRETS =
+      "admin: { passwordSecret: relais-admin }\ncluster: { tlsSecret: relais-cluster }\n";
+  private static final YAMLMapper YAML = new YAMLMapper();
+  private static final List<Class<? extends HasMetadata>> KINDS =
+      List.of(
+          ConfigMap.class,
+          Secret.class,
+          Service.class,
+          StatefulSet.class,
+          PodDisruptionBudget.class,
+          ServiceMonitor.class);
+
+  /// The model would collect unknown fields instead of refusing them.
+  private static final ObjectMapper STRICT =
+      new ObjectMapper()
+          .setAnnotationIntrospector(
+              new JacksonAnnotationIntrospector() {
+                @Override
+                public Boolean hasAnySetter(Annotated member) {
+                  return false;
+                }
+              });
+
+  @TempDir private Path folder;
+
+  @Test
+  void the_plain_manifests_are_the_output_of_the_chart_and_have_no_secrets() throws IOException {
+    String manifests =
+        "# Generated from dist/deploy/helm/relais. See docs/kubernetes.md.\n"
+            + Chart.render(folder, OWN_SECRETS).strip()
+            + "\n";
+    if (Boolean.getBoolean("relais.write")) {
+      Files.writeString(PLAIN, manifests);
+    }
+
+    assertThat(PLAIN)
+        .as("to update it, run this test with -Drelais.write=true")
+        .hasContent(manifests);
+    assertThat(checked(manifests).propertyNames()).noneMatch(name -> name.startsWith("Secret"));
+    assertThatThrownBy(() -> checked(manifests.replace("containerPort", "containerPrt")))
+        .hasMessageContaining("Unrecognized field \"containerPrt\"");
+  }
+
+  @Test
+  void an_upgrade_keeps_the_secrets_and_scaling_restarts_no_pod() throws IOException {
+    JsonNode before = render("{}");
+    JsonNode[] secrets = {
+      before.required("Secret relais-admin"), before.required("Secret relais-cluster")
+    };
+
+    JsonNode scaled = checked(Chart.render(folder, "replicas: 5", secrets));
+    JsonNode configured = render(OWN_SECRETS + "config: { log: { level: debug } }");
+
+    assertThat(scaled).contains(secrets);
+    assertThat(pod(scaled)).isEqualTo(pod(before));
+    assertThat(configuration(scaled)).contains("nodes: 5");
+    assertThat(pod(configured)).isNotEqualTo(pod(before));
+  }
+
+  @Test
+  void all_options_together_are_valid_for_kubernetes_and_for_the_node() throws IOException {
+    JsonNode all =
+        render(
+            OWN_SECRETS
+                + """
+                image: { repository: "registry:5000/relais", tag: "1.0", pullSecrets: [registry] }
+                memory: 4Gi
+                cpu: { request: 1, limit: 2.5 }
+                storage: { size: 1Ti, className: fast }
+                mqtt: { tlsSecret: public, service: { type: LoadBalancer, annotations: { a: b } } }
+                admin: { tlsSecret: public }
+                config: { limits: { sessions: 2000000 }, cluster: { client-address: "example.com:8883" } }
+                envSecrets: [tokens]
+                fileSecrets: [users, keys]
+                serviceMonitor: { enabled: true, keySecret: metrics, labels: { a: b }, tlsConfig: { serverName: a } }
+                antiAffinity: required
+                nodeSelector: { disk: ssd }
+                tolerations: [{ key: broker, operator: Exists }]
+                podAnnotations: { a: b }
+                """);
+    for (String mount : pod(all).findValuesAsString("mountPath")) {
+      for (String key : List.of("tls.crt", "tls.key", "ca.crt")) {
+        Files.createFile(Files.createDirectories(Path.of(folder + mount)).resolve(key));
+      }
+    }
+    Path file =
+        Files.writeString(
+            folder.resolve("relais.yaml"), configuration(all).replace("/etc/", folder + "/etc/"));
+
+    Configuration node =
+        ConfigurationLoader.load(
+                new ConfigurationLoader.Sources(
+                    file, Map.of("RELAIS_NODE_ID", "relais-0"), List.of(), List.of()))
+            .configuration();
+
+    assertThat(node.limits().sessions()).isEqualTo(2_000_000);
+    assertThat(node.listeners()).hasSize(2).allMatch(listener -> listener.tls() != null);
+    assertThat(all.at("/Service relais/spec").findValuesAsString("port"))
+        .containsExactly("8883", "8084");
+    assertThat(pod(all).findValuesAsString("scheme")).containsExactly("HTTPS", "HTTPS", "HTTPS");
+    assertThat(pod(all).findValuesAsString("value"))
+        .contains("-Xmx2304m -XX:MaxDirectMemorySize=1152m");
+    assertThat(all.at("/ServiceMonitor relais/spec/selector/matchLabels"))
+        .isNotEmpty()
+        .isEqualTo(all.at("/Service relais-admin/metadata/labels"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          image: { repository: "" }                  | there is no public image
+          image: { repository: "relais:1" }          | to image.tag
+          replicaCount: 3                            | replicaCount' not allowed
+          memory: 512Mi                              | at least 1Gi
+          mqtt: { service: { type: LoadBalancer } }  | Set mqtt.tlsSecret
+          config: { admin: { password: visible } }   | config.admin.password is set
+          """)
+  void wrong_values_are_refused_with_the_reason(String values, String reason) {
+    assertThatThrownBy(() -> render(OWN_SECRETS + values)).hasMessageContaining(reason);
+  }
+
+  @Test
+  void the_pod_runs_under_podman_with_the_generated_secrets() throws IOException {
+    JsonNode all =
+        render("{ replicas: 1, memory: 1Gi, image: { repository: relais, pullPolicy: Never } }");
+    String password =
+        new String(
+            Base64.getDecoder().decode(all.at("/Secret relais-admin/data/password").asString()),
+            StandardCharsets.UTF_8);
+    try (Hosts hosts = Hosts.start(1)) {
+      Host host = hosts.host(0);
+      host.put(Files.writeString(folder.resolve("pod.yaml"), forPodman(all)), "/pod.yaml");
+      String podman = InstallTest.podmanWithImage(host);
+      String dns =
+          all.at("/StatefulSet relais/spec/serviceName").asString() + ".relais.svc.cluster.local";
+      host.run("echo 127.0.0.1 " + dns + " relais-0." + dns + " >>/etc/hosts");
+      // Podman 4.3 does not decode the secrets of Kubernetes.
+      for (var file : all.at("/Secret relais-cluster/data").properties()) {
+        host.run(
+            "echo %s | base64 -d | install -D /dev/stdin /tls/%s"
+                .formatted(file.getValue(), file.getKey()));
+      }
+      host.run(
+          "echo '"
+              + all.at("/Secret relais-admin/data")
+              + "' | "
+              + podman
+              + "secret create relais-admin -");
+      // The host may not raise its limits to the defaults of Podman.
+      host.run(
+          """
+          cat >/etc/containers/containers.conf <<END
+          [containers]
+          default_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]
+          END
+          """);
+
+      host.run(podman + "play kube pod.yaml");
+
+      for (JsonNode probe : pod(all).findValues("httpGet")) {
+        var url = URI.create("http://" + host + ":18083" + probe.get("path").asString()).toURL();
+        await()
+            .atMost(Duration.ofMinutes(3))
+            .ignoreExceptionsInstanceOf(IOException.class)
+            .untilAsserted(() -> url.openConnection(Proxy.NO_PROXY).getInputStream().close());
+      }
+      host.run(
+          podman
+              + "exec -e RELAIS_NEW_PASSWORD=secret-of-the-test -e RELAIS_PASSWORD="
+              + password
+              + " relais-0-relais relais ctl users add sensor");
+      Commands.run(
+          ("mosquitto_pub -u sensor -P secret-of-the-test -q 1 -r -t a -m 1 -h " + host)
+              .split(" "));
+      assertThat(host.run("ps -ww -o uid=,args= -C java")).startsWith("10001").contains("-Xmx256m");
+      assertThat(host.run(podman + "logs relais-0-relais"))
+          .contains("This node creates the cluster")
+          .doesNotContain("[aot", "ERROR");
+    }
+  }
+
+  /// Adds what Kubernetes would provide: the name of the pod, its volumes and a network.
+  private static String forPodman(JsonNode all) {
+    String additions =
+        """
+        apiVersion: v1
+        kind: Pod
+        metadata: { name: relais-0 }
+        spec:
+          hostNetwork: true
+          volumes:
+            - { name: data, persistentVolumeClaim: { claimName: data } }
+        """;
+    JsonNode pod = YAML.readerForUpdating(pod(all).deepCopy()).readValue(additions);
+    // Podman would probe with curl, which the image lacks. It refuses ports with hostNetwork.
+    pod.withObject("/spec/containers/0").remove(List.of("startupProbe", "livenessProbe", "ports"));
+    pod.withObject("/spec/volumes/1")
+        .remove(List.of("secret"))
+        .putObject("hostPath")
+        .put("path", "/tls");
+    return YAML.writeValueAsString(all.get("ConfigMap relais")) + YAML.writeValueAsString(pod);
+  }
+
+  private JsonNode render(String values) throws IOException {
+    return checked(Chart.render(folder, values));
+  }
+
+  /// Checks each object against the model of the API. Returns them by kind and name.
+  private static JsonNode checked(String manifests) throws IOException {
+    ObjectNode all = YAML.createObjectNode();
+    for (JsonNode object :
+        YAML.readerFor(JsonNode.class).<JsonNode>readValues(manifests).readAll()) {
+      String kind = object.get("kind").asString();
+      var type =
+          KINDS.stream().filter(one -> one.getSimpleName().equals(kind)).findAny().orElseThrow();
+      HasMetadata parsed = STRICT.readValue(object.toString(), type);
+      assertThat(parsed.getApiVersion()).isEqualTo(HasMetadata.getApiVersion(type));
+      all.set(kind + " " + parsed.getMetadata().getName(), object);
+    }
+    return all;
+  }
+
+  private static JsonNode pod(JsonNode all) {
+    return all.requiredAt("/StatefulSet relais/spec/template");
+  }
+
+  private static String configuration(JsonNode all) {
+    return all.requiredAt("/ConfigMap relais/data/relais.yaml").asString();
+  }
+}

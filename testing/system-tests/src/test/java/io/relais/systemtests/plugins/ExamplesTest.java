@@ -1,0 +1,208 @@
+package io.relais.systemtests.plugins;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.api.Api.json;
+import static io.relais.testkit.MqttSocket.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.ReasonCode;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.clients.Tool;
+import io.relais.testkit.BrokerUnderTest;
+import io.relais.testkit.Clients;
+import io.relais.testkit.Commands;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Builds `examples` outside the tree, against the jars of this build in a Maven repository of
+/// their own, and runs them. It needs the jars, so it runs with `verify` and not with `test`.
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ExamplesTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final String JAVA =
+      Path.of(System.getProperty("java.home"), "bin/java").toString();
+
+  private Path examples = Path.of("");
+  private Path repository = Path.of("");
+
+  @BeforeAll
+  void build(@TempDir Path folder) throws IOException {
+    examples = folder.resolve("examples");
+    repository = folder.resolve("repository");
+    Commands.run("cp", "-r", Commands.inRepository("examples").toString(), folder.toString());
+    Commands.run(
+        "find", examples.toString(), "-name", "target", "-prune", "-exec", "rm", "-r", "{}", "+");
+    Path root = Commands.inRepository("");
+    String version = first(root.resolve("pom.xml"), "<version>(.*?)<");
+    install(root, "relais", version);
+    for (MatchResult module :
+        Pattern.compile("<module>((?:core|plugins|admin|dist)/.*?|testing/junit)<")
+            .matcher(Files.readString(root.resolve("pom.xml")))
+            .results()
+            .toList()) {
+      Path home = root.resolve(module.group(1));
+      install(home, first(home.resolve("pom.xml"), "</parent>\\s*<artifactId>(.*?)<"), version);
+    }
+    // Everything but Relais comes from the repository of this build, if it is there.
+    run(
+        examples,
+        "env",
+        "JAVA_HOME=" + System.getProperty("java.home"),
+        "MAVEN_OPTS=-XX:TieredStopAtLevel=1",
+        root.resolve("mvnw").toString(),
+        "-B",
+        "-q",
+        "package",
+        "-Dmaven.repo.local=" + repository,
+        "-Dmaven.repo.local.tail=" + System.getProperty("localRepository"));
+  }
+
+  private static String first(Path file, String regex) throws IOException {
+    return Pattern.compile(regex)
+        .matcher(Files.readString(file))
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group(1);
+  }
+
+  private void install(Path home, String artifact, String version) throws IOException {
+    Path to =
+        Files.createDirectories(repository.resolve("io/relais").resolve(artifact).resolve(version));
+    String name = artifact + "-" + version;
+    Path reduced = home.resolve("target/published.pom");
+    Files.copy(
+        Files.exists(reduced) ? reduced : home.resolve("pom.xml"), to.resolve(name + ".pom"));
+    for (String end :
+        artifact.equals("relais")
+            ? List.<String>of()
+            : List.of(".jar", "-sources.jar", "-javadoc.jar")) {
+      assertThat(home.resolve("target").resolve(name + end))
+          .as("what Maven Central wants")
+          .exists();
+      Files.copy(home.resolve("target").resolve(name + end), to.resolve(name + end));
+    }
+  }
+
+  private static String run(Path folder, String... command) {
+    Tool.Outcome outcome = Tool.run(List.of(command), folder, new byte[0], PATIENCE);
+    assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+    return outcome.output();
+  }
+
+  @Test
+  void the_plain_program_keeps_its_own_log_and_needs_less_than_20_megabytes() throws IOException {
+    Path plain = examples.resolve("plain");
+
+    String output =
+        run(plain, JAVA, "-cp", "target/classes:target/dependency/*", "com.example.Plain");
+
+    assertThat(output.lines())
+        .satisfiesExactly(
+            line -> assertThat(line).startsWith("[plain] INFO listener"),
+            line -> assertThat(line).startsWith("Clients can connect to tcp://127.0.0.1:"),
+            line -> assertThat(line).isEqualTo("home/kitchen/temperature is 21.5"));
+    try (Stream<Path> files = Files.list(plain.resolve("target/dependency"))) {
+      List<File> jars = files.map(Path::toFile).toList();
+      assertThat(jars.stream().mapToLong(File::length).sum()).isLessThan(20_000_000);
+      assertThat(jars)
+          .extracting(File::getName)
+          .noneMatch(name -> name.matches("(netty|kafka|duckdb|ratis|rocksdb).*"));
+    }
+  }
+
+  @Test
+  void the_tests_have_run_beside_netty_4_1() throws IOException {
+    String report =
+        Files.readString(
+            examples.resolve("junit/target/surefire-reports/TEST-com.example.ThermostatTest.xml"));
+
+    assertThat(report)
+        .contains("tests=\"2\"", "errors=\"0\"", "failures=\"0\"", "netty-transport-4.1.");
+  }
+
+  @Test
+  void the_spring_application_has_a_broker_on_disk_with_its_beans_and_the_api(
+      @TempDir Path folder) {
+    Path target = examples.resolve("spring/target");
+    List<String> command =
+        List.of(
+            JAVA,
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            "%s/classes:%1$s/dependency/*".formatted(target),
+            "com.example.Application",
+            "--relais.port=0",
+            "--relais.dashboard-port=0",
+            "--relais.settings.admin.password=" + Api.PASSWORD);
+    try (var application =
+        ServerProcess.start("Spring", command, folder, line -> line.startsWith("MQTT at"))) {
+      List<InetSocketAddress> at =
+          Pattern.compile(":(\\d+)")
+              .matcher(application.awaitReady())
+              .results()
+              .map(
+                  port ->
+                      new InetSocketAddress(
+                          InetAddress.getLoopbackAddress(), Integer.parseInt(port.group(1))))
+              .toList();
+      try (var clients = new Clients(new BrokerUnderTest.Elsewhere(at.getFirst()));
+          Api api = Api.ready(at.getLast())) {
+        MqttSocket reader = clients.connected(MQTT_5).subscribe("#", 0);
+
+        clients.connected(MQTT_5, how -> how.id("ann")).publish("hello/Ann", "", 1);
+
+        assertThat(reader.receive().properties().userProperties())
+            .containsExactly(new Properties.UserProperty("sender", "ann"));
+        assertThat(text(reader.receive())).isEqualTo("Hello, Ann");
+        assertThat(api.get("/api/v1/configuration?limit=1000").body())
+            .contains(json("'limits.payload-bytes','value':'256KiB'"));
+        assertThat(api.get("/api/v1/history/measurements").is(200).get("items")).isEmpty();
+        assertThat(api.get("/metrics").is(200).body()).contains("relais_heap_max_bytes");
+        assertThat(folder.resolve("data/state/CURRENT")).exists();
+      }
+    }
+  }
+
+  @Test
+  void the_plugin_checks_payloads_and_writes_a_file(@TempDir Path folder) throws IOException {
+    Files.copy(
+        examples.resolve("plugin/target/example-plugin-1.0.jar"), folder.resolve("example.jar"));
+    Path file = folder.resolve("points.txt");
+    try (var relais =
+        EmbeddedRelais.start(
+            "plugins=" + folder,
+            "interceptors.numbers-only={}",
+            "telemetry.sinks.out.type=file",
+            "telemetry.sinks.out.path=" + file,
+            "telemetry.rules.room.filter=sensors/#",
+            "telemetry.rules.room.to=out")) {
+      MqttSocket client = relais.clients().connected(MQTT_5).publish("sensors/a", "21,5", 1);
+
+      assertThat(client.sendPublish("sensors/a", "warm", 1, 9).expect(Packet.Puback.class).reason())
+          .isEqualTo(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(file).hasContent("room;21.5"));
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.systemtests.plugins;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,51 @@
+package io.relais.systemtests.releases;
+
+import io.relais.testkit.Commands;
+import io.relais.testkit.RelaisProcess;
+import io.relais.testkit.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// A build of Relais that can be run.
+///
+/// @param command what runs `relais`
+/// @param classPath the classes of the program
+record Build(List<String> command, String classPath) {
+  static Build today() {
+    return new Build(RelaisProcess.command(List.of()), System.getProperty("java.class.path"));
+  }
+
+  /// Builds the checkout first, if it is not built.
+  static Build of(Path checkout) throws IOException {
+    String launcher = checkout.toAbsolutePath().resolve("relais").toString();
+    Commands.run(launcher, "--version");
+    Path cli = checkout.resolve(Files.exists(checkout.resolve("tools")) ? "tools/cli" : "cli");
+    return new Build(List.of(launcher), Files.readString(cli.resolve("target/classpath")).strip());
+  }
+
+  /// Runs a command that must succeed, and returns what it prints.
+  String output(String arguments) {
+    return Commands.run(with(arguments).toArray(String[]::new));
+  }
+
+  /// @param arguments separated by spaces
+  ServerProcess start(Path directory, Map<String, String> environment, String arguments) {
+    // A JVM leaves a signal ignored if it inherits it so, like SIGINT in a background job.
+    List<String> all =
+        Stream.concat(Stream.of("env", "--default-signal=INT"), with(arguments).stream()).toList();
+    return ServerProcess.start(
+        "relais " + arguments,
+        all,
+        directory,
+        environment,
+        line -> line.contains("Relais is ready"));
+  }
+
+  private List<String> with(String arguments) {
+    return Stream.concat(command.stream(), Stream.of(arguments.split(" "))).toList();
+  }
+}

@@ -1,0 +1,125 @@
+package io.relais.systemtests.releases;
+
+import io.relais.api.Json;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.Commands;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/// What a release stored on one node or on three, and what its API said about that. [SampleWriter]
+/// makes the files.
+///
+/// @param release its commit
+record Sample(String release, Kind kind) {
+  enum Kind {
+    /// The directory of a killed node.
+    NODE,
+    /// A backup of a running node. It empties the write-ahead log, so it is a sample of its own.
+    BACKUP,
+    /// The directories of three killed nodes.
+    CLUSTER
+  }
+
+  private static final Path RELEASES =
+      Commands.inRepository("testing/system-tests/src/test/resources/releases");
+
+  /// The data of a cluster contains these addresses. No other test uses their ports.
+  private static final String MEMBERS =
+      "cluster.members=n1=127.0.0.1:19871,n2=127.0.0.1:19872,n3=127.0.0.1:19873";
+
+  static List<Sample> nodes() throws IOException {
+    return all(Kind.NODE);
+  }
+
+  static List<Sample> backups() throws IOException {
+    return all(Kind.BACKUP);
+  }
+
+  static List<Sample> clusters() throws IOException {
+    return all(Kind.CLUSTER).stream().filter(sample -> Files.exists(sample.folder())).toList();
+  }
+
+  private static List<Sample> all(Kind kind) throws IOException {
+    try (Stream<Path> releases = Files.list(RELEASES)) {
+      return releases.sorted().map(one -> new Sample(one.getFileName().toString(), kind)).toList();
+    }
+  }
+
+  Path folder() {
+    return RELEASES.resolve(release).resolve(kind.name().toLowerCase(Locale.ROOT));
+  }
+
+  Path backup() {
+    return folder().resolve("backup.zip");
+  }
+
+  /// What the release exported from this data. A cluster has none.
+  Path export() {
+    return folder().resolve("export.jsonl");
+  }
+
+  /// The API key, and the answer to each path.
+  Path answersFile() {
+    return folder().resolve("answers.json");
+  }
+
+  JsonNode answers() {
+    return Json.MAPPER.readTree(answersFile());
+  }
+
+  String[] names() {
+    return kind == Kind.CLUSTER ? new String[] {"n1", "n2", "n3"} : new String[] {"n1"};
+  }
+
+  /// Starts the nodes on the data directories in the home of a cluster.
+  void start(ProcessCluster cluster) {
+    for (String node : names()) {
+      cluster.launch(node, Map.of(), kind == Kind.CLUSTER ? List.of(MEMBERS) : List.of());
+    }
+    cluster.awaitReady(names());
+  }
+
+  /// Saves the data directories of the nodes.
+  void pack(Path home) throws IOException {
+    try (FileSystem zip = FileSystems.newFileSystem(directories(), Map.of("create", true))) {
+      copy(home, zip.getPath("/"));
+    }
+  }
+
+  /// Creates the data directories as they were after the kill, each named after its node.
+  void unpack(Path home) throws IOException {
+    try (FileSystem zip = FileSystems.newFileSystem(directories())) {
+      copy(zip.getPath("/"), home);
+    }
+  }
+
+  private Path directories() {
+    return folder().resolve("directories.zip");
+  }
+
+  private void copy(Path from, Path to) throws IOException {
+    List<Path> all = new ArrayList<>();
+    for (String node : names()) {
+      try (Stream<Path> files = Files.walk(from.resolve(node))) {
+        all.addAll(files.toList());
+      }
+    }
+    for (Path file : all) {
+      Files.copy(file, to.resolve(from.relativize(file).toString()));
+    }
+  }
+
+  @Override
+  public String toString() {
+    return release;
+  }
+}

@@ -1,0 +1,207 @@
+package io.relais.systemtests.releases;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.api.Api.json;
+import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.api.Json;
+import io.relais.storage.DataDirectory;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.systemtests.releases.Sample.Kind;
+import io.relais.testkit.Clients;
+import io.relais.testkit.Commands;
+import io.relais.testkit.Transcript;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Lets the build of a release write its [Sample]. No suite runs this class, only
+/// `testing/system-tests/record-release`. Whatever can expire does so in a hundred years.
+class SampleWriter {
+  private static final String RELEASE = System.getProperty("relais.release", "");
+  private static final Path LAUNCHER = Path.of(System.getProperty("relais.checkout", ""), "relais");
+
+  private static final String POINTS =
+      "/history/query?measurement=meters&field=watts&aggregate=none"
+          + "&from=2000-01-01T00:00:00Z&to=2100-01-01T00:00:00Z";
+
+  private static final List<String> PATHS =
+      List.of(
+          "/users",
+          "/accounts",
+          "/keys",
+          "/authorization/rules",
+          "/bans",
+          "/rewrite",
+          "/webhooks",
+          "/configuration/revisions",
+          "/subscriptions",
+          "/retained",
+          "/delayed",
+          "/audit");
+
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+
+  @Test
+  void writes_the_samples() throws IOException {
+    cluster.useBuild(LAUNCHER);
+
+    String routes = write(new Sample(RELEASE, Kind.NODE));
+    write(new Sample(RELEASE, Kind.BACKUP));
+    if (routes.contains("/api/v1/cluster/")) {
+      write(new Sample(RELEASE, Kind.CLUSTER));
+    }
+  }
+
+  /// The restart leaves one part of the data in sorted files or a checkpoint, and the other in the
+  /// log.
+  ///
+  /// @return the OpenAPI document of the release
+  private String write(Sample sample) throws IOException {
+    Path data = cluster.home().resolve("n1");
+    DataDirectory.delete(data);
+    DataDirectory.delete(sample.folder());
+    Files.createDirectories(sample.folder());
+    sample.start(cluster);
+    String routes = cluster.api("n1").get("/api/v1/openapi.json").is(200).body();
+    boolean hasStreams = routes.contains("/api/v1/streams");
+    try (Clients clients = clients()) {
+      run("leave.transcript", clients);
+      if (hasStreams) {
+        leaveStreams(sample, clients);
+      }
+    }
+    String key = administer(cluster.api("n1"));
+    if (sample.kind() == Kind.CLUSTER) {
+      Stream.of(sample.names()).forEach(this::awaitCheckpoint);
+    }
+    Stream.of(sample.names()).forEach(node -> cluster.node(node).process().terminate());
+
+    sample.start(cluster);
+    try (Clients clients = clients()) {
+      run("stay.transcript", clients);
+      record(sample, key, hasStreams);
+      if (sample.kind() == Kind.BACKUP) {
+        cluster.run("store", "backup", sample.backup().toString(), "--url", cluster.url("n1"));
+      }
+      Stream.of(sample.names()).forEach(cluster::kill);
+    }
+    if (sample.kind() == Kind.BACKUP) {
+      DataDirectory.delete(data);
+      store("restore", sample.backup().toString(), data.toString());
+    } else {
+      sample.pack(cluster.home());
+    }
+    if (sample.kind() != Kind.CLUSTER) {
+      store("export", data.toString(), "--output=" + sample.export());
+    }
+    return routes;
+  }
+
+  private static void store(String command, String first, String second) {
+    Commands.run(LAUNCHER.toString(), "store", command, first, second);
+  }
+
+  /// Nodes make one at an entry of the log, every few minutes.
+  private void awaitCheckpoint(String node) {
+    File checkpoints = cluster.home().resolve(node).resolve("checkpoints").toFile();
+    await("a checkpoint of " + node)
+        .atMost(Duration.ofMinutes(10))
+        .pollInterval(Duration.ofSeconds(2))
+        .until(
+            () -> {
+              cluster.connect(node, "first", how -> how).disconnect();
+              return checkpoints.list().length > 0;
+            });
+  }
+
+  private Clients clients() {
+    cluster.connect("n1", "first", how -> how).disconnect();
+    return new Clients(cluster.node("n1"));
+  }
+
+  private static void run(String transcript, Clients clients) {
+    Transcript.resource(SampleWriter.class, transcript).run(clients, MQTT_5);
+  }
+
+  private void leaveStreams(Sample sample, Clients clients) {
+    Api api = cluster.api("n1");
+    change(
+        api,
+        """
+        'telemetry.rules.meters': {'filter': 'meters/{room}', 'retention': 'never'},
+        'queues.tasks': {'filter': 'tasks/#'},
+        'streams.log': {'filter': 'log/#', 'retention': '36500d'}
+        """);
+    awaitAnswer("n1", "/queues", "tasks/#");
+    awaitAnswer("n1", "/streams", "log/#");
+    run("streams-leave.transcript", clients);
+    Stream.of(sample.names()).forEach(node -> awaitAnswer(node, POINTS, ",12"));
+  }
+
+  private void awaitAnswer(String node, String path, String words) {
+    await(path + " has " + words)
+        .atMost(PATIENCE)
+        .until(() -> cluster.api(node).get("/api/v1" + path).body().contains(words));
+  }
+
+  /// @return an API key
+  private static String administer(Api api) {
+    create(api, "users", "'username': 'ann', 'password': 'a password of ann', 'groups': ['staff']");
+    create(
+        api,
+        "accounts",
+        "'username': 'olga', 'password': 'a password of olga', 'role': 'operator'");
+    create(api, "bans", "'kind': 'client', 'value': 'banned', 'until': '2126-01-01T00:00:00Z'");
+    create(api, "bans", "'kind': 'address', 'value': '192.0.2.0/24', 'reason': 'a flood'");
+    create(api, "keys", "'name': 'gateway', 'role': 'operator', 'scopes': ['publish:write']");
+    String rewrite =
+        "[{'action': 'publish', 'sourceTopic': 'old/#', 'regex': '^old/(.+)$', 'destination': 'plant/$1'}]";
+    api.put("/api/v1/rewrite", json(rewrite)).is(204);
+    String rules =
+        """
+        [{'effect': 'deny', 'action': 'publish', 'filter': 'secret/#', 'group': 'staff'},
+         {'effect': 'allow', 'action': 'all', 'filter': '#'}]
+        """;
+    api.put("/api/v1/authorization/rules", json(rules)).is(204);
+    // Only the first release lets the API set headers.
+    String hook =
+        "'webhooks': [{'name': 'pager', 'url': 'http://127.0.0.1:1', 'events': ['client.unsubscribed']%s}]";
+    if (patch(api, hook.formatted(", 'headers': [{'name': 'X-Key', 'value': 'abc'}]")).status()
+        != 200) {
+      change(api, hook.formatted(""));
+    }
+    change(api, "'limits.queue-messages': 5000");
+    change(api, "'limits.topic-alias': 7");
+    return create(api, "keys", "'name': 'script', 'role': 'administrator'").text("key");
+  }
+
+  private static Api.Answer create(Api api, String collection, String fields) {
+    return api.post("/api/v1/" + collection, json("{" + fields + "}")).is(201);
+  }
+
+  private static void change(Api api, String settings) {
+    patch(api, settings).is(200);
+  }
+
+  private static Api.Answer patch(Api api, String settings) {
+    return api.send("PATCH", "/api/v1/configuration", json("{'changes': {" + settings + "}}"));
+  }
+
+  private void record(Sample sample, String key, boolean hasStreams) throws IOException {
+    ObjectNode all = Json.MAPPER.createObjectNode().put("key", key);
+    ObjectNode answers = all.putObject("paths");
+    Stream.concat(PATHS.stream(), hasStreams ? Stream.of(POINTS) : Stream.of())
+        .forEach(path -> answers.set(path, cluster.api("n1").whole("/api/v1" + path).content()));
+    Files.writeString(sample.answersFile(), all.toPrettyString() + "\n");
+  }
+}

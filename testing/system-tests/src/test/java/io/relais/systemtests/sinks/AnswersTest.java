@@ -1,0 +1,304 @@
+package io.relais.systemtests.sinks;
+
+import static io.relais.systemtests.sinks.Writing.point;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpServer;
+import io.relais.spi.Point;
+import io.relais.spi.Point.Field;
+import io.relais.spi.Sink;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// How sinks treat the answers of a server. A stub plays an HTTP service, and InfluxDB 2 and 3 as
+/// their documentation describes them.
+class AnswersTest {
+  private static final String TOKEN = "hunter2";
+
+  private record Request(String target, Headers headers, String body) {}
+
+  private record Answer(int status, String body) {
+    static final Answer OK = new Answer(204, "");
+  }
+
+  private final HttpServer server =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+  private final List<Request> requests = new CopyOnWriteArrayList<>();
+  private final List<String> accepted = new CopyOnWriteArrayList<>();
+  private final List<Writing> opened = new ArrayList<>();
+
+  AnswersTest() throws IOException {
+    server.start();
+  }
+
+  @AfterEach
+  void stop() {
+    opened.forEach(Writing::close);
+    server.stop(0);
+  }
+
+  private Writing sink(String kind, Function<String, Answer> answers) {
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            requests.add(
+                new Request(
+                    exchange.getRequestURI().toString(), exchange.getRequestHeaders(), body));
+            Answer answer = answers.apply(body);
+            if (answer.equals(Answer.OK)) {
+              accepted.add(body);
+            }
+            exchange.getResponseHeaders().set("Location", "/elsewhere");
+            exchange.sendResponseHeaders(answer.status(), answer.body().isEmpty() ? -1 : 0);
+            if (!answer.body().isEmpty()) {
+              exchange.getResponseBody().write(answer.body().getBytes(UTF_8));
+            }
+          }
+        });
+    opened.add(new Writing(destination(kind, server.getAddress().getPort(), Writing.PATIENCE)));
+    return opened.getLast();
+  }
+
+  private static Sink.Settings destination(String kind, int port, Duration timeout) {
+    String url = "url=http://127.0.0.1:" + port + "/base/";
+    String token = "token=" + TOKEN;
+    return switch (kind) {
+      case "http" -> Writing.configured(timeout, "type=http", url, token);
+      case "influxdb2" ->
+          Writing.configured(
+              timeout, "type=influxdb", url, token, "version=2", "bucket=a&b", "org=acme");
+      case "influxdb3" ->
+          Writing.configured(timeout, "type=influxdb", url, token, "version=3", "database=plant");
+      default ->
+          Writing.configured(
+              timeout,
+              "type=postgresql",
+              "url=postgresql://127.0.0.1:" + port,
+              "database=plant",
+              "username=relais",
+              "password=" + TOKEN);
+    };
+  }
+
+  private int acceptedPoints() {
+    return accepted.stream().mapToInt(body -> body.split("device", -1).length - 1).sum();
+  }
+
+  @Test
+  void a_service_gets_json_and_no_empty_batches() throws Exception {
+    Writing sink = sink("http", _ -> Answer.OK);
+
+    sink.write("plant");
+    sink.write("plant", point(1, "a", Field.of("t", 21.5), Field.of("state", "on")));
+
+    assertThat(accepted)
+        .containsExactly(
+            """
+        {"measurement":"plant","points":[{"time":"2025-06-15T15:06:40.000000001Z",\
+        "tags":{"device":"a"},"fields":{"t":21.5,"state":"on"}}]}""");
+    assertThat(requests.getFirst().headers().get("Authorization"))
+        .containsExactly("Bearer " + TOKEN);
+    assertThat(requests.getFirst().headers().get("Content-Type"))
+        .containsExactly("application/json");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "influxdb2"})
+  void no_point_is_dropped_if_the_server_refuses_everything(String kind) {
+    var status = new AtomicInteger();
+    Writing sink =
+        sink(kind, _ -> new Answer(status.get(), "{\"message\":\"not\\nwith " + TOKEN + "\"}"));
+
+    for (int code : List.of(301, 307, 400, 401, 403, 404, 405, 413, 422, 429, 500, 503)) {
+      status.set(code);
+      assertThatThrownBy(() -> sink.write("plant", Writing.numbered("a", 10)))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("answered " + code + ": not with (secret)");
+    }
+
+    assertThat(sink.rejected).isZero();
+    assertThat(requests).allMatch(request -> request.target().startsWith("/base/"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "influxdb2"})
+  void a_request_that_is_too_large_is_split(String kind) throws Exception {
+    Writing sink = sink(kind, body -> body.length() > 5000 ? new Answer(413, "") : Answer.OK);
+    List<Point> points = new ArrayList<>(Writing.numbered("a", 500));
+    points.add(7, point(0, "a", Field.of("text", "x".repeat(6000))));
+
+    sink.write("plant", points);
+
+    assertThat(acceptedPoints()).isEqualTo(500);
+    assertThat(sink.rejected).isEqualTo(1);
+  }
+
+  @Test
+  void a_device_with_only_bad_points_costs_few_requests_and_no_good_point() throws Exception {
+    Writing sink = sink("http", body -> body.contains("bad") ? new Answer(400, "") : Answer.OK);
+
+    sink.write(
+        "plant",
+        IntStream.range(0, 5000)
+            .mapToObj(i -> point(i, i % 2 == 0 ? "bad" : "d" + i % 20, Field.of("n", i)))
+            .toList());
+
+    assertThat(acceptedPoints()).isEqualTo(2500);
+    assertThat(sink.rejected).isEqualTo(2500);
+    assertThat(requests.size()).isLessThan(100);
+  }
+
+  @Test
+  void a_batch_that_will_come_again_reports_no_rejections() {
+    Writing sink =
+        sink(
+            "http",
+            body ->
+                body.contains("bad")
+                    ? new Answer(400, "")
+                    : body.contains("good") ? new Answer(503, "") : Answer.OK);
+
+    assertThatThrownBy(
+            () ->
+                sink.write(
+                    "plant", point(0, "bad", Field.of("n", 1)), point(0, "good", Field.of("n", 1))))
+        .hasMessageContaining("answered 503");
+
+    assertThat(sink.rejected).isZero();
+  }
+
+  @Test
+  void influxdb_2_gets_a_point_again_without_the_conflicting_field() throws Exception {
+    var conflict =
+        new Answer(
+            422,
+            """
+        {"code":"unprocessable entity","message":"failure writing points to database: partial write: \
+        field type conflict: input field \\"t\\" on measurement \\"plant\\" is type string, \
+        already exists as type float dropped=1"}""");
+
+    assertThatConflictIsResolved(
+        "influxdb2", conflict, "/base/api/v2/write?org=acme&bucket=a%26b&precision=ns");
+  }
+
+  @Test
+  void influxdb_3_gets_a_point_again_without_the_conflicting_field() throws Exception {
+    var conflict =
+        new Answer(
+            400,
+            """
+        {"error":"partial write of line protocol occurred","data":[{"line_number":1,\
+        "error_message":"invalid column type for column 't', \
+        expected iox::column_type::field::float, got iox::column_type::field::string"}]}""");
+
+    assertThatConflictIsResolved(
+        "influxdb3",
+        conflict,
+        "/base/api/v3/write_lp?db=plant&precision=nanosecond&accept_partial=true");
+  }
+
+  private void assertThatConflictIsResolved(String kind, Answer conflict, String target)
+      throws Exception {
+    Writing sink = sink(kind, body -> body.contains("broken") ? conflict : Answer.OK);
+
+    sink.write("plant", point(1, "a", Field.of("t", "broken"), Field.of("n", 1)));
+
+    assertThat(accepted).containsExactly("plant,device=a n=1.0 1750000000000000001\n");
+    assertThat(requests).map(Request::target).containsExactly(target, target);
+    assertThat(sink.rejected).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "influxdb2, {\"message\":\"writing requires points\"}",
+    "influxdb3, {\"error\":\"incoming write was empty\"}",
+    "influxdb3, incoming write was empty"
+  })
+  void influxdb_may_complain_about_an_empty_request(String kind, String complaint)
+      throws Exception {
+    Writing sink =
+        sink(
+            kind,
+            body ->
+                body.isEmpty()
+                    ? new Answer(400, complaint)
+                    : body.contains("n=3.0") ? new Answer(400, "") : Answer.OK);
+
+    sink.write("plant", Writing.numbered("a", 10));
+
+    assertThat(acceptedPoints()).isEqualTo(9);
+    assertThat(sink.rejected).isEqualTo(1);
+  }
+
+  @Test
+  void an_endless_answer_is_cut_off() {
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.getRequestBody().readAllBytes();
+          exchange.sendResponseHeaders(500, 0);
+          while (true) {
+            exchange.getResponseBody().write(new byte[65_536]);
+          }
+        });
+
+    assertThatThrownBy(destination("http", server.getAddress().getPort(), Writing.PATIENCE)::test)
+        .hasMessageContaining("answered 500");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "postgresql"})
+  void a_silent_server_causes_a_timeout(String kind) throws Exception {
+    try (var silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      Sink.Settings destination = destination(kind, silent.getLocalPort(), Duration.ofMillis(200));
+
+      assertThatThrownBy(destination::test)
+          .isInstanceOf(IOException.class)
+          .hasMessageFindingMatch("did not answer within 200 ms|timed out");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "postgresql"})
+  void an_interrupt_ends_the_wait_and_the_connection(String kind) throws Exception {
+    try (var silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      silent.setSoTimeout(60_000);
+      var waiting =
+          new FutureTask<>(destination(kind, silent.getLocalPort(), Duration.ofMinutes(5))::test);
+      Thread thread = Thread.ofPlatform().start(waiting);
+      try (Socket socket = silent.accept()) {
+        socket.setSoTimeout(60_000);
+        assertThat(socket.getInputStream().read()).isNotNegative();
+
+        thread.interrupt();
+
+        assertThatThrownBy(() -> waiting.get(1, TimeUnit.MINUTES))
+            .hasCauseInstanceOf(InterruptedException.class);
+        assertThatCode(socket.getInputStream()::readAllBytes).doesNotThrowAnyException();
+      }
+    }
+  }
+}

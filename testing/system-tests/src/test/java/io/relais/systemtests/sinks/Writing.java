@@ -1,0 +1,88 @@
+package io.relais.systemtests.sinks;
+
+import io.relais.server.config.ConfigurationLoader;
+import io.relais.spi.Point;
+import io.relais.spi.Point.Field;
+import io.relais.spi.Sink;
+import io.relais.telemetry.sink.StreamBatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Writes batches to a sink, and remembers what it rejects.
+final class Writing implements AutoCloseable {
+  static final long TIME = 1_750_000_000_000_000_000L;
+  static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final Sink sink;
+  int rejected;
+  String reason = "";
+
+  Writing(Sink.Settings destination) {
+    sink = destination.open();
+  }
+
+  static Point point(long nanos, String device, Field... fields) {
+    return point(nanos, Map.of("device", device), fields);
+  }
+
+  static Point point(long nanos, Map<String, String> tags, Field... fields) {
+    return new Point(TIME + nanos, new TreeMap<>(tags), List.of(fields));
+  }
+
+  /// Points that are a nanosecond apart, with the field `n` counting from 0.
+  static List<Point> numbered(String device, int count) {
+    return IntStream.range(0, count).mapToObj(i -> point(i, device, Field.of("n", i))).toList();
+  }
+
+  /// All texts of one to three characters that have a meaning in line protocol, SQL or JSON.
+  static List<String> hostileTexts() {
+    List<String> parts = List.of("", "a", "\\", "\"", "'", ",", "=", " ", "\n", "\0", "?", "😀");
+    return parts.stream()
+        .flatMap(a -> parts.stream().flatMap(b -> parts.stream().map(c -> a + b + c)))
+        .filter(text -> !text.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  void write(String measurement, Point... points) throws IOException, InterruptedException {
+    write(measurement, List.of(points));
+  }
+
+  void write(String measurement, List<Point> points) throws IOException, InterruptedException {
+    sink.write(
+        new StreamBatch(measurement, 1, 0, points.size(), 0, 0, points, List.of()),
+        (count, why) -> {
+          rejected += count;
+          reason = why;
+        });
+  }
+
+  @Override
+  public void close() {
+    sink.close();
+  }
+
+  /// A sink as the configuration describes it.
+  ///
+  /// @param keys each `key=value`
+  static Sink.Settings configured(Duration timeout, String... keys) {
+    List<String> set =
+        Stream.concat(Stream.of(keys), Stream.of("timeout=" + timeout.toMillis() + "ms"))
+            .map(key -> "telemetry.sinks.db." + key)
+            .toList();
+    var sources = new ConfigurationLoader.Sources(null, Map.of(), List.of(), set);
+    return ConfigurationLoader.load(sources)
+        .configuration()
+        .telemetry()
+        .sinks()
+        .values()
+        .iterator()
+        .next()
+        .settings();
+  }
+}

@@ -1,0 +1,139 @@
+package io.relais.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The packages of `./relais package`, built from the classes of this JVM. Each one is built when a
+/// test first asks for it.
+///
+/// Owner: any thread.
+public final class Packages {
+  /// If a library of the tests is missing here, the packages of the tests only become larger.
+  private static final Pattern ONLY_FOR_TESTS =
+      Pattern.compile(
+          "/(junit|opentest4j|apiguardian|assertj|bytebuddy|archunit|awaitility|hamcrest|paho"
+              + "|marcnuri|jna|fabric8|fasterxml/jackson/core/jackson-(core|databind)"
+              + "|kafka_[\\d.]+|kafka-(?!clients)[a-z-]+|scala-lang|typesafe|log4j|caffeine"
+              + "|playwright|errorprone|surefire|(relais-)?testkit|system-tests)/|/lab/target/|/relais-lab/"
+              + "|/relais-junit/|spring-boot-starter/|-tests.jar");
+
+  private static final Path FOLDER = Commands.inRepository("target/test-packages");
+  private static final Path WORK = FOLDER.resolve("work");
+  private static final Map<String, Path> BUILT = new HashMap<>();
+
+  private Packages() {}
+
+  public static Path archive() {
+    return built("--archive");
+  }
+
+  /// Its tag is `relais:` and [#version()].
+  public static Path image() {
+    return built("--image");
+  }
+
+  public static Path deb() {
+    return built("--deb");
+  }
+
+  /// The archive without a runtime, for the processor of this machine.
+  public static Path small() {
+    return built(System.getProperty("os.arch").equals("amd64") ? "--small=amd64" : "--small=arm64");
+  }
+
+  public static String version() {
+    return read("VERSION").strip();
+  }
+
+  /// The same program, which reports another version. It is unpacked at once, because it has only
+  /// the launcher, and links to the rest.
+  ///
+  /// @param unpacked where the host has the contents of [#archive()]
+  public static synchronized Path archiveWithVersion(String version, String unpacked) {
+    Path file = FOLDER.resolve("relais-" + version + ".tar.gz");
+    String script =
+        """
+        umask 022
+        folder=$(mktemp -d)
+        trap 'rm -r "$folder"' EXIT
+        mkdir -p "$folder/relais/bin"
+        cd "$folder/relais"
+        echo "$0" >VERSION
+        printf %s "$1" >bin/relais
+        chmod +x bin/relais
+        for part in lib native relais.aot relais.jar runtime share; do ln -s "$2/$part" .; done
+        tar -czf "$3" -C .. relais
+        """;
+    Commands.run("sh", "-ec", script, version, read("bin/relais"), unpacked, file.toString());
+    return file;
+  }
+
+  /// Version `9.9.9-broken`, in which `start` fails with exit code 1. All other commands work.
+  public static Path brokenArchive() {
+    String failure =
+        "[ \"$1\" != start ] || { echo 'relais: this version is broken' >&2; exit 1; }";
+    return variant("9.9.9-broken", read("bin/relais").replace("set -eu", failure + "\nset -eu"));
+  }
+
+  private static synchronized Path built(String option) {
+    return BUILT.computeIfAbsent(option, _ -> build(FOLDER, option));
+  }
+
+  /// Builds one package. It reuses only the results of earlier builds in the same folder.
+  public static Path build(Path folder, String option) {
+    String classPath =
+        Stream.of(RelaisProcess.classPath().split(":"))
+            .filter(entry -> entry.endsWith(".jar") || entry.endsWith("/classes"))
+            .filter(entry -> !ONLY_FOR_TESTS.matcher(entry).find() && Files.exists(Path.of(entry)))
+            .distinct()
+            .collect(Collectors.joining(":"));
+    String output =
+        Commands.run(
+            Commands.inRepository("dist/packaging/package").toString(),
+            System.getProperty("java.home"),
+            classPath,
+            folder.resolve("work").toString(),
+            option,
+            "--fast",
+            "--output",
+            folder.toString());
+    return Path.of(output.lines().toList().getLast());
+  }
+
+  private static String read(String file) {
+    archive();
+    try {
+      return Files.readString(WORK.resolve("relais").resolve(file));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Replaces the first part of the archive, which has only these two files.
+  private static synchronized Path variant(String version, String launcher) {
+    Path file = FOLDER.resolve("relais-" + version + ".tar.gz");
+    String script =
+        """
+        umask 022
+        exec 9>"$0.lock"
+        flock 9
+        mkdir -p "$0/variant/relais/bin"
+        cd "$0/variant"
+        echo "$1" >relais/VERSION
+        printf %s "$2" >relais/bin/relais
+        chmod +x relais/bin/relais
+        tar -c -b1 --sort=name --mtime=../relais/relais.jar relais | head -c -1024 | gzip |
+          cat - ../program/rest.gz >archive
+        mv archive "$3"
+        """;
+    Commands.run("sh", "-ec", script, WORK.toString(), version, launcher, file.toString());
+    return file;
+  }
+}

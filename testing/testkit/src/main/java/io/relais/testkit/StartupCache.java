@@ -1,0 +1,78 @@
+package io.relais.testkit;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/// One startup cache for all processes of [RelaisProcess], in all JVMs of the tests. Java caches
+/// only classes from jars, so `mvnw verify` has a cache and `mvnw test` has none.
+///
+/// JUnit finds this extension as a service. It makes the cache before the first test, so that the
+/// work disturbs no test that measures time.
+///
+/// Owner: any thread.
+public final class StartupCache implements BeforeAllCallback {
+  private static final class Once {
+    static final List<String> OPTIONS = train();
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    var _ = options();
+  }
+
+  /// What a JVM needs to use it.
+  static List<String> options() {
+    return Once.OPTIONS;
+  }
+
+  private static List<String> train() {
+    String classPath = RelaisProcess.classPath();
+    if (!Stream.of(classPath.split(File.pathSeparator)).allMatch(entry -> entry.endsWith(".jar"))) {
+      return List.of();
+    }
+    Path folder = Path.of("target", "startup-cache").toAbsolutePath();
+    try (FileChannel lock =
+        FileChannel.open(
+            Path.of(folder + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      var _ = lock.lock();
+      Path cache = folder.resolve(name(classPath));
+      if (!Files.exists(cache)) {
+        Commands.run("rm", "-rf", folder.toString());
+        List<String> command =
+            new ArrayList<>(
+                List.of(
+                    Commands.inRepository("dist/packaging/train").toString(),
+                    "cluster",
+                    cache.toString()));
+        command.addAll(RelaisProcess.java());
+        command.addAll(List.of("-cp", classPath));
+        Commands.run(command.toArray(String[]::new));
+      }
+      return List.of("-XX:AOTCache=" + cache);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// A cache is valid only for the same Java and options, and for jars with the same times.
+  private static String name(String classPath) {
+    List<Long> times =
+        Stream.of(
+                (classPath + File.pathSeparator + "../../dist/packaging/jvm.options")
+                    .split(File.pathSeparator))
+            .map(file -> new File(file).lastModified())
+            .toList();
+    return "%08x.aot".formatted(Objects.hash(Runtime.version().toString(), classPath, times));
+  }
+}

@@ -1,0 +1,231 @@
+package io.relais.cli;
+
+import io.relais.manager.Authority;
+import io.relais.manager.PrivateFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// `relais certs`: a certificate authority for development, and certificates from it. Its key is
+/// thrown away, so that nobody can make more of them. Those of a cluster are [NodeCertificates].
+@Command(
+    name = "certs",
+    mixinStandardHelpOptions = true,
+    description =
+        "Creates test certificates for a server and its clients, or certificates for a cluster.")
+final class CertsCommand implements Runnable {
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Directory for the files (default: ${DEFAULT-VALUE}).")
+  Path dir = Path.of("certs");
+
+  @Option(
+      names = "--host",
+      paramLabel = "NAME",
+      description =
+          "Another name or address of the server, besides localhost, 127.0.0.1 and ::1."
+              + " Repeatable.")
+  List<String> hosts = List.of();
+
+  @Option(
+      names = "--client",
+      paramLabel = "NAME",
+      description = "Also create a client certificate with this common name. Repeatable.")
+  List<String> clients = List.of();
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "NODE",
+      split = ",",
+      description =
+          "Create certificates for the nodes of a cluster instead, with an authority of their own:"
+              + " n1,n2,n3.")
+  List<String> nodes = List.of();
+
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      description = "How long the certificates are valid (default: ${DEFAULT-VALUE}).")
+  int days = 365;
+
+  @Option(
+      names = "--renew",
+      description = "With --cluster: new certificates of the same authority.")
+  boolean renew;
+
+  @Option(
+      names = "--new-authority",
+      description =
+          "With --cluster: new certificates of a new authority. The old one stays trusted.")
+  boolean newAuthority;
+
+  @Option(
+      names = "--drop-old-authority",
+      description =
+          "With --cluster: trust only the new authority, when all nodes have its certificates.")
+  boolean dropOldAuthority;
+
+  @Option(
+      names = "--rsa",
+      description = "Create RSA keys, for devices without elliptic curves, like older Tasmota.")
+  boolean rsa;
+
+  @Option(names = "--force", description = "Overwrite existing files.")
+  boolean force;
+
+  @Override
+  public void run() {
+    try {
+      clients.forEach(client -> checkName("--client", client));
+      nodes.forEach(node -> checkName("--cluster", node));
+      hosts.forEach(this::checkHost);
+      if (days < 1 || days > Authority.CLUSTER_LIFETIME.toDays()) {
+        throw wrong("--days must be 1 to " + Authority.CLUSTER_LIFETIME.toDays());
+      }
+      if (Stream.of(force, renew, newAuthority, dropOldAuthority).filter(on -> on).count() > 1) {
+        throw wrong("Use only one of --force, --renew, --new-authority and --drop-old-authority");
+      }
+      if (!nodes.isEmpty()) {
+        runForCluster();
+        return;
+      }
+      if (renew || newAuthority || dropOldAuthority) {
+        throw wrong("This is for the certificates of a cluster: name its nodes with --cluster");
+      }
+      Map<String, String> files = make();
+      List<String> existing =
+          files.keySet().stream().filter(name -> Files.exists(dir.resolve(name))).toList();
+      if (!existing.isEmpty() && !force) {
+        throw new CommandFailure(
+            "%s already contains %s; use --force to overwrite"
+                .formatted(dir, String.join(", ", existing)));
+      }
+      Files.createDirectories(dir);
+      for (Map.Entry<String, String> file : files.entrySet()) {
+        Path path = dir.resolve(file.getKey());
+        if (file.getKey().endsWith(".key")) {
+          PrivateFile.replace(path, file.getValue());
+        } else {
+          Files.writeString(path, file.getValue());
+        }
+      }
+      explain(files.keySet());
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private void checkName(String option, String name) {
+    if (!name.matches("[A-Za-z0-9._@-]{1,64}") || name.startsWith(".")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "%s %s: use 1 to 64 letters, digits, '.', '_', '@' or '-'".formatted(option, name));
+    }
+  }
+
+  private void checkHost(String host) {
+    if (!host.matches("(\\*\\.)?[\\w.-]+|[\\p{XDigit}.]*(:[\\p{XDigit}.]*){2,7}")) {
+      throw wrong(
+          "--host %s: write only the name or address, like mqtt.example.com or 192.168.1.10"
+              .formatted(host));
+    }
+  }
+
+  private void runForCluster() throws IOException {
+    if (!(clients.isEmpty() && hosts.isEmpty())) {
+      throw wrong("--cluster cannot be used together with --client and --host");
+    }
+    if (rsa) {
+      throw wrong("--rsa is for the certificates of a server and its clients, not for --cluster");
+    }
+    if (nodes.contains("ca")) {
+      throw wrong("--cluster ca: the files of the authority have this name; choose another one");
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    var files = new NodeCertificates(dir, nodes, Duration.ofDays(days), out);
+    if (renew) {
+      files.renew();
+    } else if (newAuthority) {
+      files.changeAuthority();
+    } else if (dropOldAuthority) {
+      files.dropOldAuthority();
+    } else {
+      files.create(force);
+    }
+    out.flush();
+  }
+
+  private ParameterException wrong(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+
+  private Map<String, String> make() {
+    Authority authority = authority();
+    Set<String> names = new LinkedHashSet<>(List.of("localhost", "127.0.0.1", "::1"));
+    names.addAll(hosts);
+    Map<String, String> files = new LinkedHashMap<>();
+    files.put("ca.crt", authority.certificatePem());
+    Authority.Issued server = authority.issueServer(new ArrayList<>(names));
+    files.put("server.crt", server.certificatePem());
+    files.put("server.key", server.keyPem());
+    for (String client : clients) {
+      Authority.Issued issued = authority.issueClient(client);
+      files.put("client-" + client + ".crt", issued.certificatePem());
+      files.put("client-" + client + ".key", issued.keyPem());
+    }
+    return files;
+  }
+
+  private void explain(Set<String> files) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println("Wrote to " + dir + ": " + String.join(", ", files));
+    out.println();
+    out.println("To use them, add this to relais.yaml:");
+    out.println("  listeners:");
+    out.println("    - bind: 127.0.0.1:8883");
+    out.println("      transport: tls");
+    out.println("      tls:");
+    out.println("        certificate: " + dir.resolve("server.crt"));
+    out.println("        key: " + dir.resolve("server.key"));
+    if (!clients.isEmpty()) {
+      out.println("        ca: " + dir.resolve("ca.crt"));
+      out.println("        client-certificate: required");
+    }
+    out.println();
+    String client =
+        clients.isEmpty()
+            ? ""
+            : " --cert %s --key %s"
+                .formatted(
+                    dir.resolve("client-" + clients.getFirst() + ".crt"),
+                    dir.resolve("client-" + clients.getFirst() + ".key"));
+    out.println("Then publish a message:");
+    out.println(
+        "  mosquitto_pub -h localhost -p 8883 --cafile %s%s -t test -m hello"
+            .formatted(dir.resolve("ca.crt"), client));
+    out.flush();
+  }
+
+  private Authority authority() {
+    return Authority.create(
+        "Relais development authority", Duration.ofDays(days), rsa ? "RSA" : "EC");
+  }
+}

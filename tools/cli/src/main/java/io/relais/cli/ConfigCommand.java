@@ -1,0 +1,169 @@
+package io.relais.cli;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import io.relais.cli.mosquitto.Imported;
+import io.relais.cli.mosquitto.MosquittoImport;
+import io.relais.node.FileCheck;
+import io.relais.server.config.ConfigurationLoader;
+import io.relais.server.config.ConfigurationLoader.Sources;
+import io.relais.server.config.InvalidConfiguration;
+import io.relais.server.config.Loaded;
+import io.relais.server.config.Reference;
+import io.relais.server.config.Setting;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `relais config`: checks, shows and explains configurations; it starts nothing.
+@Command(
+    name = "config",
+    mixinStandardHelpOptions = true,
+    description = "Checks, shows and explains the configuration.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = HelpCommand.class)
+final class ConfigCommand implements Runnable {
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(), "Add a command: check, show, reference or import");
+  }
+
+  @Command(
+      name = "check",
+      mixinStandardHelpOptions = true,
+      description =
+          "Checks the configuration and the files that it names. Prints OK or every mistake (exit code 2).")
+  void check(@Mixin ConfigurationOptions options) {
+    PrintWriter out = spec.commandLine().getOut();
+    FileCheck.of(options.load()).forEach(warning -> out.println("warning: " + warning));
+    out.println(
+        options.isEmpty() ? "OK. This checked the defaults; use -c FILE to check a file" : "OK");
+    out.flush();
+  }
+
+  @Command(
+      name = "show",
+      mixinStandardHelpOptions = true,
+      description = "Prints every key with its value, and where the value comes from.")
+  void show(@Mixin ConfigurationOptions options) {
+    Loaded loaded = options.load();
+    PrintWriter out = spec.commandLine().getOut();
+    int keyWidth =
+        loaded.settings().stream().mapToInt(setting -> setting.key().length()).max().orElse(0);
+    int valueWidth =
+        loaded.settings().stream().mapToInt(setting -> setting.value().length()).max().orElse(0);
+    String line = "%-" + keyWidth + "s = %-" + Math.min(valueWidth, 40) + "s  # %s%n";
+    for (Setting setting : loaded.settings()) {
+      out.printf(line, setting.key(), setting.value(), setting.origin());
+    }
+    out.println();
+    out.printf(line, "JVM heap", mebibytes("MaxHeapSize"), jvmOrigin("-Xmx"));
+    out.printf(
+        line,
+        "JVM direct memory",
+        mebibytes("MaxDirectMemorySize"),
+        jvmOrigin("-XX:MaxDirectMemorySize"));
+    loaded.warnings().forEach(warning -> out.println("warning: " + warning));
+    out.flush();
+  }
+
+  @Command(
+      name = "reference",
+      mixinStandardHelpOptions = true,
+      description = "Prints every key with its type, default and meaning as Markdown.")
+  void reference() {
+    PrintWriter out = spec.commandLine().getOut();
+    out.print(Reference.markdown());
+    out.flush();
+  }
+
+  @Command(
+      name = "import",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Converts a mosquitto.conf to a Relais configuration.",
+        "Settings that Relais does not have are listed with their line, and as comments at the top"
+            + " of the result.",
+        "Exit code 1: a line is not understood, or a listener, bridge or user is left out. 2: a node would not start with the written file."
+      })
+  int takeOver(
+      @Parameters(paramLabel = "mosquitto.conf", description = "The file to convert.") Path file,
+      @Option(
+              names = {"-o", "--output"},
+              paramLabel = "FILE",
+              description =
+                  "Write the result to this new file, and passwords to private files beside it. Default: print it.")
+          @Nullable Path output)
+      throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new CommandFailure(
+          file + " is a directory; name the file in it, like " + file.resolve("mosquitto.conf"));
+    }
+    if (output != null && Files.exists(output)) {
+      throw new CommandFailure(output + " already exists; remove it, or name another file");
+    }
+    Imported imported = MosquittoImport.of(file, output);
+    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter err = spec.commandLine().getErr();
+    int code = 0;
+    if (output == null) {
+      out.print(imported.yaml());
+      imported.leftOut().forEach(err::println);
+    } else {
+      imported.write(output);
+      imported.notes().forEach(err::println);
+      code = checkWritten(output, out, err);
+    }
+    out.flush();
+    if (!imported.leftOut().isEmpty()) {
+      err.println(
+          "relais: the result would not serve all clients of mosquitto; see LEFT OUT at its top");
+      code = Failures.FAILED;
+    }
+    err.flush();
+    return code;
+  }
+
+  private static int checkWritten(Path output, PrintWriter out, PrintWriter err) {
+    try {
+      Sources written = new Sources(output, Map.of(), List.of(), List.of());
+      FileCheck.of(ConfigurationLoader.load(written)).forEach(err::println);
+      out.println("Wrote " + output);
+      return 0;
+    } catch (InvalidConfiguration e) {
+      e.problems().forEach(err::println);
+      out.println("Wrote " + output + ". Fix the mistakes above before you use it.");
+      return Failures.WRONG_CONFIGURATION;
+    }
+  }
+
+  private static String mebibytes(String option) {
+    HotSpotDiagnosticMXBean jvm =
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    long bytes = Long.parseLong(jvm.getVMOption(option).getValue());
+    // HotSpot says 0 where direct memory may take as much as the heap.
+    return bytes == 0 ? "as much as the heap" : (bytes >> 20) + "MiB";
+  }
+
+  private static String jvmOrigin(String option) {
+    String given = System.getenv().getOrDefault("RELAIS_JVM_OPTIONS", "");
+    return given.contains(option)
+        ? "environment RELAIS_JVM_OPTIONS"
+        : "default of the launcher; to change it, set RELAIS_JVM_OPTIONS=" + option + "...";
+  }
+}

@@ -1,0 +1,112 @@
+package io.relais.cli;
+
+import io.relais.node.OwnAddresses;
+import io.relais.server.Relais;
+import io.relais.server.config.HostPort;
+import io.relais.server.config.ListenerConfiguration;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// What `relais start --lan` prints: how other devices reach the node, and the next steps. It
+/// describes the running node, because a file or the API can override the defaults of `--lan`.
+final class LanGuide {
+  private LanGuide() {}
+
+  static void print(Relais node, PrintWriter out) {
+    out.println();
+    List<InetAddress> own = ownAddresses(out);
+    String http = StartCommand.scheme(node.isApiSecure());
+    out.println("Dashboard:  " + urls(http, node.api(), "/", own, "admin.bind"));
+    for (Relais.Serving one : node.serving()) {
+      if (one.address() instanceof InetSocketAddress at) {
+        ListenerConfiguration listener = one.listener();
+        String label = listener.transport().isWebSocket() ? "WebSocket:  " : "MQTT:       ";
+        out.println(
+            label
+                + urls(scheme(listener), at, listener.path(), own, "listeners")
+                + access(listener));
+      }
+    }
+    out.println();
+    out.println(signIn(node));
+    out.println("Add a user for your devices in the dashboard, or run: " + addUser(node));
+    if (node.configuration().log().refusals()) {
+      out.println("If a device is refused, the reason appears here.");
+    }
+    out.println(
+        "Without TLS, passwords are not encrypted. Do not open these ports to the internet.");
+  }
+
+  private static List<InetAddress> ownAddresses(PrintWriter out) {
+    try {
+      return OwnAddresses.list();
+    } catch (SocketException e) {
+      out.println("Cannot list the addresses of this machine: " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  /// @param key the configuration key that sets the address
+  static String urls(
+      String scheme, InetSocketAddress bound, String path, List<InetAddress> own, String key) {
+    if (bound.getAddress().isLoopbackAddress()) {
+      return scheme + local(bound) + path + " (only this machine: '" + key + "' overrides --lan)";
+    }
+    if (!bound.getAddress().isAnyLocalAddress()) {
+      return scheme + local(bound) + path;
+    }
+    if (own.isEmpty()) {
+      return scheme + local(bound) + path + " (found no network with IPv4)";
+    }
+    return String.join(
+        " or ",
+        own.stream()
+            .map(at -> scheme + new HostPort(at.getHostAddress(), bound.getPort()) + path)
+            .toList());
+  }
+
+  /// Where programs on this machine reach a socket.
+  static HostPort local(InetSocketAddress bound) {
+    InetAddress at = bound.getAddress();
+    return new HostPort(
+        at.isAnyLocalAddress() ? "127.0.0.1" : at.getHostAddress(), bound.getPort());
+  }
+
+  private static String scheme(ListenerConfiguration listener) {
+    return (listener.transport().isWebSocket() ? "ws" : "mqtt")
+        + (listener.transport().isSecure() ? "s://" : "://");
+  }
+
+  private static String access(ListenerConfiguration listener) {
+    if (listener.isLocal()) {
+      return "";
+    }
+    if (listener.allowAnonymous()) {
+      return " (open to everybody: allow-anonymous is true)";
+    }
+    return listener.acceptsLocalAnonymous()
+        ? " (needs a user, except on localhost)"
+        : " (needs a user)";
+  }
+
+  private static String signIn(Relais node) {
+    String first = node.firstSignIn();
+    if (first != null) {
+      return first;
+    }
+    Path file = node.firstPasswordFile();
+    return file == null
+        ? "Sign in as 'admin' with the password that you chose."
+        : "Unless you changed it, the password of the account 'admin' is in " + file;
+  }
+
+  private static String addUser(Relais node) {
+    String url = StartCommand.scheme(node.isApiSecure()) + local(node.api());
+    return "relais ctl users add NAME"
+        + (url.equals("http://127.0.0.1:18083") ? "" : " --url " + url);
+  }
+}

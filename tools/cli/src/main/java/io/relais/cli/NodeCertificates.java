@@ -1,0 +1,151 @@
+package io.relais.cli;
+
+import io.relais.manager.Authority;
+import io.relais.manager.PrivateFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The files of `relais certs --cluster`. The folder keeps the key of the authority, so that it can
+/// issue more certificates. `cluster-ca.crt` has that authority first, and then the earlier ones
+/// that the nodes must still trust.
+final class NodeCertificates {
+  private static final String TRUSTED = "cluster-ca.crt";
+  private static final String KEY = "cluster-ca.key";
+  private static final String END = "-----END CERTIFICATE-----";
+
+  private final Path dir;
+  private final List<String> nodes;
+  private final Duration lifetime;
+  private final PrintWriter out;
+  private final List<String> written = new ArrayList<>();
+
+  NodeCertificates(Path dir, List<String> nodes, Duration lifetime, PrintWriter out) {
+    this.dir = dir;
+    this.nodes = nodes;
+    this.lifetime = lifetime;
+    this.out = out;
+  }
+
+  /// For a new cluster, or for new nodes of one.
+  ///
+  /// @param force begins again with a new authority
+  void create(boolean force) throws IOException {
+    if (!force) {
+      for (String node : nodes) {
+        if (Files.exists(dir.resolve(file(node, ".crt")))
+            || Files.exists(dir.resolve(file(node, ".key")))) {
+          throw new CommandFailure(
+              "%s already contains the certificate of %s. Use --renew to replace it, or --force to begin again with a new authority"
+                  .formatted(dir, node));
+        }
+      }
+    }
+    issue(force || !Files.exists(dir.resolve(TRUSTED)) ? newAuthority("") : kept());
+    String node = nodes.getFirst();
+    out.println("Give each node " + TRUSTED + " and its own certificate and key.");
+    out.println("Keep " + KEY + " in a safe place: you need it to renew them.");
+    out.println("Then add this to the relais.yaml of " + node + ", and likewise for the others:");
+    out.println("  cluster:");
+    out.println("    tls:");
+    out.println("      certificate: " + dir.resolve(file(node, ".crt")));
+    out.println("      key: " + dir.resolve(file(node, ".key")));
+    out.println("      ca: " + dir.resolve(TRUSTED));
+  }
+
+  void renew() throws IOException {
+    issue(kept());
+    out.println("Give each node its new certificate and key, in any order. They need no restart.");
+  }
+
+  void changeAuthority() throws IOException {
+    issue(newAuthority(read(TRUSTED)));
+    out.println(TRUSTED + " now also has the new authority. No step needs a restart:");
+    out.println("1. Give all nodes " + TRUSTED + ".");
+    out.println("2. Give each node its new certificate and key.");
+    out.println("3. Run this command with --drop-old-authority instead, and repeat step 1.");
+  }
+
+  void dropOldAuthority() throws IOException {
+    String trusted = read(TRUSTED);
+    if (trusted.indexOf(END) == trusted.lastIndexOf(END)) {
+      throw new CommandFailure(
+          "%s has only one authority, so nothing was dropped. To change it, begin with --new-authority"
+              .formatted(dir.resolve(TRUSTED)));
+    }
+    write(TRUSTED, kept().certificatePem());
+    out.println(dir.resolve(TRUSTED) + " now has only the new authority. Give it to all nodes.");
+  }
+
+  private Authority newAuthority(String stillTrusted) throws IOException {
+    Authority.Issued made =
+        Authority.create("Relais cluster authority", Authority.CLUSTER_LIFETIME).kept();
+    Files.createDirectories(dir);
+    write(TRUSTED, made.certificatePem() + stillTrusted);
+    write(KEY, made.keyPem());
+    return kept();
+  }
+
+  private Authority kept() throws IOException {
+    String trusted = read(TRUSTED);
+    if (!Files.exists(dir.resolve(KEY))) {
+      throw new CommandFailure(
+          "%s has %s, but not its key %s. Put the key back, or use --new-authority with the names of all nodes"
+              .formatted(dir, TRUSTED, KEY));
+    }
+    try {
+      String first = trusted.substring(0, trusted.indexOf(END) + END.length());
+      return Authority.of(new Authority.Issued(first, read(KEY)));
+    } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new IOException(
+          "%s and %s in %s are not those of `relais certs` (%s). Restore them, or use --new-authority"
+              .formatted(TRUSTED, KEY, dir, e.getMessage()),
+          e);
+    }
+  }
+
+  private void issue(Authority authority) throws IOException {
+    Instant end = Instant.now().plus(lifetime);
+    for (String node : nodes) {
+      Authority.Issued issued = authority.issueNode(node, end);
+      write(file(node, ".key"), issued.keyPem());
+      write(file(node, ".crt"), issued.certificatePem());
+    }
+    out.println("Wrote to " + dir + ": " + String.join(", ", written));
+    out.println();
+    out.println(
+        "They are valid for %d days. The alarm certificate-expires reminds you before they end."
+            .formatted(
+                Math.min(
+                    lifetime.toDays(), Duration.between(Instant.now(), authority.end()).toDays())));
+  }
+
+  private static String file(String node, String ending) {
+    return "cluster-" + node + ending;
+  }
+
+  private String read(String name) throws IOException {
+    if (!Files.exists(dir.resolve(name))) {
+      throw new CommandFailure(
+          "%s has no %s. Name the folder of the cluster's certificates with --dir"
+              .formatted(dir, name));
+    }
+    return Files.readString(dir.resolve(name), StandardCharsets.ISO_8859_1);
+  }
+
+  private void write(String name, String text) throws IOException {
+    if (name.endsWith(".key")) {
+      PrivateFile.replace(dir.resolve(name), text);
+    } else {
+      Files.writeString(dir.resolve(name), text, StandardCharsets.ISO_8859_1);
+    }
+    written.add(name);
+  }
+}

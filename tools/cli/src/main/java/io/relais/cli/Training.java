@@ -1,0 +1,135 @@
+package io.relais.cli;
+
+import io.relais.server.Relais;
+import io.relais.server.config.Loaded;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// What `dist/packaging/train` runs to make the startup cache. The cache gets the classes of only
+/// one JVM, so a single node, the commands and a cluster all run in this one.
+///
+/// Limits: five minutes.
+final class Training {
+  private static final int MINUTES_MAX = 5;
+  private static final int FIRST_PORT = 10_000;
+  private static final int LAST_PORT = 18_000;
+  private static final int ATTEMPTS_MAX = 100;
+  private static final String CONNECT = "100e00044d5154540502003c00000163";
+  private static final String PUBLISH = "320700017400010078";
+  private static final String DISCONNECT = "e000";
+
+  private Training() {}
+
+  /// @param arguments `node`, or `cluster` for a cluster as well
+  public static void main(String... arguments) {
+    var training =
+        new FutureTask<>(
+            () -> {
+              runNode();
+              if (arguments[0].equals("cluster")) {
+                runCluster();
+              }
+              return 0;
+            });
+    Thread.ofPlatform().start(training);
+    try {
+      System.exit(training.get(MINUTES_MAX, TimeUnit.MINUTES));
+    } catch (ExecutionException | InterruptedException | TimeoutException e) {
+      fail(e);
+    }
+  }
+
+  private static void runNode() throws IOException, ExecutionException, InterruptedException {
+    Main.commandLine("start").parseArgs("start", "--set=store=disk");
+    try (Relais single = start("data=single").get()) {
+      int port = ((InetSocketAddress) single.serving().getFirst().address()).getPort();
+      publish(port);
+      run("ctl clients --url http://127.0.0.1:" + single.api().getPort());
+    }
+  }
+
+  private static void runCluster() throws IOException, ExecutionException, InterruptedException {
+    run("certs --cluster a,b");
+    int port = freePorts();
+    String members = "a=127.0.0.1:%s,b=127.0.0.1:%s".formatted(port, port + 1);
+    Future<Relais> a = startMember("a", members);
+    Relais b = startMember("b", members).get();
+    Relais leader = a.get();
+    b.close();
+    leader.close();
+  }
+
+  /// Without `relais pub`, whose library would make the cache much larger.
+  private static void publish(int port) throws IOException {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.getOutputStream().write(HexFormat.of().parseHex(CONNECT + PUBLISH + DISCONNECT));
+      socket.getInputStream().readAllBytes();
+    }
+  }
+
+  private static Future<Relais> startMember(String name, String members) {
+    return start(
+        "node.id=" + name,
+        "data=" + name,
+        "cluster.members=" + members,
+        "cluster.tls.ca=certs/cluster-ca.crt",
+        "cluster.tls.certificate=certs/cluster-" + name + ".crt",
+        "cluster.tls.key=certs/cluster-" + name + ".key");
+  }
+
+  private static Future<Relais> start(String... settings) {
+    var options = new ConfigurationOptions();
+    options.file = Path.of("relais.yaml");
+    options.listen = List.of("127.0.0.1:0", "websocket://127.0.0.1:0");
+    options.set = List.of(settings);
+    Loaded loaded = options.load();
+    var node =
+        new FutureTask<>(
+            () -> Relais.start(loaded, Relais.Extensions.NONE, Version.ofRelais(), Training::fail));
+    Thread.ofPlatform().start(node);
+    return node;
+  }
+
+  private static void run(String command) throws IOException {
+    String[] words = command.split(" ", -1);
+    if (Main.commandLine(words).execute(words) != 0) {
+      throw new IOException("`relais " + command + "` failed");
+    }
+  }
+
+  /// The first of two ports for members. Their logs use the ports 100 above. All are below the
+  /// ports that the system gives to connections, so they stay free.
+  private static int freePorts() throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
+      try {
+        for (int above : List.of(0, 1, 100, 101)) {
+          new ServerSocket(port + above, 1, InetAddress.getLoopbackAddress()).close();
+        }
+        return port;
+      } catch (BindException e) {
+        if (attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static void fail(Throwable cause) {
+    cause.printStackTrace(System.err);
+    Runtime.getRuntime().halt(Failures.FAILED);
+  }
+}

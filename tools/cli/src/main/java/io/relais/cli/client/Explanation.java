@@ -1,0 +1,253 @@
+package io.relais.cli.client;
+
+import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
+import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
+import com.hivemq.client.mqtt.exceptions.MqttDecodeException;
+import com.hivemq.client.mqtt.mqtt3.exceptions.Mqtt3ConnAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5AuthException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubRecException;
+import com.hivemq.client.mqtt.mqtt5.message.Mqtt5ReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.SSLException;
+
+/// Turns what went wrong on a connection into a sentence that says what to try.
+record Explanation(String host, int port, boolean tls, boolean scram) {
+  /// How long a server may take to answer a CONNECT: it may ask others about the password.
+  static final int ANSWER_SECONDS = 10;
+
+  /// CONNACK codes after which another attempt may succeed: server unavailable, busy, quota or rate
+  /// exceeded.
+  private static final Set<Integer> PASSING = Set.of(3, 0x88, 0x89, 0x97, 0x9F);
+
+  private static final String WHO_HAS_SCRAM =
+      " In Relais, only users whose password was set with --scram can use SCRAM. As a user from"
+          + " SQL, Redis or LDAP, leave out --scram.";
+
+  ClientFailure of(Throwable thrown) {
+    for (var cause = thrown; cause != null; cause = cause.getCause()) {
+      if (String.valueOf(cause.getMessage()).contains("waiting for CONNACK")) {
+        return noMqtt("did not answer within " + ANSWER_SECONDS + " s");
+      }
+      switch (cause) {
+        case ClientFailure failure -> {
+          return failure;
+        }
+        case MqttDecodeException _ -> {
+          return noMqtt("answered something else");
+        }
+        case Mqtt3ConnAckException refused -> {
+          var code = refused.getMqttMessage().getReturnCode();
+          return refused(code.getCode(), code.name(), "");
+        }
+        // This client has refused the server. The code of the CONNACK would be the exit code 0.
+        case Mqtt5ConnAckException bad when !bad.getMqttMessage().getReasonCode().isError() -> {
+          return ClientFailure.general(
+              String.valueOf(bad.getMessage()).contains("not accepted")
+                  ? "The server accepted the login, but its SCRAM signature is wrong or missing. It"
+                      + " may not be the server that you meant."
+                  : "The server sent an invalid CONNACK: " + bad.getMessage());
+        }
+        case Mqtt5AuthException _ -> {
+          return ClientFailure.general(
+              "This client cannot answer the challenge of the server. It needs --scram, and a valid"
+                  + " SCRAM challenge with %d to %d iterations."
+                      .formatted(
+                          ScramAuthentication.ITERATIONS_MIN, ScramAuthentication.ITERATIONS_MAX));
+        }
+        case Mqtt5ConnAckException refused -> {
+          var ack = refused.getMqttMessage();
+          return refused(
+              ack.getReasonCode().getCode(),
+              ack.getReasonCode().name(),
+              ack.getReasonString().map(r -> " (" + r + ")").orElse("")
+                  + ack.getServerReference().map(other -> ". Try " + other).orElse(""));
+        }
+        // Of what our side could not read, it has the reason inside.
+        case Mqtt5DisconnectException end when end.getCause() == null -> {
+          var code = end.getMqttMessage().getReasonCode();
+          return ClientFailure.general(
+              "The server ended the connection: " + words(code.name()) + hex(code.getCode()) + ".");
+        }
+        case Mqtt5PubAckException refused -> {
+          return notAccepted(
+              refused.getMqttMessage().getReasonCode(), refused.getMqttMessage().getReasonString());
+        }
+        case Mqtt5PubRecException refused -> {
+          return notAccepted(
+              refused.getMqttMessage().getReasonCode(), refused.getMqttMessage().getReasonString());
+        }
+        case UnknownHostException _ -> {
+          return ClientFailure.general(
+              "There is no host '"
+                  + host
+                  + (host.contains("://")
+                      ? "': give only the name with -h, and the port with -p."
+                      : "': is the name right (-h), and does it resolve?"));
+        }
+        case NoRouteToHostException _ -> {
+          return ClientFailure.general("There is no route to " + address() + ".");
+        }
+        case ConnectException refused -> {
+          return connectFailed(refused);
+        }
+        case IOException reset when tls && String.valueOf(reset.getMessage()).contains("reset") -> {
+          return ClientFailure.general(
+              address() + " ended the TLS handshake or the connection. Does this port use TLS?");
+        }
+        case SSLException bad -> {
+          return tls(bad);
+        }
+        case ClosedChannelException _ when tls -> {
+          return ClientFailure.general(
+              address() + " closed the connection. Is this a port for unencrypted connections?");
+        }
+        case WebSocketHandshakeException bad -> {
+          return ClientFailure.general(
+              address()
+                  + " does not accept WebSocket with MQTT at this path (--ws-path): "
+                  + bad.getMessage()
+                  + ".");
+        }
+        default -> {
+          // Perhaps what caused it says more.
+        }
+      }
+    }
+    if (thrown instanceof ConnectionClosedException) {
+      return ClientFailure.general(
+          "The connection to "
+              + address()
+              + " was closed by the other side"
+              + (tls ? "." : "; is it an MQTT port without TLS?"));
+    }
+    return ClientFailure.general("Connection to " + address() + " failed: " + thrown.getMessage());
+  }
+
+  boolean isPermanent(Throwable thrown) {
+    for (var cause = thrown; cause != null; cause = cause.getCause()) {
+      switch (cause) {
+        case Mqtt3ConnAckException refused -> {
+          return !PASSING.contains(refused.getMqttMessage().getReturnCode().getCode());
+        }
+        case Mqtt5ConnAckException refused -> {
+          return !PASSING.contains(refused.getMqttMessage().getReasonCode().getCode());
+        }
+        case Mqtt5DisconnectException end -> {
+          return end.getMqttMessage().getReasonCode()
+              == Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER;
+        }
+        default -> {
+          // Perhaps what caused it decides.
+        }
+      }
+    }
+    return false;
+  }
+
+  private ClientFailure refused(int code, String name, String reason) {
+    var advice =
+        switch (code) {
+          case 1, 0x84 -> " Try another protocol version (-V 311 or -V 5).";
+          case 2, 0x85 -> " Try another client ID (-i).";
+          case 4, 5, 0x86, 0x87 ->
+              " Check the user name (-u) and the password (-P)." + (scram ? WHO_HAS_SCRAM : "");
+          case 0x8C -> scram ? " It does not offer SCRAM." + WHO_HAS_SCRAM : "";
+          default -> "";
+        };
+    return new ClientFailure(
+        code,
+        "The server refused the connection: " + words(name) + hex(code) + reason + "." + advice);
+  }
+
+  private static ClientFailure notAccepted(Mqtt5ReasonCode reason, Optional<MqttUtf8String> why) {
+    return ClientFailure.general(
+        "The server did not accept the message: "
+            + words(reason.toString())
+            + hex(reason.getCode())
+            + "."
+            + said(why));
+  }
+
+  /// A Reason String as a further sentence, without characters that control the terminal.
+  static String said(Optional<MqttUtf8String> why) {
+    return why.map(text -> " It says: " + text.toString().replaceAll("\\p{Cc}", "?")).orElse("");
+  }
+
+  private ClientFailure connectFailed(ConnectException refused) {
+    var message = Objects.requireNonNullElse(refused.getMessage(), "");
+    if (message.contains("refused")) {
+      return ClientFailure.general(
+          "Connection refused: nothing listens on "
+              + address()
+              + ". Is the server running, and is"
+              + " the port right (-p)?");
+    }
+    return ClientFailure.general("Cannot connect to " + address() + ": " + message);
+  }
+
+  private ClientFailure tls(SSLException bad) {
+    var text = new StringBuilder();
+    for (Throwable cause = bad; cause != null; cause = cause.getCause()) {
+      text.append(cause.getMessage()).append('\n');
+    }
+    var all = text.toString();
+    if (all.contains("No subject alternative") || all.contains("No name matching")) {
+      return ClientFailure.general(
+          "The server's certificate is not valid for '"
+              + host
+              + "'. Use a host name from the certificate (-h), or --insecure in a test.");
+    }
+    if (all.contains("expired") || all.contains("NotAfter")) {
+      return ClientFailure.general("The server's certificate has expired.");
+    }
+    if (all.contains("PKIX") || all.contains("trust")) {
+      return ClientFailure.general(
+          "The certificate of "
+              + address()
+              + " is not trusted: --cafile must name the certificate of its authority.");
+    }
+    if (all.contains("not an SSL/TLS record")) {
+      return ClientFailure.general(
+          address() + " does not use TLS. Is this a port for unencrypted connections?");
+    }
+    if (all.contains("certificate_required") || all.contains("bad_certificate")) {
+      return ClientFailure.general(
+          "The server asks for a client certificate and did not accept ours: see --cert and"
+              + " --key.");
+    }
+    return ClientFailure.general("TLS with " + address() + " failed: " + bad.getMessage());
+  }
+
+  private ClientFailure noMqtt(String what) {
+    return ClientFailure.general(
+        address()
+            + " took the connection and "
+            + what
+            + ": it does not seem to speak MQTT here. Is the port right (-p)?");
+  }
+
+  String address() {
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+
+  static String words(String name) {
+    return name.toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  static String hex(int code) {
+    return " (" + (code < 128 ? Integer.toString(code) : String.format("0x%02X", code)) + ")";
+  }
+}

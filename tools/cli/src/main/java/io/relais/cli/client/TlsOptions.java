@@ -1,0 +1,131 @@
+package io.relais.cli.client;
+
+import com.hivemq.client.mqtt.MqttClientSslConfig;
+import io.relais.formats.tls.HostNames;
+import io.relais.formats.tls.Identity;
+import io.relais.formats.tls.Pem;
+import io.relais.formats.tls.TlsFile;
+import io.relais.formats.tls.Trust;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// Whom to trust and who we are, in TLS.
+///
+/// Owner: the main thread.
+@SuppressWarnings("CheckReturnValue") // the library's builders change themselves
+final class TlsOptions {
+  @Option(names = "--tls", description = "Use TLS and trust the authorities that Java trusts.")
+  boolean enabled;
+
+  @Option(names = "--tls-use-os-certs", description = "Same as --tls.")
+  boolean systemAuthorities;
+
+  @Option(
+      names = "--cafile",
+      paramLabel = "FILE",
+      description = "Use TLS and trust the authorities in this file.")
+  @Nullable Path cafile;
+
+  @Option(
+      names = "--capath",
+      paramLabel = "DIR",
+      description = "Use TLS and trust the authorities in this directory (*.crt and *.pem).")
+  @Nullable Path capath;
+
+  @Option(names = "--cert", paramLabel = "FILE", description = "Certificate of this client.")
+  @Nullable Path certificate;
+
+  @Option(names = "--key", paramLabel = "FILE", description = "Private key of this client.")
+  @Nullable Path key;
+
+  @Option(
+      names = "--insecure",
+      description = "Do not check the host name in the certificate. For tests only.")
+  boolean insecure;
+
+  @Option(
+      names = "--tls-version",
+      paramLabel = "VERSION",
+      description = "TLS version: tlsv1.2 or tlsv1.3 (default: both).")
+  @Nullable String version;
+
+  boolean isEnabled(@Nullable Integer port) {
+    return enabled
+        || systemAuthorities
+        || cafile != null
+        || capath != null
+        || certificate != null
+        || (port != null && port == 8883);
+  }
+
+  void check(ConnectOptions options) {
+    if ((certificate == null) != (key == null)) {
+      throw options.wrong("A client certificate needs both --cert and --key.");
+    }
+    if (version != null && !version.equals("tlsv1.2") && !version.equals("tlsv1.3")) {
+      throw options.wrong("--tls-version is tlsv1.2 or tlsv1.3, not '" + version + "'.");
+    }
+  }
+
+  /// @throws ClientFailure naming the file that cannot be used
+  MqttClientSslConfig config(String host) {
+    var config = MqttClientSslConfig.builder();
+    try {
+      if (cafile != null || capath != null) {
+        config.trustManagerFactory(Trust.factory(authorities()));
+      }
+      if (certificate != null && key != null) {
+        config.keyManagerFactory(
+            Identity.of(TlsFile.read(certificate), TlsFile.read(key), null).keyManagers("client"));
+      }
+    } catch (IOException e) {
+      throw ClientFailure.general("Cannot use " + e.getMessage() + ".");
+    }
+    if (version != null) {
+      config.protocols(List.of(version.replace("tlsv", "TLSv")));
+    }
+    if (insecure) {
+      config.hostnameVerifier((_, _) -> true);
+    } else if (HostNames.isUnusual(host)) {
+      config.hostnameVerifier((_, session) -> isFor(session, host));
+    }
+    return config.build();
+  }
+
+  private static boolean isFor(SSLSession session, String host) {
+    try {
+      return HostNames.isFor((X509Certificate) session.getPeerCertificates()[0], host);
+    } catch (SSLPeerUnverifiedException _) {
+      return false;
+    }
+  }
+
+  private List<X509Certificate> authorities() throws IOException {
+    var all = new ArrayList<X509Certificate>();
+    if (cafile != null) {
+      all.addAll(Pem.certificates(TlsFile.read(cafile)));
+    }
+    if (capath != null) {
+      if (!Files.isDirectory(capath)) {
+        throw ClientFailure.general("--capath " + capath + " is not a directory.");
+      }
+      try (var files = Files.newDirectoryStream(capath, "*.{crt,pem}")) {
+        for (Path file : files) {
+          all.addAll(Pem.certificates(TlsFile.read(file)));
+        }
+      }
+      if (all.isEmpty()) {
+        throw ClientFailure.general("--capath " + capath + " has no file *.crt or *.pem.");
+      }
+    }
+    return all;
+  }
+}

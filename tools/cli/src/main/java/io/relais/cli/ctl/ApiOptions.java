@@ -1,0 +1,371 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.ApiClient;
+import io.relais.api.Json;
+import io.relais.api.Session;
+import io.relais.formats.Urls;
+import io.relais.formats.tls.ClientTls;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/// Which node is asked, as whom, and how its answer is printed.
+final class ApiOptions {
+  private static final Pattern TIME = Pattern.compile("(\\d{1,9})([smhd])");
+
+  @Spec(Spec.Target.MIXEE)
+  CommandSpec command = CommandSpec.create();
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      defaultValue = "${env:RELAIS_URL:-http://127.0.0.1:18083}",
+      description = "Address of the node's API, or set RELAIS_URL. Default: ${DEFAULT-VALUE}.")
+  String url = "http://127.0.0.1:18083";
+
+  @Option(
+      names = {"-u", "--user"},
+      paramLabel = "ACCOUNT",
+      description =
+          "Account to sign in with. The password comes from RELAIS_PASSWORD, or you enter it."
+              + " Default: admin.")
+  @Nullable String user;
+
+  @Option(
+      names = "--cafile",
+      paramLabel = "FILE",
+      description = "Trust the authorities in this PEM file, for https.")
+  @Nullable Path cafile;
+
+  @Option(
+      names = "--insecure",
+      description = "Do not check the host name in the certificate. For tests only.")
+  boolean insecure;
+
+  @Option(names = "--json", description = "Print the answer of the API as JSON.")
+  boolean json;
+
+  @Option(
+      names = "--node",
+      paramLabel = "NODE",
+      description = "In a cluster, ask only this node. Not for data that all nodes share.")
+  @Nullable String node;
+
+  private @Nullable String password;
+  private @Nullable Duration patience;
+
+  /// What asks in one run of the program.
+  interface Work {
+    void with(ApiClient api) throws IOException;
+  }
+
+  /// With the key of RELAIS_KEY, or a session that ends with the work.
+  int run(Work work) throws IOException {
+    return run(work, false);
+  }
+
+  /// @param mayStopNode whether the work can stop the node, which then cannot end the session
+  int run(Work work, boolean mayStopNode) throws IOException {
+
+    String key = System.getenv("RELAIS_KEY");
+    try (var api = client()) {
+      if (key != null && user == null) {
+        run(work, api.withToken(key));
+        return 0;
+      }
+      Session session = api.signIn(user == null ? "admin" : user, password());
+      try {
+        run(work, api);
+      } catch (IOException | RuntimeException e) {
+        if (session.passwordChangeRequired() && !command.name().equals("password")) {
+          command
+              .commandLine()
+              .getErr()
+              .println("relais: choose your own password first: relais ctl password");
+          command.commandLine().getErr().flush();
+        }
+        signOut(api, e);
+        throw e;
+      }
+      try {
+        api.call("DELETE", "/api/v1/session", null);
+      } catch (IOException | RuntimeException e) {
+        if (!mayStopNode) {
+          throw e;
+        }
+        say("Could not sign out at " + url + ". The session expires by itself.");
+      }
+      return 0;
+    }
+  }
+
+  private void run(Work work, ApiClient api) throws IOException {
+    api.askOnly(node);
+    try {
+      work.with(api);
+    } finally {
+      api.askOnly(null);
+    }
+    warnOfMissing(api.missing());
+  }
+
+  private void warnOfMissing(List<String> nodes) {
+    if (!nodes.isEmpty()) {
+      warn(
+          "%s did not answer, so this is incomplete; see 'relais ctl cluster status'"
+              .formatted(String.join(", ", nodes)));
+    }
+  }
+
+  /// Behind what went wrong, which is what is told.
+  private static void signOut(ApiClient api, Exception wrong) {
+    try {
+      api.call("DELETE", "/api/v1/session", null);
+    } catch (IOException | RuntimeException e) {
+      wrong.addSuppressed(e);
+    }
+  }
+
+  /// Prints a stream, until Ctrl-C.
+  ///
+  /// @throws IOException where the node ends it, with the reason
+  void follow(ApiClient api, String path, BiConsumer<String, String> event) throws IOException {
+    String[] why = {""};
+    api.listen(
+        path,
+        (kind, data) -> {
+          if (kind.equals("end")) {
+            why[0] = ": " + Json.MAPPER.readTree(data).path("reason").asString("");
+          } else if (kind.equals("missing")) {
+            warnOfMissing(
+                Json.MAPPER
+                    .readTree(data)
+                    .path("missing")
+                    .valueStream()
+                    .map(JsonNode::asString)
+                    .toList());
+          } else {
+            event.accept(kind, data);
+          }
+        });
+    throw new IOException("The node ended the stream" + why[0]);
+  }
+
+  Duration duration(String option, String time) {
+    Matcher written = TIME.matcher(time);
+    if (!written.matches()) {
+      throw wrong(option + " is '" + time + "'. Write the duration like 30s, 10m, 2h or 7d");
+    }
+    long count = Long.parseLong(written.group(1));
+    return switch (written.group(2)) {
+      case "s" -> Duration.ofSeconds(count);
+      case "m" -> Duration.ofMinutes(count);
+      case "h" -> Duration.ofHours(count);
+      default -> Duration.ofDays(count);
+    };
+  }
+
+  ParameterException wrong(String why) {
+    return new ParameterException(command.commandLine(), why);
+  }
+
+  private URI parsedUrl() {
+    String advice = "--url is '" + url + "'; expected http://HOST:PORT or https://HOST:PORT";
+    URI parsed;
+    try {
+      parsed = new URI(url);
+    } catch (URISyntaxException _) {
+      throw wrong(advice);
+    }
+    if (Urls.host(parsed) == null || !url.matches("https?:.*")) {
+      throw wrong(advice);
+    }
+    if (Urls.problemWithHttps(parsed) != null) {
+      throw wrong("--url " + Urls.problemWithHttps(parsed));
+    }
+    if (Urls.port(parsed) > 65_535) {
+      throw wrong(advice + ", with a port up to 65535");
+    }
+    return parsed;
+  }
+
+  private ApiClient client() throws IOException {
+    URI parsed = parsedUrl();
+    boolean own = cafile != null || insecure;
+    if (own && !parsed.getScheme().equals("https")) {
+      throw wrong("--cafile and --insecure work only with https, but the URL is " + url);
+    }
+    SSLContext context = null;
+    if (own) {
+      var tls = new ClientTls(cafile, null, null);
+      try {
+        context = tls.context(insecure ? tls.trust().forAnyHost() : tls.trust());
+      } catch (IOException e) {
+        throw new IOException("--cafile " + e.getMessage(), e);
+      }
+    }
+    var client = new ApiClient(Urls.forHttpClient(parsed), context);
+    return patience == null ? client : client.withPatience(patience);
+  }
+
+  /// Gives up on a silent node after this time, instead of after a minute.
+  void waitAtMost(Duration time) {
+    patience = time;
+  }
+
+  /// Of who signs in; asked for once.
+  String password() throws IOException {
+    String known = password;
+    if (known == null) {
+      known =
+          password(
+              "Password of " + Objects.requireNonNullElse(user, "admin") + ": ", "RELAIS_PASSWORD");
+      if (known.isEmpty()) {
+        // The node would count it as a wrong one, and soon refuse the right one as well.
+        throw new IOException("No password. Set RELAIS_PASSWORD or RELAIS_KEY");
+      }
+      password = known;
+    }
+    return known;
+  }
+
+  /// For a user or an account.
+  static String newPassword(String whose) throws IOException {
+    String given = password("New password for " + whose + ": ", "RELAIS_NEW_PASSWORD");
+    if (given.isEmpty()) {
+      throw new IOException("No new password. Set RELAIS_NEW_PASSWORD");
+    }
+    boolean wasTyped = System.getenv("RELAIS_NEW_PASSWORD") == null && terminal().isPresent();
+    if (wasTyped && !given.equals(ask("Again: "))) {
+      throw new IOException("The passwords differ, so nothing was changed");
+    }
+    return given;
+  }
+
+  /// @param variable of the environment that may have it
+  private static String password(String prompt, String variable) throws IOException {
+    String given = System.getenv(variable);
+    return given != null ? given : ask(prompt);
+  }
+
+  private static Optional<Console> terminal() {
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal);
+  }
+
+  /// On a terminal without echo, else a line of standard input.
+  private static String ask(String prompt) throws IOException {
+    Optional<Console> terminal = terminal();
+    if (terminal.isPresent()) {
+      char[] typed = terminal.get().readPassword("%s", prompt);
+      return typed == null ? "" : new String(typed);
+    }
+    String line =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+    return line == null ? "" : line;
+  }
+
+  /// Prints the first items of a list as a table of these fields.
+  int list(String path, Map<String, ? extends @Nullable Object> query, int most, String... columns)
+      throws IOException {
+    return run(
+        api -> {
+          Lists.First first = Lists.first(api, path, query, most);
+          List<String> shown = new ArrayList<>(List.of(columns));
+          if (api.isCluster()
+              && first.items().valueStream().anyMatch(one -> one.hasNonNull("node"))) {
+            shown.add(1, "node");
+          }
+          print(first, shown.toArray(String[]::new));
+        });
+  }
+
+  /// Prints the beginning of a list, and says so where it is not all.
+  void print(Lists.First first, String... columns) {
+    print(first.items(), columns);
+    if (first.more()) {
+      warn("only the first %d are shown; use -n N to see up to N".formatted(first.items().size()));
+    }
+  }
+
+  /// Prints a list as a table of these fields.
+  void print(JsonNode list, String... columns) {
+    PrintWriter out = command.commandLine().getOut();
+    if (json) {
+      out.println(list.toPrettyString());
+    } else {
+      Table.print(out, list, List.of(columns));
+    }
+    out.flush();
+  }
+
+  /// Prints one thing, a line for each field.
+  void print(@Nullable JsonNode one) {
+    PrintWriter out = command.commandLine().getOut();
+    if (one == null) {
+      return;
+    }
+    if (json) {
+      out.println(one.toPrettyString());
+    } else {
+      Table.print(out, one);
+    }
+    out.flush();
+  }
+
+  /// Prints what came of a call: as JSON, or as this sentence.
+  void tell(JsonNode one, String sentence) {
+    if (json) {
+      print(one);
+    } else {
+      say(sentence);
+    }
+  }
+
+  /// Prints an explanation, a line for each step.
+  void explain(JsonNode explanation) {
+    PrintWriter out = command.commandLine().getOut();
+    if (json) {
+      out.println(explanation.toPrettyString());
+    } else {
+      Table.print(out, explanation.get("steps"), List.of("step", "outcome", "detail"));
+      out.println("=> " + explanation.get("outcome").stringValue());
+    }
+    out.flush();
+  }
+
+  void say(String text) {
+    PrintWriter out = command.commandLine().getOut();
+    if (!json) {
+      out.println(text);
+      out.flush();
+    }
+  }
+
+  void warn(String text) {
+    PrintWriter err = command.commandLine().getErr();
+    err.println("relais: " + text);
+    err.flush();
+  }
+}

@@ -1,0 +1,121 @@
+package io.relais.cli.ctl;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// `relais ctl`.
+@Command(
+    name = "ctl",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Manages a running node through its API.",
+    footer = {
+      "",
+      "To sign in, set RELAIS_PASSWORD for the account in -u, or set RELAIS_KEY to an API key.",
+      "Run 'relais ctl help COMMAND' for more about a command."
+    })
+public final class CtlCommand implements Callable<Integer> {
+  /// In the order of the help.
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          NodeCommands.Nodes.class,
+          ClusterCommands.class,
+          NodeCommands.Listeners.class,
+          DeviceCommands.class,
+          ClientCommands.Clients.class,
+          ClientCommands.Subscriptions.class,
+          MessageCommands.Publish.class,
+          MessageCommands.Subscribe.class,
+          MessageCommands.RetainedMessages.class,
+          QueueCommands.Queues.class,
+          QueueCommands.Streams.class,
+          AccessCommands.Authentication.class,
+          AccessCommands.Users.class,
+          AccessCommands.Accounts.class,
+          AccessCommands.Keys.class,
+          AccessCommands.RuleList.class,
+          BanCommands.class,
+          DropCommands.class,
+          RewriteCommands.class,
+          WebhookCommands.class,
+          TelemetryCommands.class,
+          SinkCommands.class,
+          ConnectorCommands.Sources.class,
+          ConnectorCommands.Bridges.class,
+          HistoryCommands.class,
+          TraceCommands.class,
+          ConfigurationCommands.class,
+          AccessCommands.AuditLog.class,
+          AccessCommands.ChangePassword.class,
+          ExplainCommands.Explain.class,
+          InsightCommands.Metrics.class,
+          InsightCommands.Alarms.class,
+          InsightCommands.SlowSubscribers.class,
+          InsightCommands.Counts.class,
+          InsightCommands.Topics.class,
+          InsightCommands.Sessions.class,
+          InsightCommands.Delayed.class,
+          HelpCommand.class);
+
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  private CtlCommand() {}
+
+  /// Reading the options of all subcommands takes longer than most of them run.
+  ///
+  /// @param word the argument after `ctl`. If it names a subcommand, the others are left out
+  public static CommandLine of(String word) {
+    List<Class<?>> needed =
+        COMMANDS.stream()
+            .filter(type -> type != HelpCommand.class && isCalled(type, word))
+            .findFirst()
+            .<List<Class<?>>>map(List::of)
+            .orElse(COMMANDS);
+    var ctl = new CommandLine(new CtlCommand());
+    needed.forEach(ctl::addSubcommand);
+    ctl.getCommandSpec()
+        .preprocessor(
+            (words, _, _, _) -> {
+              moveOptionsToTheEnd(words.reversed());
+              return false;
+            });
+    return ctl;
+  }
+
+  private static boolean isCalled(Class<?> type, String word) {
+    Command command = type.getAnnotation(Command.class);
+    return command.name().equals(word) || List.of(command.aliases()).contains(word);
+  }
+
+  /// People write `ctl --url URL clients`, but the options belong to the subcommand.
+  private static void moveOptionsToTheEnd(List<String> words) {
+    if (words.isEmpty() || !words.getFirst().startsWith("-")) {
+      return;
+    }
+    CommandSpec shared = CommandSpec.forAnnotatedObject(new ApiOptions());
+    int count = 0;
+    while (count < words.size()) {
+      String[] parts = words.get(count).split("=", 2);
+      var option = shared.optionsMap().get(parts[0]);
+      if (option == null) {
+        int end = words.indexOf("--");
+        Collections.rotate(words.subList(0, end < count ? words.size() : end), -count);
+        return;
+      }
+      count += parts.length == 2 ? 1 : 1 + option.arity().min();
+    }
+  }
+
+  @Override
+  public Integer call() {
+    throw new ParameterException(
+        spec.commandLine(), "Add a command: " + String.join(", ", spec.subcommands().keySet()));
+  }
+}

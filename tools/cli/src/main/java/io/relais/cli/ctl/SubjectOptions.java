@@ -1,0 +1,36 @@
+package io.relais.cli.ctl;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// Whose message or subscription is explained.
+final class SubjectOptions {
+  @Option(names = "--client", paramLabel = "CLIENT", description = "Client ID.")
+  @Nullable String client;
+
+  @Option(
+      names = "--username",
+      paramLabel = "USER",
+      description = "User name. Default: the user name of the connected client.")
+  @Nullable String username;
+
+  @Option(names = "--address", paramLabel = "ADDRESS", description = "Address of the client.")
+  @Nullable String address;
+
+  @Option(
+      names = "--listener",
+      paramLabel = "NAME",
+      description =
+          "Name of the listener. Default: that of the connected client, or the first one.")
+  @Nullable String listener;
+
+  void addTo(Map<String, @Nullable Object> body) {
+    body.put("clientId", client);
+    body.put("username", username);
+    body.put("address", address);
+    if (listener != null) { // earlier releases refuse the field
+      body.put("listener", listener);
+    }
+  }
+}

@@ -1,0 +1,602 @@
+package io.relais.cli.manager;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.ApiFailure;
+import io.relais.api.Json;
+import io.relais.cli.ctl.Table;
+import io.relais.cli.screens.Browser;
+import io.relais.cli.screens.Screens;
+import io.relais.manager.Declined;
+import io.relais.manager.Group;
+import io.relais.manager.GroupBusy;
+import io.relais.manager.GroupFiles;
+import io.relais.manager.GroupStatus;
+import io.relais.manager.Home;
+import io.relais.manager.Instance;
+import io.relais.manager.ManagedGroup;
+import io.relais.manager.Programs;
+import io.relais.manager.WrongInput;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `relais manager`.
+@Command(
+    name = "manager",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "[COMMAND]",
+    description =
+        "Installs, upgrades and repairs groups of nodes, on this machine, over SSH or in a cloud.",
+    footer = {
+      "",
+      "With menus, in a terminal:",
+      "  relais manager",
+      "Three nodes on this machine:",
+      "  relais manager create --group demo --instances 3 --install",
+      "A cluster on three hosts:",
+      "  relais manager create --group lyon --hosts root@a,root@b,root@c --install",
+      "A new machine at Scaleway:",
+      "  relais manager create --group paris --provider scaleway --install"
+    })
+public final class ManagerCommand implements Callable<Integer> {
+  private static final String PACKAGE_IS =
+      "An archive or image from 'relais package'. Default: this program.";
+  private static final String EMQX_SIGN_IN =
+      "Sign in as admin with the password public. EMQX then asks for a new one.";
+  private static final String ALL_IS = "Default: all.";
+
+  private interface Change {
+    void make(ManagedGroup group) throws IOException;
+  }
+
+  @Spec CommandSpec spec = CommandSpec.create();
+  private final String version;
+
+  /// The words of the command that continues after a failure; null: there is none, or no need.
+  private volatile @Nullable List<String> resume;
+
+  private ManagerCommand(String version) {
+    this.version = version;
+  }
+
+  public static CommandLine of(String version) {
+    CommandLine command =
+        new CommandLine(new ManagerCommand(version)).setCaseInsensitiveEnumValuesAllowed(true);
+    requireNonNull(command.getSubcommands().get("run"))
+        .setStopAtPositional(true); // as in `run df -h`
+    command
+        .getSubcommands()
+        .values()
+        .forEach(one -> one.getCommandSpec().usageMessage().abbreviateSynopsis(true));
+    return command;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (Terminal.console() == null || "dumb".equals(System.getenv("TERM"))) {
+      spec.commandLine().usage(spec.commandLine().getErr());
+      return 2;
+    }
+    new Screens(
+            new ManagedGroup.Options(
+                version, Duration.ofSeconds(ChangeOptions.TIMEOUT_SECONDS), false))
+        .run();
+    return 0;
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      sortOptions = false,
+      description = "Describes a new group in a file.")
+  void create(
+      @Mixin ChangeOptions options,
+      @Mixin NewGroup wanted,
+      @Option(names = "--install", description = "Also install it.") boolean install)
+      throws IOException {
+    String name = options.group.name;
+    if (name == null) {
+      throw new WrongInput("give the group a name with --group");
+    }
+    change(
+        options,
+        group -> {
+          resume = null;
+          wanted.create(group);
+          List<Instance> instances = group.group().instances();
+          print(
+              (options.dryRun ? "Would write " : "Wrote ")
+                  + options.group.files().file()
+                  + " with "
+                  + instances.stream()
+                      .map(
+                          one -> one.name() + (one.mqtt().isEmpty() ? "" : " (" + one.mqtt() + ")"))
+                      .collect(Collectors.joining(", ")));
+          if (install) {
+            resume = options.command("install");
+            group.apply();
+            summarize(group, options);
+          } else if (!options.dryRun) {
+            print("Next: " + program() + " manager install --group " + name);
+          }
+        });
+  }
+
+  @Command(
+      aliases = "apply",
+      mixinStandardHelpOptions = true,
+      description =
+          "Brings the hosts to what the group's file says. Run it again to continue, to repair, or after an edit.")
+  void install(
+      @Mixin ChangeOptions options,
+      @Option(
+              names = "--package",
+              paramLabel = "FILE",
+              description =
+                  "An archive or image from 'relais package'. Default: the group's, or else this program.")
+          @Nullable Path file)
+      throws IOException {
+    change(
+        options,
+        group -> {
+          if (file == null) {
+            group.apply();
+          } else {
+            group.upgrade(file);
+          }
+          summarize(group, options);
+        });
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Installs another version, one node at a time. Goes back if it fails.")
+  void upgrade(
+      @Mixin ChangeOptions options,
+      @Option(names = "--package", paramLabel = "FILE", description = PACKAGE_IS)
+          @Nullable Path file)
+      throws IOException {
+    change(
+        options,
+        group -> {
+          group.upgrade(file);
+          summarize(group, options);
+        });
+  }
+
+  @Command(mixinStandardHelpOptions = true, description = "Adds instances, and installs them.")
+  void add(@Mixin ChangeOptions options, @Mixin Machines machines) throws IOException {
+    change(
+        options,
+        group -> {
+          group.add(machines.count(), machines.hosts);
+          List<String> again = resume;
+          resume = options.command("apply");
+          try {
+            group.apply();
+          } catch (Declined e) { // the file does not have the new instances
+            resume = again;
+            throw e;
+          }
+          summarize(group, options);
+        });
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Takes an instance out of the cluster, and deletes it.")
+  void remove(
+      @Mixin ChangeOptions options,
+      @Parameters(arity = "0..1", paramLabel = "INSTANCE", description = "Default: the last one.")
+          @Nullable String instance,
+      @Option(names = "--force", description = "Also if its host cannot be reached.") boolean force)
+      throws IOException {
+    List<Instance> all = options.group.files().read().instances();
+    String name = instance == null ? all.getLast().name() : instance;
+    String where =
+        all.stream()
+            .filter(one -> one.name().equals(name) && !one.address().isEmpty())
+            .map(one -> " on " + one.address())
+            .collect(Collectors.joining());
+    options.confirm(
+        "This deletes "
+            + name
+            + where
+            + ". The other instances keep all data."
+            + (all.size() == 3 ? "\nTwo are left, and neither works without the other." : ""),
+        name);
+    change(
+        options,
+        group -> {
+          if (instance == null) { // next time, another one may be the last
+            resume = Stream.concat(requireNonNull(resume).stream(), Stream.of(name)).toList();
+          }
+          group.remove(name, force);
+          resume = null;
+          show(group, options);
+        });
+  }
+
+  @Command(mixinStandardHelpOptions = true, description = "Starts instances.")
+  void start(
+      @Mixin ChangeOptions options,
+      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = ALL_IS)
+          @Nullable List<String> names)
+      throws IOException {
+    change(
+        options,
+        group -> {
+          group.start(orAll(names));
+          show(group, options);
+        });
+  }
+
+  @Command(mixinStandardHelpOptions = true, description = "Stops instances. Their data stays.")
+  void stop(
+      @Mixin ChangeOptions options,
+      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = ALL_IS)
+          @Nullable List<String> names)
+      throws IOException {
+    change(
+        options,
+        group -> {
+          group.stop(orAll(names));
+          show(group, options);
+        });
+  }
+
+  @Command(mixinStandardHelpOptions = true, description = "Restarts instances, one at a time.")
+  void restart(
+      @Mixin ChangeOptions options,
+      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = ALL_IS)
+          @Nullable List<String> names)
+      throws IOException {
+    change(
+        options,
+        group -> {
+          group.restart(orAll(names));
+          show(group, options);
+        });
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Gives all nodes new certificates for the cluster, without a restart.")
+  void renew(
+      @Mixin ChangeOptions options,
+      @Option(
+              names = "--new-authority",
+              description =
+                  "Also replace the authority, so that all earlier certificates become useless.")
+          boolean newAuthority)
+      throws IOException {
+    change(
+        options,
+        group -> {
+          group.renew(newAuthority);
+          show(group, options);
+        });
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Deletes all instances with their data, and the group.")
+  void destroy(
+      @Mixin ChangeOptions options,
+      @Option(names = "--keep-data", description = "Only uninstall. Keep the data and the group.")
+          boolean keepData,
+      @Option(names = "--force", description = "Leave out hosts that cannot be reached.")
+          boolean force)
+      throws IOException {
+    if (options.group.name == null) {
+      throw new WrongInput("name the group to destroy with --group");
+    }
+    if (!options.group.yes && !options.dryRun && Terminal.console() == null) {
+      throw new WrongInput("without a terminal, confirm with --yes");
+    }
+    GroupFiles files = options.group.files();
+    options.confirm(
+        "This deletes "
+            + files.read().instances().stream()
+                .map(Instance::name)
+                .collect(Collectors.joining(", "))
+            + (keepData
+                ? ", but not their data."
+                : " with all messages, users, history and backups."),
+        files.name());
+    change(options, group -> group.destroy(keepData, force));
+  }
+
+  @Command(mixinStandardHelpOptions = true, description = "Lists all groups with their instances.")
+  void list(
+      @Mixin GroupOption option,
+      @Option(names = "--json", description = "Print JSON.") boolean json)
+      throws IOException {
+    List<GroupStatus> all = new ArrayList<>();
+    for (GroupFiles files :
+        option.name == null ? Home.of(System.getenv()).groups() : List.of(option.files())) {
+      try (ManagedGroup group = look(files, option)) {
+        all.add(group.status());
+      } catch (IOException e) {
+        if (option.name != null) {
+          throw e;
+        }
+        all.add(new GroupStatus(files.name(), null, List.of(), e.getMessage()));
+      }
+    }
+    if (json) {
+      print(Json.MAPPER.writeValueAsString(all));
+    } else if (all.isEmpty()) {
+      print(
+          "There are no groups. Create one with: "
+              + program()
+              + " manager create --group demo --instances 3 --install");
+    } else {
+      table(all);
+    }
+  }
+
+  @Command(mixinStandardHelpOptions = true, description = "Shows the instances of a group.")
+  void status(
+      @Mixin GroupOption option,
+      @Option(names = "--json", description = "Print JSON.") boolean json)
+      throws IOException {
+    try (ManagedGroup group = look(option.files(), option)) {
+      if (json) {
+        print(Json.MAPPER.writeValueAsString(group.status()));
+      } else {
+        table(List.of(group.status()));
+        print("\nThe group's file is " + option.files().file());
+      }
+    }
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Opens the dashboard in the browser, through an SSH tunnel for remote hosts.")
+  void open(
+      @Mixin GroupOption option,
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "INSTANCE",
+              description = "Default: the first that answers.")
+          @Nullable List<String> names)
+      throws IOException, InterruptedException {
+    try (ManagedGroup group = look(option.files(), option)) {
+      URI url = group.dashboard(orAll(names));
+      print("Dashboard: " + url);
+      print(
+          group.group().image() == null
+              ? "For 'relais ctl': export RELAIS_URL="
+                  + url
+                  + "\nThe first password of admin is in "
+                  + option.files().firstPassword()
+              : EMQX_SIGN_IN);
+      if (!Browser.opens(url)) {
+        print(
+            "Cannot start a browser with "
+                + Browser.program()
+                + ", so open this address yourself.");
+      }
+      if (group.group().provider() != Group.Provider.LOCAL) {
+        print("The tunnel stays open until you press Ctrl-C.");
+        while (isOpen(url)) {
+          TimeUnit.SECONDS.sleep(5);
+        }
+        throw new IOException("The SSH connection has ended; run this command again");
+      }
+    }
+  }
+
+  private static boolean isOpen(URI url) {
+    try (var _ = new Socket(url.getHost(), url.getPort())) {
+      return true;
+    } catch (IOException closed) {
+      return false;
+    }
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Opens a shell on the host of an instance.")
+  int ssh(
+      @Mixin GroupOption option,
+      @Parameters(arity = "0..1", paramLabel = "INSTANCE", description = "Default: the first.")
+          @Nullable List<String> names)
+      throws IOException {
+    try (ManagedGroup group = look(option.files(), option)) {
+      return group.shell(orAll(names));
+    }
+  }
+
+  @Command(mixinStandardHelpOptions = true, description = "Prints the logs of instances.")
+  void logs(
+      @Mixin GroupOption option,
+      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = ALL_IS)
+          @Nullable List<String> names,
+      @Option(
+              names = {"-n", "--lines"},
+              paramLabel = "N",
+              defaultValue = "30",
+              description = "The last N lines (default: 30).")
+          int lines,
+      @Option(
+              names = {"-f", "--follow"},
+              description = "Keep printing new lines.")
+          boolean follow)
+      throws IOException {
+    try (ManagedGroup group = look(option.files(), option)) {
+      group.logs(orAll(names), Math.max(0, lines), follow);
+    }
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Runs a command on all hosts: relais manager run -- df -h")
+  void run(
+      @Mixin GroupOption option,
+      @Option(names = "--on", split = ",", paramLabel = "INSTANCE", description = ALL_IS)
+          @Nullable List<String> names,
+      @Option(names = "--sudo", description = "As root, on remote hosts.") boolean sudo,
+      @Parameters(
+              arity = "1..*",
+              paramLabel = "COMMAND",
+              description = "A program with its arguments, or one line for the shell.")
+          List<String> words)
+      throws IOException {
+    try (ManagedGroup group = look(option.files(), option)) {
+      group.run(orAll(names), words, sudo);
+    }
+  }
+
+  // ---- for all commands
+
+  private static List<String> orAll(@Nullable List<String> names) {
+    return names == null ? List.of() : names;
+  }
+
+  private ManagedGroup look(GroupFiles files, GroupOption option) {
+    return new ManagedGroup(
+        files,
+        new Terminal(spec.commandLine().getOut(), Terminal.Shows.NOTHING, !option.yes),
+        new ManagedGroup.Options(version, Duration.ZERO, false));
+  }
+
+  /// After a failure, says what failed, what was done, and how to continue.
+  private void change(ChangeOptions options, Change change) throws IOException {
+    GroupFiles files = options.group.files();
+    var terminal =
+        new Terminal(
+            spec.commandLine().getOut(),
+            options.dryRun ? Terminal.Shows.PLAN : Terminal.Shows.PROGRESS,
+            !options.group.yes);
+    resume = files.exists() ? spec.root().commandLine().getParseResult().originalArgs() : null;
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> {
+                  if (resume != null) {
+                    terminal.endWith("\nInterrupted." + advice());
+                  }
+                }));
+    try (var group =
+        new ManagedGroup(
+            files,
+            terminal,
+            new ManagedGroup.Options(
+                version, Duration.ofSeconds(options.timeout), options.dryRun))) {
+      change.make(group);
+      if (options.dryRun) {
+        print("This was a dry run: nothing was changed.");
+      }
+    } catch (Declined e) {
+      throw new IOException(
+          e.getMessage() + advice() + (Terminal.console() == null ? " --yes" : ""), e);
+    } catch (GroupBusy | FileSystemException e) {
+      throw e;
+    } catch (IOException | ApiFailure e) {
+      String done =
+          terminal.steps() == 0 || options.dryRun
+              ? ""
+              : "\nThe steps above with 'done' are finished. The log is " + files.log();
+      throw new IOException(e.getMessage() + done + advice(), e);
+    } finally {
+      resume = null;
+    }
+  }
+
+  private String advice() {
+    List<String> words = resume;
+    return words == null ? "" : "\nTo continue, run: " + program() + " " + Programs.quoted(words);
+  }
+
+  /// How the user has called this program.
+  static String program() {
+    return System.getProperty("relais.source") == null ? "relais" : "./relais";
+  }
+
+  private void summarize(ManagedGroup group, ChangeOptions options) throws IOException {
+    show(group, options);
+    String password = options.dryRun ? null : group.firstPasswordOnce();
+    if (password == null) {
+      return;
+    }
+    GroupFiles files = options.group.files();
+    String dashboard =
+        "\nDashboard: %s manager open --group %s\n".formatted(program(), files.name());
+    String asAdmin =
+        " as admin with this password: %s\nIt is not shown again, but it is in %s"
+            .formatted(password, files.firstPassword());
+    String users = "\nDevices need a user to connect. Add one in the dashboard, under ";
+    print(
+        switch (group.group().otherBroker()) {
+          case null ->
+              dashboard
+                  + "Sign in"
+                  + asAdmin
+                  + (group.group().provider() == Group.Provider.LOCAL ? "" : users + "Users.");
+          case EMQX -> dashboard + EMQX_SIGN_IN + users + "Authentication.";
+          case MOSQUITTO -> "\nMosquitto has no dashboard. Devices connect" + asAdmin;
+        });
+  }
+
+  private void show(ManagedGroup group, ChangeOptions options) throws IOException {
+    if (options.dryRun) {
+      return;
+    }
+    print("");
+    table(List.of(group.status()));
+    if (group.group().instances().size() == 2) {
+      print("warning: with two instances, neither works without the other; add a third");
+    }
+  }
+
+  private void table(List<GroupStatus> groups) {
+    ArrayNode rows = Json.MAPPER.createArrayNode();
+    List<String> problems = new ArrayList<>();
+    for (GroupStatus group : groups) {
+      Optional.ofNullable(group.problem()).ifPresent(problems::add);
+      for (GroupStatus.Entry one : group.instances()) {
+        rows.add(Json.MAPPER.<ObjectNode>valueToTree(one).put("group", group.group()));
+        Optional.ofNullable(one.problem())
+            .ifPresent(problem -> problems.add(one.name() + ": " + problem));
+      }
+    }
+    List<String> columns =
+        new ArrayList<>(
+            List.of(
+                "group", "name", "state", "version", "role", "mqtt", "connections", "dashboard"));
+    if (groups.size() == 1) {
+      columns.removeFirst();
+    }
+    if (rows.valueStream().allMatch(row -> row.path("dashboard").isNull())) {
+      columns.removeLast();
+    }
+    Table.print(spec.commandLine().getOut(), rows, columns);
+    problems.forEach(this::print);
+  }
+
+  private void print(String line) {
+    spec.commandLine().getOut().println(line);
+  }
+}

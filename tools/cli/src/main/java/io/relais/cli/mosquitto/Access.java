@@ -1,0 +1,190 @@
+package io.relais.cli.mosquitto;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Converts who may log in on each listener, and what they may do there.
+///
+/// Owner: one import. Limits: [#RULE_CHARS_MAX].
+final class Access {
+  /// A node reads no longer configuration. Each rule repeats the name of its user, so a small file
+  /// could become a huge one.
+  private static final int RULE_CHARS_MAX = 1 << 20;
+
+  /// The users and rules of a listener.
+  ///
+  /// @param users null: nobody's password is checked
+  /// @param rules null: everything is allowed
+  /// @param narrows whether mosquitto grants filters of which it holds messages back
+  private record Guard(@Nullable Path users, @Nullable List<AccessRule> rules, boolean narrows) {}
+
+  private final Report report;
+  private final Map<Path, List<AccessRule>> aclFiles = new HashMap<>();
+  private final Map<Path, Guard> plugins = new HashMap<>();
+  private final Map<ListenerSection, Guard> guards = new LinkedHashMap<>();
+  private final Map<ListenerSection, Map<String, Object>> entries = new HashMap<>();
+
+  private final Set<String> names = new HashSet<>();
+
+  Access(Report report) {
+    this.report = report;
+  }
+
+  /// @param entry of `listeners`; [#addTo] adds keys to it
+  void add(ListenerSection listener, Map<String, Object> entry) throws IOException {
+    Line plugin = listener.dynamicSecurity();
+    Guard guard = plugin == null ? ofFiles(listener) : ofPlugin(plugin);
+    guards.put(
+        listener,
+        listener.namesUsersByCertificate() ? new Guard(null, guard.rules, guard.narrows) : guard);
+    entries.put(listener, entry);
+    if (entry.containsKey("bind-interface")) { // its address may be that of another
+      var _ = name(listener);
+    }
+  }
+
+  private Guard ofFiles(ListenerSection listener) throws IOException {
+    Line passwords = listener.option("password_file");
+    Line acl = listener.option("acl_file");
+    if (acl != null && !aclFiles.containsKey(acl.path())) {
+      aclFiles.put(acl.path(), closed(AccessFile.rules(acl, report)));
+    }
+    List<AccessRule> rules = acl == null ? null : aclFiles.get(acl.path());
+    if (acl != null
+        && rules != null
+        && passwords == null
+        && !listener.namesUsersByCertificate()
+        && rules.stream().anyMatch(Access::needsName)) {
+      report.note(
+          acl,
+          "names users, but no password_file checks them. mosquitto believes any name; here, such clients are anonymous until you add users");
+    }
+    return new Guard(passwords == null ? null : passwords.path(), rules, true);
+  }
+
+  private static boolean needsName(AccessRule rule) {
+    return rule.username() == null
+        ? String.valueOf(rule.filter()).contains("%u")
+        : !rule.username().isEmpty();
+  }
+
+  private Guard ofPlugin(Line file) throws IOException {
+    Guard known = plugins.get(file.path());
+    if (known == null) {
+      var plugin = new DynamicSecurity(file, report);
+      String name =
+          "dynamic-security" + (plugins.isEmpty() ? "" : "-" + (plugins.size() + 1)) + ".passwords";
+      known =
+          new Guard(
+              report.file(name, plugin.passwordFile(), file, "its users"),
+              closed(plugin.rules()),
+              plugin.holdsBack());
+      report.note(
+          file,
+          "has become rules for each user. Relais has no $CONTROL topics: manage users with `relais passwd` or the dashboard");
+      plugins.put(file.path(), known);
+    }
+    return known;
+  }
+
+  /// Without a rule, Relais lets clients of its own machine read these topics.
+  private static List<AccessRule> closed(List<AccessRule> rules) {
+    List<AccessRule> all = new ArrayList<>(rules);
+    all.add(AccessRule.deny("subscribe", "$SYS/#"));
+    all.add(AccessRule.deny("subscribe", "$events/#"));
+    return all;
+  }
+
+  /// Adds the sections `authentication` and `authorization`, where they are needed.
+  void addTo(Map<String, Object> configuration, Path source) throws IOException {
+    Path shared =
+        guards.values().stream()
+            .map(Guard::users)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+    guards.forEach(
+        (listener, guard) -> {
+          if (guard.users == null && (shared != null || listener.namesUsersByCertificate())) {
+            entry(listener).put("user-sources", List.of());
+          } else if (guard.users != null && !guard.users.equals(shared)) {
+            entry(listener).put("password-file", guard.users);
+          }
+        });
+    if (shared != null) {
+      configuration.put("authentication", Map.of("password-file", shared));
+    }
+    Map<String, Object> authorization = new LinkedHashMap<>();
+    if (guards.values().stream().anyMatch(Guard::narrows)) {
+      authorization.put("wide-filters", "narrow");
+    }
+    if (guards.values().stream().anyMatch(guard -> guard.rules != null)) {
+      authorization.put("rules", rules(source));
+    } else {
+      report.note(
+          source,
+          "mosquitto lets everybody read $SYS; here it is read from this machine, or where a rule allows it");
+    }
+    if (!authorization.isEmpty()) {
+      configuration.put("authorization", authorization);
+    }
+  }
+
+  private List<Map<String, Object>> rules(Path source) throws IOException {
+    boolean areSame = guards.values().stream().map(Guard::rules).distinct().count() == 1;
+    List<Map<String, Object>> all = new ArrayList<>();
+    long chars = 0;
+    for (Map.Entry<ListenerSection, Guard> one : guards.entrySet()) {
+      String name = areSame ? null : name(one.getKey());
+      List<AccessRule> rules = one.getValue().rules;
+      if (rules == null) {
+        rules = List.of(AccessRule.allow("all", "#"), AccessRule.allow("all", "$SYS/#"));
+        report.note(
+            source,
+            "the listener %s may use all topics, but of those that begin with $ only $SYS; add a rule for others"
+                .formatted(name));
+      }
+      for (AccessRule rule : rules) {
+        chars += rule.chars();
+        if (chars > RULE_CHARS_MAX) {
+          throw new IOException(
+              source
+                  + ": the access rules would have more than 1 MiB, which no configuration can hold; use pattern lines with %u instead of lines for each user");
+        }
+        all.add(rule.entry(name));
+      }
+      if (areSame) {
+        break;
+      }
+    }
+    if (all.stream().anyMatch(rule -> "connect".equals(rule.get("action")))) {
+      all.add(new AccessRule(true, "connect", null, null, null).entry(null));
+    }
+    return all;
+  }
+
+  private String name(ListenerSection listener) {
+    if (entry(listener).get("name") instanceof String given) {
+      return given;
+    }
+    String name = listener.name();
+    for (int number = 2; !names.add(name); number++) {
+      name = listener.name() + "-" + number;
+    }
+    entry(listener).put("name", name);
+    return name;
+  }
+
+  private Map<String, Object> entry(ListenerSection listener) {
+    return Objects.requireNonNull(entries.get(listener));
+  }
+}

@@ -1,0 +1,230 @@
+package io.relais.cli.mosquitto;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The options that are about the whole broker, but not about access: the store, limits and the
+/// log.
+///
+/// Owner: one import.
+final class GeneralOptions {
+  private static final long PAYLOAD_BYTES_MAX = 268_435_455;
+  private static final long EXPIRY_HOURS_MAX = 0xFFFF_FFFEL / 3_600;
+
+  private static final Set<String> CONVERTED =
+      Set.of(
+          "connection_messages",
+          "log_dest",
+          "log_type",
+          "max_inflight_messages",
+          "max_keepalive",
+          "max_packet_size",
+          "max_queued_bytes",
+          "max_queued_messages",
+          "message_size_limit",
+          "per_listener_settings",
+          "persistence",
+          "persistence_location",
+          "persistent_client_expiration",
+          "sys_interval");
+
+  /// What to say about the others.
+  private static final Map<String, String> NOTES =
+      Map.ofEntries(
+          needless("allow_duplicate_messages", "a client gets each message once"),
+          needless("auth_plugin_deny_special_chars", "names are never wildcards here"),
+          needless("autosave_interval", "nothing waits to be saved here"),
+          needless("autosave_on_changes", "nothing waits to be saved here"),
+          needless("log_facility", "the log goes to standard error"),
+          needless("log_timestamp", "each line of the log has the time"),
+          needless("log_timestamp_format", "each line of the log has the time"),
+          needless("persistence_file", "the store is a folder of files"),
+          needless("pid_file", "the process stays in the foreground; what starts it knows its id"),
+          needless("psk_file", "only a listener with psk_hint uses it"),
+          needless("set_tcp_nodelay", "it is always set"),
+          needless("user", "the process stays the user that starts it"),
+          needless("websockets_headers_size", "headers have a limit of their own here"),
+          needless("websockets_log_level", "there is no log of its own for WebSocket"),
+          lacking("allow_zero_length_clientid", "a client without an ID gets one"),
+          lacking("auto_id_prefix", "generated client IDs begin with relais-"),
+          lacking(
+              "check_retain_source", "a retained message stays if its publisher loses its rights"),
+          lacking("max_inflight_bytes", "only the number of messages in flight has a limit"),
+          lacking("memory_limit", "set -Xmx in RELAIS_JVM_OPTIONS"),
+          lacking("queue_qos0_messages", "QoS 0 messages do not wait for offline clients"),
+          lacking(
+              "retain_available", "clients may retain messages, unless an access rule denies it"),
+          lacking("upgrade_outgoing_qos", "a message keeps the QoS of its publisher at most"));
+
+  private final Map<String, Line> options = new LinkedHashMap<>();
+  private final List<Line> logTypes = new ArrayList<>();
+  private final Report report;
+
+  GeneralOptions(Report report) {
+    this.report = report;
+  }
+
+  private static Map.Entry<String, String> needless(String key, String why) {
+    return Map.entry(key, "is not needed: " + why);
+  }
+
+  private static Map.Entry<String, String> lacking(String key, String instead) {
+    return Map.entry(key, "has no counterpart: " + instead);
+  }
+
+  static boolean has(String key) {
+    return CONVERTED.contains(key) || NOTES.containsKey(key);
+  }
+
+  void add(String key, Line line) {
+    String note = NOTES.get(key);
+    if (note != null) {
+      report.note(line, note);
+    } else if (key.equals("log_type")) {
+      logTypes.add(line);
+    } else {
+      options.put(key, line);
+    }
+  }
+
+  void addStoreTo(Map<String, Object> configuration) throws IOException {
+    Line persistence = options.get("persistence");
+    if (persistence != null && !persistence.flag()) {
+      configuration.put("store", "memory");
+    }
+    Line location = options.get("persistence_location");
+    if (location != null) {
+      var data = location.path().resolve("relais");
+      configuration.put("data", data);
+      report.note(location, "becomes data: " + data + ". Relais does not read mosquitto.db");
+    }
+  }
+
+  Map<String, Object> limits(List<ListenerSection> listeners) throws IOException {
+    Map<String, Object> limits = new LinkedHashMap<>();
+    long payload =
+        Math.min(
+            limit("message_size_limit", PAYLOAD_BYTES_MAX),
+            limit("max_packet_size", PAYLOAD_BYTES_MAX));
+    limits.put("payload-bytes", payload);
+    Line packet = options.get("max_packet_size");
+    if (packet != null) {
+      report.note(packet, "counts all of a packet, limits.payload-bytes its payload");
+    }
+    if (options.containsKey("max_inflight_messages")) {
+      limits.put("max-inflight", limit("max_inflight_messages", 65_535));
+    }
+    if (options.containsKey("max_queued_messages")) {
+      limits.put("queue-messages", limit("max_queued_messages", MosquittoImport.MANY));
+    }
+    Line queue = options.get("max_queued_bytes");
+    if (queue != null) {
+      long bytes = limit("max_queued_bytes", 1L << 50);
+      limits.put("queue-bytes", Math.max(bytes, Math.max(payload, 1_024)));
+      if (bytes < payload) {
+        report.note(queue, "is less than the largest payload, and made as large as that");
+      }
+    }
+    List<Long> aliases = numbers(listeners, "max_topic_alias");
+    aliases.stream()
+        .max(Long::compare)
+        .ifPresent(most -> limits.put("topic-alias", Math.clamp(most, 0, 65_535)));
+    Line keepAlive = options.get("max_keepalive");
+    if (keepAlive != null) {
+      limits.put("keep-alive", Math.clamp(keepAlive.integer(), 0, 65_535) + "s");
+    }
+    Line expiry = options.get("persistent_client_expiration");
+    if (expiry != null) {
+      limits.put("session-expiry", Math.min(hours(expiry), EXPIRY_HOURS_MAX) + "h");
+    }
+    return limits;
+  }
+
+  /// @param most also stands for no limit
+  private long limit(String key, long most) throws IOException {
+    Line line = options.get(key);
+    return line == null || line.integer() <= 0 ? most : Math.min(line.integer(), most);
+  }
+
+  private static List<Long> numbers(List<ListenerSection> listeners, String key)
+      throws IOException {
+    List<Long> numbers = new ArrayList<>();
+    for (ListenerSection listener : listeners) {
+      Line line = listener.option(key);
+      if (line != null) {
+        numbers.add(line.integer());
+      }
+    }
+    return numbers;
+  }
+
+  private static long hours(Line line) throws IOException {
+    Matcher written = Pattern.compile("(\\d{1,9})\\s*([hdwmy])").matcher(line.value());
+    if (!written.lookingAt()) {
+      throw line.wrong("is '" + line.firstWord() + "'; write a time like 14d");
+    }
+    return Long.parseLong(written.group(1))
+        * switch (written.group(2)) {
+          case "h" -> 1;
+          case "d" -> 24;
+          case "w" -> 7 * 24;
+          case "m" -> 30 * 24;
+          default -> 365 * 24;
+        };
+  }
+
+  Map<String, Object> mqtt(List<ListenerSection> listeners) throws IOException {
+    Map<String, Object> mqtt = new LinkedHashMap<>();
+    mqtt.put("control-characters", "refuse");
+    Line sys = options.get("sys_interval");
+    if (sys != null) {
+      mqtt.put("sys-interval", Math.clamp(sys.integer(), 0, 65_535) + "s");
+    }
+    // One value holds for all listeners. The highest loses no client.
+    List<Long> qos = numbers(listeners, "max_qos");
+    long most = qos.size() < listeners.size() ? 2 : qos.stream().max(Long::compare).orElse(2L);
+    if (most < 2) {
+      mqtt.put("max-qos", Math.max(0, most));
+    }
+    for (ListenerSection listener : listeners) {
+      Line own = listener.option("max_qos");
+      if (own != null && own.integer() < most) {
+        report.note(own, "is the same for all listeners here, so this one accepts QoS " + most);
+      }
+    }
+    return mqtt;
+  }
+
+  Map<String, Object> log() throws IOException {
+    Map<String, Object> log = new LinkedHashMap<>();
+    List<String> levels = List.of("error", "warn", "info", "debug");
+    logTypes.stream()
+        .mapToInt(
+            line ->
+                switch (line.firstWord()) {
+                  case "none", "error" -> 0;
+                  case "warning" -> 1;
+                  case "notice", "information" -> 2;
+                  default -> 3;
+                })
+        .max()
+        .ifPresent(rank -> log.put("level", levels.get(rank)));
+    log.put("refusals", true);
+    Line connections = options.get("connection_messages");
+    if (connections != null && connections.flag()) {
+      log.put("connections", true);
+    }
+    Line to = options.get("log_dest");
+    if (to != null && !to.firstWord().equals("stderr")) {
+      report.note(
+          to, to.value() + ": the log goes to standard error; the service manager keeps it");
+    }
+    return log;
+  }
+}

@@ -1,0 +1,330 @@
+package io.relais.cli.mosquitto;
+
+import io.relais.formats.tls.CipherSuites;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A `listener` and the lines that apply to it, as an entry of `listeners`. A listener with a
+/// protection that Relais lacks is left out.
+///
+/// Owner: one import.
+final class ListenerSection {
+  /// They apply to the `listener` before them.
+  static final Set<String> OPTIONS =
+      Set.of(
+          "bind_interface",
+          "cafile",
+          "capath",
+          "certfile",
+          "ciphers",
+          "ciphers_tls1.3",
+          "crlfile",
+          "dhparamfile",
+          "http_dir",
+          "keyfile",
+          "listener_allow_anonymous",
+          "max_connections",
+          "max_qos",
+          "max_topic_alias",
+          "mount_point",
+          "protocol",
+          "psk_hint",
+          "require_certificate",
+          "socket_domain",
+          "tls_engine",
+          "tls_engine_kpass_sha1",
+          "tls_keyform",
+          "tls_version",
+          "use_identity_as_username",
+          "use_subject_as_username",
+          "use_username_as_clientid");
+
+  /// They apply to all listeners, unless `per_listener_settings` is on.
+  static final Set<String> ACCESS_OPTIONS =
+      Set.of("acl_file", "allow_anonymous", "password_file", "plugin", "plugin_opt_config_file");
+
+  private final @Nullable Line line;
+  private final Map<String, Line> options = new LinkedHashMap<>();
+  private final Map<Line, String> obstacles = new LinkedHashMap<>();
+
+  /// @param line null: the default listener
+  ListenerSection(@Nullable Line line) {
+    this.line = line;
+  }
+
+  void add(String key, Line option) {
+    Line before = options.put(key, option);
+    if (before != null && key.equals("plugin")) {
+      obstruct(option, "is a second plugin, and Relais cannot combine them");
+    }
+  }
+
+  /// Leaves this listener out because of a line.
+  void obstruct(Line because, String why) {
+    obstacles.putIfAbsent(because, why);
+  }
+
+  @Nullable Line option(String key) {
+    return options.get(key);
+  }
+
+  Collection<Line> options() {
+    return options.values();
+  }
+
+  /// Whether the default listener has an address of its own. Without one, it is open only if there
+  /// is no other, and only for this machine.
+  boolean hasAddress() {
+    return line != null || options.containsKey("port") || options.containsKey("bind_address");
+  }
+
+  boolean namesUsersByCertificate() {
+    return List.of("use_identity_as_username", "use_subject_as_username").stream()
+        .map(options::get)
+        .anyMatch(one -> one != null && one.firstWord().matches("(?i)true|1"));
+  }
+
+  /// The line that names the file of the Dynamic Security plugin; null: it has no plugin.
+  @Nullable Line dynamicSecurity() {
+    return options.containsKey("plugin") ? options.get("plugin_opt_config_file") : null;
+  }
+
+  /// A name for access rules, which another listener may have too.
+  String name() {
+    String port = line != null ? line.firstWord() : word("port", "1883");
+    return port.equals("0") ? "socket" : "port-" + port.replaceAll("\\D", "");
+  }
+
+  /// @return null if the listener is left out
+  @Nullable Map<String, Object> convert(Report report) throws IOException {
+    Map<String, Object> entry = new LinkedHashMap<>();
+    boolean isUnix = address(entry);
+    boolean isWebSocket = choice("protocol", "mqtt", "websockets").equals("websockets");
+    boolean isSecure = options.containsKey("certfile") && options.containsKey("keyfile");
+    findObstacles(isSecure, isUnix && (isSecure || isWebSocket));
+    if (!obstacles.isEmpty()) {
+      obstacles.forEach(
+          (because, why) ->
+              report.leaveOut(
+                  because, "%s. So the listener %s is left out".formatted(why, entry.get("bind"))));
+      return null;
+    }
+    entry.put(
+        "transport",
+        isWebSocket
+            ? isSecure ? "secure-websocket" : "websocket"
+            : isUnix ? "unix" : isSecure ? "tls" : "tcp");
+    if (isWebSocket) {
+      entry.put("any-path", true);
+      entry.put("allowed-origins", List.of("*"));
+      report.note(
+          required("protocol"),
+          "websockets accepts all paths and all websites, as in mosquitto. To narrow that, change any-path and allowed-origins");
+    }
+    Line anonymous = options.getOrDefault("listener_allow_anonymous", option("allow_anonymous"));
+    boolean allowsAnonymous = anonymous == null ? !hasAddress() : anonymous.flag();
+    entry.put("allow-anonymous", allowsAnonymous && !namesUsersByCertificate());
+    Line most = option("max_connections");
+    if (most != null && most.integer() > 0) {
+      entry.put("max-connections", Math.min(most.integer(), MosquittoImport.MANY));
+    }
+    if (isSecure) {
+      entry.put("tls", tls(report));
+    } else {
+      for (String key : List.of("certfile", "keyfile", "cafile", "capath", "crlfile")) {
+        noteIfSet(
+            key,
+            "needs both certfile and keyfile; as in mosquitto, the listener is not encrypted",
+            report);
+      }
+    }
+    noteIfSet("http_dir", "has no counterpart: Relais serves no files", report);
+    noteIfSet("dhparamfile", "is not needed: Relais uses the standard groups", report);
+    return entry;
+  }
+
+  /// @return whether it is a Unix socket
+  private boolean address(Map<String, Object> entry) throws IOException {
+    Line withPort = line != null ? line : option("port");
+    long port = withPort == null ? 1883 : withPort.integer();
+    String host =
+        line == null
+            ? word("bind_address", "")
+            : line.words().size() > 1 ? line.words().get(1) : "";
+    if (withPort != null && (port < 0 || port > 65_535 || port == 0 && host.isEmpty())) {
+      throw withPort.wrong("needs a port from 1 to 65535, or 0 and the path of a socket");
+    }
+    if (port == 0) {
+      entry.put("bind", host);
+      return true;
+    }
+    // An address of one version of IP does not stand for the other one, as it may in Relais.
+    String domain =
+        options.containsKey("socket_domain")
+            ? choice("socket_domain", "ipv4", "ipv6")
+            : host.matches("0\\.0\\.0\\.0|127\\.0\\.0\\.1")
+                ? "ipv4"
+                : host.matches("[0:]+") ? "ipv6" : "";
+    if (host.isEmpty()) {
+      host =
+          domain.equals("ipv6")
+              ? hasAddress() ? "::" : "::1"
+              : hasAddress() ? "0.0.0.0" : "127.0.0.1";
+    }
+    entry.put("bind", bracketed(host) + ":" + port);
+    if (!domain.isEmpty()) {
+      entry.put("socket-domain", domain);
+    }
+    Line device = option("bind_interface");
+    if (device != null) {
+      if (device.words().isEmpty()) {
+        throw device.wrong("needs the name of an interface");
+      }
+      entry.put("bind-interface", device.firstWord());
+    }
+    return false;
+  }
+
+  static String bracketed(String host) {
+    return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
+  }
+
+  private void findObstacles(boolean isSecure, boolean isUnusualSocket) throws IOException {
+    obstructIfSet(
+        "psk_hint",
+        "asks for TLS with pre-shared keys, which Relais lacks; use certificates or passwords");
+    obstructIfSet("mount_point", "has no counterpart; use rewrite rules and access rules instead");
+    obstructIfSet("tls_engine", "has no counterpart: Relais reads its key from a file");
+    if (choice("tls_keyform", "pem", "engine").equals("engine")) {
+      obstructIfSet("tls_keyform", "engine has no counterpart: Relais reads its key from a file");
+    }
+    if (flag("use_username_as_clientid")) {
+      obstructIfSet(
+          "use_username_as_clientid",
+          "has no counterpart. If each client uses its name as its ID, remove this line and add the rule { effect: allow, action: connect, client-id: \"%u\" }");
+    }
+    boolean checksCertificates = flag("require_certificate");
+    if (checksCertificates
+        && !(isSecure && (options.containsKey("cafile") || options.containsKey("capath")))) {
+      obstructIfSet("require_certificate", "needs certfile, keyfile, and cafile or capath");
+    }
+    for (String key : List.of("use_identity_as_username", "use_subject_as_username")) {
+      if (flag(key) && !checksCertificates) {
+        obstructIfSet(key, "needs require_certificate true");
+      }
+    }
+    if (isUnusualSocket && line != null) {
+      obstruct(line, "is a Unix socket with TLS or WebSocket, which Relais lacks");
+    }
+    Line plugin = option("plugin");
+    if (plugin == null) {
+      return;
+    }
+    if (!plugin.value().contains("mosquitto_dynamic_security")) {
+      obstruct(
+          plugin,
+          "%s cannot run in Relais. docs/authentication.md has its sources of users"
+              .formatted(plugin.firstWord()));
+    } else if (dynamicSecurity() == null) {
+      obstruct(plugin, "needs plugin_opt_config_file");
+    } else if (options.containsKey("password_file") || options.containsKey("acl_file")) {
+      obstruct(
+          plugin,
+          "is used together with password_file or acl_file, and Relais cannot combine them; remove one or the other");
+    }
+  }
+
+  private Map<String, Object> tls(Report report) throws IOException {
+    Map<String, Object> tls = new LinkedHashMap<>();
+    putPath("certfile", tls, "certificate");
+    putPath("keyfile", tls, "key");
+    putPath("cafile", tls, "ca");
+    putPath("capath", tls, "ca-directory");
+    if (flag("require_certificate")) {
+      tls.put("client-certificate", "required");
+      if (namesUsersByCertificate()) {
+        tls.put("username-from", flag("use_identity_as_username") ? "first-cn" : "subject");
+      }
+      if (options.containsKey("crlfile")) {
+        tls.put("crl", List.of(required("crlfile").path()));
+      }
+    }
+    switch (choice("tls_version", "tlsv1.2", "tlsv1.3", "tlsv1.1", "tlsv1")) {
+      case "tlsv1.2" -> {}
+      case "tlsv1.3" -> tls.put("versions", "1.3");
+      default ->
+          noteIfSet(
+              "tls_version",
+              "allows versions that Relais lacks: clients need TLS 1.2 or 1.3",
+              report);
+    }
+    List<String> ciphers = new ArrayList<>(ciphers("ciphers", report));
+    ciphers.addAll(ciphers("ciphers_tls1.3", report));
+    if (!ciphers.isEmpty()) {
+      tls.put("ciphers", ciphers);
+    }
+    return tls;
+  }
+
+  private List<String> ciphers(String key, Report report) {
+    Line given = option(key);
+    if (given == null) {
+      return List.of();
+    }
+    List<String> names =
+        given.words().stream()
+            .flatMap(word -> List.of(word.split("[:,]")).stream())
+            .distinct()
+            .toList();
+    List<String> known = CipherSuites.known(names);
+    if (known.size() < names.size()) {
+      report.note(
+          given,
+          "has entries that are not names of suites with forward secrecy. Relais offers "
+              + (known.isEmpty() ? "all such suites" : String.join(", ", known)));
+    }
+    return known;
+  }
+
+  private void putPath(String key, Map<String, Object> to, String name) throws IOException {
+    if (options.containsKey(key)) {
+      to.put(name, required(key).path());
+    }
+  }
+
+  private void obstructIfSet(String key, String why) {
+    if (options.containsKey(key)) {
+      obstruct(required(key), why);
+    }
+  }
+
+  private void noteIfSet(String key, String text, Report report) {
+    if (options.containsKey(key)) {
+      report.note(required(key), text);
+    }
+  }
+
+  private Line required(String key) {
+    return Objects.requireNonNull(options.get(key));
+  }
+
+  private boolean flag(String key) throws IOException {
+    return options.containsKey(key) && required(key).flag();
+  }
+
+  /// @param words the first is the default
+  private String choice(String key, String... words) throws IOException {
+    return options.containsKey(key) ? required(key).choice(words) : words[0];
+  }
+
+  private String word(String key, String standard) {
+    return options.containsKey(key) ? required(key).firstWord() : standard;
+  }
+}

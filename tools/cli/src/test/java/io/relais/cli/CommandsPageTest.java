@@ -1,0 +1,165 @@
+package io.relais.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// Writes `docs/commands.md` from the model that also parses the command line.
+class CommandsPageTest {
+  private static final Path PAGE = Path.of("../../docs/commands.md");
+  private static final String WRITE =
+      "./mvnw -pl tools/cli -am test -Dtest=CommandsPageTest -Dsurefire.failIfNoSpecifiedTests=false"
+          + " -Drelais.write=true";
+
+  /// A mixin with as many options stands once, at the end.
+  private static final int SHARED_OPTIONS_MIN = 4;
+
+  private final StringBuilder page = new StringBuilder();
+  private final Map<String, List<ArgSpec>> shared = new TreeMap<>();
+
+  @Test
+  void the_page_has_every_command_and_option() throws IOException {
+    String generated = generate(Main.commandLine());
+    if (Boolean.getBoolean("relais.write")) {
+      Files.writeString(PAGE, generated);
+    }
+
+    assertThat(generated).contains("### relais ctl access-rules set", "`--cafile FILE`");
+    assertThat(Files.readString(PAGE)).as("stale; run: " + WRITE).isEqualTo(generated);
+  }
+
+  private String generate(CommandLine root) {
+    page.append(
+        """
+        # Commands
+
+        `--help` after any command prints the same as this page. In the source tree, write `./relais` for `relais`. \
+        [operations.md](operations.md#start-signals-exit-codes) has the exit codes.
+
+        This page is generated. To change it, see [CONTRIBUTING.md](../CONTRIBUTING.md#docs).
+
+        """);
+    List<CommandSpec> commands = below(root.getCommandSpec());
+    addIndex(commands);
+    commands.forEach(command -> addCommand("##", command));
+    page.append("\n## Shared options\n");
+    shared.forEach(
+        (title, options) -> {
+          page.append("\n### ").append(title).append('\n');
+          addArguments(options);
+        });
+    return page.toString();
+  }
+
+  private static List<CommandSpec> below(CommandSpec command) {
+    return command.subcommands().values().stream()
+        .distinct()
+        .map(CommandLine::getCommandSpec)
+        .filter(one -> !one.helpCommand() && !one.usageMessage().hidden())
+        .toList();
+  }
+
+  private void addIndex(List<CommandSpec> commands) {
+    page.append("| command | what it does |\n|---|---|\n");
+    for (CommandSpec one : commands) {
+      page.append(
+          "| [%s](#%s) | %s |\n"
+              .formatted(
+                  one.name(),
+                  anchor(one.qualifiedName()),
+                  text(one.usageMessage().description()[0])));
+    }
+  }
+
+  private void addCommand(String level, CommandSpec command) {
+    page.append("\n%s %s\n\n".formatted(level, command.qualifiedName()));
+    page.append(text(command.usageMessage().description()));
+    for (String alias : command.aliases()) {
+      page.append(" Also called `%s`.".formatted(alias));
+    }
+    List<ArgSpec> own = new ArrayList<>(command.positionalParameters());
+    own.addAll(command.options());
+    for (CommandSpec mixin : command.mixins().values()) {
+      if (mixin.options().size() >= SHARED_OPTIONS_MIN) {
+        String title = title(mixin.userObject().getClass());
+        shared.put(title, List.copyOf(mixin.options()));
+        own.removeAll(mixin.options());
+        page.append(" Takes the [%s](#%s).".formatted(title, anchor(title)));
+      }
+    }
+    page.append('\n');
+    addArguments(own);
+    String footer = String.join("\n", command.usageMessage().footer()).formatted().strip();
+    if (!footer.isEmpty()) {
+      page.append("\n```\n").append(footer).append("\n```\n");
+    }
+    below(command).forEach(one -> addCommand("###", one));
+  }
+
+  /// `ApiOptions` gives "API options".
+  private static String title(Class<?> mixin) {
+    String word = mixin.getSimpleName().replace("Options", "");
+    return (word.length() <= 3 ? word.toUpperCase(Locale.ROOT) : word) + " options";
+  }
+
+  private void addArguments(List<ArgSpec> arguments) {
+    String rows =
+        arguments.stream()
+            .filter(one -> !one.hidden())
+            .filter(
+                one ->
+                    !(one instanceof OptionSpec help && (help.usageHelp() || help.versionHelp())))
+            .map(
+                one ->
+                    "| `%s` | %s%s |\n"
+                        .formatted(
+                            usage(one).replace("|", "\\|"),
+                            text(one.description()),
+                            one.isOption() && one.required() && one.group() == null
+                                ? " Required."
+                                : ""))
+            .collect(Collectors.joining());
+    if (!rows.isEmpty()) {
+      page.append("\n| argument | meaning |\n|---|---|\n").append(rows);
+    }
+  }
+
+  private static String usage(ArgSpec argument) {
+    if (argument instanceof OptionSpec option) {
+      String names = String.join(", ", option.names());
+      if (option.negatable()) {
+        names = names.replace("--", "--[no-]");
+      }
+      return option.arity().max() == 0 ? names : names + " " + option.paramLabel();
+    }
+    String label = argument.paramLabel() + (argument.isMultiValue() ? "..." : "");
+    return argument.required() ? label : "[" + label + "]";
+  }
+
+  /// Plain text as one line of Markdown.
+  private static String text(String... lines) {
+    return String.join(" ", lines)
+        .replace("%n", " ")
+        .replace("%%", "%")
+        .replaceAll("\\s+", " ")
+        .replaceAll("[|<*$\\[]", "\\\\$0")
+        .strip();
+  }
+
+  private static String anchor(String heading) {
+    return heading.toLowerCase(Locale.ROOT).replace(' ', '-');
+  }
+}

@@ -1,0 +1,175 @@
+package io.relais.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MainTest {
+  @TempDir Path folder;
+
+  @Test
+  void the_version_is_one_line() {
+    Ran ran = Ran.relais("--version");
+
+    assertThat(ran.code()).isZero();
+    assertThat(ran.out()).matches("relais \\d+\\.\\d+\\.\\d+\\S* \\(java 25[.\\d]*\\)\\R");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "start",
+        "config",
+        "passwd",
+        "certs",
+        "store",
+        "pub",
+        "sub",
+        "rr",
+        "bench",
+        "completion"
+      })
+  void every_command_is_listed_and_has_help(String command) {
+    assertThat(Ran.relais("--help").out()).contains("\n  " + command + " ");
+
+    Ran ran = Ran.relais(command, "--help");
+
+    assertThat(ran.code()).isZero();
+    assertThat(ran.out()).startsWith("Usage: relais " + command);
+  }
+
+  @Test
+  void what_is_no_command_is_wrong_usage() {
+    assertThat(Ran.relais("strat").code()).isEqualTo(2);
+    assertThat(Ran.relais().code()).isEqualTo(2);
+    assertThat(Ran.relais("config").code()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          pub -t a                       | Add a payload with one of -m       | pub
+          sub -t a -W soon               | 'soon' is not a whole number       | sub
+          bench p2p --rate fast          | 'fast' is not a whole number       | bench
+          rr -t a --%                    | Unknown option: '--%'              | rr
+          ctl access-rules set           | Missing required parameter: 'FILE' | ctl access-rules set
+          ctl rules set                  | Missing required parameter: 'FILE' | ctl access-rules set
+          ctl data-rules show            | Missing required parameter: 'NAME' | ctl data-rules show
+          ctl telemetry show             | Missing required parameter: 'NAME' | ctl data-rules show
+          ctl bans add --kind ip 10.0.0.0/8 | --kind is 'ip'; expected one of | ctl bans add
+          ctl config set foo             | 'foo' is not of the form KEY=VALUE | ctl config set
+          """)
+  void wrong_usage_gets_the_reason_and_not_the_help(
+      String arguments, String reason, String command) {
+    Ran ran = Ran.relais(arguments.split(" "));
+
+    // For the clients, as for those of mosquitto, 2 is the code of a CONNACK.
+    assertThat(ran.code()).isEqualTo(command.matches("pub|sub|rr") ? 1 : 2);
+    assertThat(ran.err())
+        .startsWith("relais: ")
+        .contains(reason)
+        .endsWith("See relais " + command + " --help\n")
+        .hasLineCount(2);
+  }
+
+  @Test
+  void the_completion_script_knows_the_commands() {
+    assertThat(Ran.relais("completion").out())
+        .contains("_complete_relais")
+        .contains("passwd")
+        .contains("--listen");
+  }
+
+  @Test
+  void config_check_says_ok_or_everything_that_is_wrong() throws IOException {
+    Path file =
+        Files.writeString(folder.resolve("relais.yaml"), "stor: disk\nlog: {level: loud}\n");
+
+    Ran wrong = Ran.relais("config", "check", "-c", file.toString());
+
+    Path right = Files.writeString(folder.resolve("right.yaml"), "store: disk\n");
+    assertThat(Ran.relais("config", "check", "-c", right.toString()))
+        .isEqualTo(new Ran(0, "OK" + System.lineSeparator(), ""));
+    assertThat(Ran.relais("config", "check").out())
+        .contains("OK. This checked the defaults; use -c FILE");
+    assertThat(wrong.code()).isEqualTo(2);
+    assertThat(wrong.err())
+        .contains(file + ":1:1: stor is not a key; did you mean store?")
+        .contains(file + ":2:14: log.level is 'loud'")
+        .contains("2 mistakes");
+  }
+
+  @Test
+  void a_folder_in_place_of_a_file_is_named_with_the_file_that_is_meant() {
+    Ran start = Ran.relais("start", "-c", folder.toString());
+    Ran imported = Ran.relais("config", "import", folder.toString());
+
+    assertThat(start.err()).contains(folder + ": is a directory").contains(folder + "/relais.yaml");
+    assertThat(imported.err())
+        .contains(folder + " is a directory")
+        .contains(folder + "/mosquitto.conf");
+  }
+
+  @Test
+  void config_show_prints_each_value_with_its_origin_and_the_limits_of_the_jvm() {
+    Ran ran = Ran.relais("config", "show", "--set", "limits.queue-messages=7");
+
+    assertThat(ran.code()).isZero();
+    assertThat(ran.out())
+        .containsPattern("limits\\.queue-messages += 7 +# --set limits\\.queue-messages")
+        .containsPattern("store += disk +# default")
+        .containsPattern("listeners\\.1\\.path += /mqtt +# default")
+        .containsPattern("JVM heap += \\d+MiB")
+        .containsPattern("JVM direct memory += ");
+  }
+
+  @Test
+  void a_start_with_a_wrong_configuration_ends_with_2() {
+    Ran ran = Ran.relais("start", "--set", "cluster.bind=127.0.0.1:7883");
+
+    assertThat(ran.code()).isEqualTo(2);
+    assertThat(ran.err()).contains("cluster.members is empty");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          strat                                          | did you mean 'start'?
+          config check ~/bytes                           | name a configuration file with -c
+          config import ~/bytes                          | ~/bytes is not UTF-8 text
+          config check --set authentication.password-file=~ | ~, which is a directory
+          passwd -b ~ ann secret                         | ~: is a directory
+          passwd -b ~/bytes ann secret                   | ~/bytes is not UTF-8 text
+          passwd -c -b ~/no/file ann secret              | ~/no/file: its directory does not exist
+          certs --dir ~/new --host mqtt://a:8883         | write only the name or address
+          certs --dir ~/bytes                            | ~/bytes: is a file
+          store restore ~ ~/new                          | ~: is a directory
+          store import -i ~ ~/new                        | ~: is a directory
+          manager create --group a --provider aws        | use one of local, ssh, scaleway, terraform, not 'aws'
+          ctl clients --url 127.0.0.1:18083              | expected http://HOST:PORT
+          ctl --json --url http://a:99999 users remove -- x | with a port up to 65535
+          """)
+  void a_mistake_is_named_without_the_words_of_java(String line, String answer) throws IOException {
+    Files.write(folder.resolve("bytes"), new byte[] {-1, -3});
+
+    Ran ran = Ran.relais(line.replace("~", folder.toString()).split(" "));
+
+    assertThat(ran.code()).isNotZero();
+    assertThat(ran.err())
+        .contains(answer.replace("~", folder.toString()))
+        .doesNotContain("Exception");
+  }
+}

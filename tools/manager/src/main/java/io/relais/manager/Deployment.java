@@ -1,0 +1,296 @@
+package io.relais.manager;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/// Brings the hosts from what was seen to what is wanted. Installing, repairing, adding and
+/// upgrading are all this, so the manager need not remember how far it got.
+///
+/// Owner: the thread of the command.
+final class Deployment {
+  private static final Duration READS_FILES_EACH = Duration.ofSeconds(3);
+
+  private final Group group;
+  private final Fleet fleet;
+  private final Steps steps;
+  private final PackageCache packages;
+  private final boolean clustered;
+  private final Map<Installation, Release> wanted = new HashMap<>();
+
+  /// @param fleet has been surveyed
+  Deployment(Group group, Fleet fleet, Steps steps, PackageCache packages, Secrets secrets)
+      throws IOException {
+    this.group = group;
+    this.fleet = fleet;
+    this.steps = steps;
+    this.packages = packages;
+    // The last node of a cluster stays a cluster, because its data is that of one.
+    clustered = fleet.all.size() > 1 || fleet.all.getFirst().seen().clustered();
+    for (Installation one : fleet.all) {
+      wanted.put(one, Release.of(group, one, clustered, secrets));
+    }
+  }
+
+  private Release release(Installation of) {
+    return requireNonNull(wanted.get(of));
+  }
+
+  /// Changes nothing.
+  void check() throws IOException {
+    for (Map.Entry<String, JsonNode> member : fleet.members().entrySet()) {
+      checkMember(member.getKey(), member.getValue());
+    }
+    steps.each(
+        fleet.all.stream().filter(one -> !one.seen().isRunning()).toList(),
+        one -> steps.step(one, "check the machine", () -> checkMachine(one)));
+  }
+
+  /// A slip in the file must not cost a node.
+  private void checkMember(String name, JsonNode member) throws IOException {
+    Instance listed =
+        group.instances().stream()
+            .filter(one -> one.name().equals(name))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "%s belongs to the cluster, but is not in the group's file. Put it back, or run `relais manager remove %s --force`"
+                            .formatted(name, name)));
+    String address = member.path("address").asString("");
+    if (!member.path("role").asString("").equals("single")
+        && !address.startsWith("[")
+        && !address.equals(listed.peer())) {
+      throw new IOException(
+          "The cluster knows %s at %s, but the group's file says %s. To move an instance, remove it and add a new one"
+              .formatted(name, address, listed.peer()));
+    }
+  }
+
+  private void checkMachine(Installation one) throws IOException {
+    one.ask("require_free");
+    List<String> problems = new ArrayList<>();
+    for (Doctor.Finding finding : Doctor.check(one.host, release(one).ports(), one.data)) {
+      if (finding.isProblem()) {
+        problems.add(finding.sentence());
+      } else if (!finding.fix().isEmpty()) {
+        steps.dialog.tell("warning: " + one.name() + ": " + finding.sentence());
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw new IOException(String.join("\n", problems));
+    }
+  }
+
+  void run(Path backups) throws IOException {
+    steps.each(fleet.all, this::prepare);
+    backUp(backups);
+    List<Installation> down = new ArrayList<>();
+    Map<Installation, String> outdated = new HashMap<>();
+    for (Installation one : fleet.all) {
+      if (!one.seen().isRunning() || becomesCluster(one) || isStuck(one)) {
+        down.add(one);
+      } else if (!isCurrent(one)) {
+        outdated.put(one, release(one).id());
+      }
+    }
+    bringUp(down, outdated.keySet());
+    fleet.roll(outdated, "restart with " + program() + " and the group's settings");
+    steps.each(fleet.all, this::finish);
+  }
+
+  /// Before [#writeCertificates].
+  void requireNoOtherChange() throws IOException {
+    if (!clustered || group.image() != null) {
+      throw new IOException(
+          "Only the nodes of a Relais cluster have certificates; this group has none");
+    }
+    for (Installation one : fleet.all) {
+      if (!isCurrent(one)) {
+        throw new IOException(
+            one.name()
+                + " does not run what the group's file says; run `relais manager apply` first");
+      }
+    }
+  }
+
+  /// Returns when the running nodes use them for new connections.
+  void writeCertificates(String what) throws IOException {
+    steps.each(fleet.all, one -> steps.step(one, what, () -> one.configure(release(one))));
+    steps.step("wait until the nodes have read them", () -> steps.pause(READS_FILES_EACH));
+  }
+
+  private String program() {
+    return Objects.requireNonNullElse(
+        group.image(), "Relais " + PackageCache.version(requireNonNull(group.packageId())));
+  }
+
+  private void install(Installation on, String id) throws IOException {
+    if (group.image() != null) {
+      on.callLong(null, "pull", id, group.image());
+      return;
+    }
+    Path file = packages.file(id);
+    on.callLong(
+        file,
+        group.software() == Group.Software.DOCKER && PackageCache.isArchive(file)
+            ? "import_archive"
+            : "unpack",
+        id);
+  }
+
+  /// Only before the first node changes, so that further attempts do not push this backup out.
+  private void backUp(Path folder) throws IOException {
+    List<Installation> old =
+        fleet.all.stream().filter(one -> !one.seen().good().isEmpty()).toList();
+    if (group.image() != null || old.isEmpty() || !old.stream().allMatch(this::needsBackup)) {
+      return;
+    }
+    if (Fleet.firstUp(old) != null) {
+      fleet.ensureKey();
+      fleet.backUp(fleet.anyUp(), folder);
+    } else if (group.provider() != Group.Provider.LOCAL
+        && old.stream().allMatch(one -> one.seen().process().equals("stopped"))) {
+      throw new IOException(
+          "The group is stopped, so no backup can be made; run `relais manager start` first");
+    } else {
+      steps.dialog.tell("warning: no instance is running, so there is no backup");
+    }
+  }
+
+  /// Everything that can be done while the old release serves clients.
+  private void prepare(Installation one) throws IOException {
+    Release release = release(one);
+    if (!one.seen().claimed()) {
+      steps.step(one, "create " + one.base, () -> one.call("claim"));
+    }
+    if (!one.seen().packages().contains(release.packageId())) {
+      steps.step(one, "install " + program(), () -> install(one, release.packageId()));
+    }
+    if (!isConfigured(one)) {
+      steps.step(
+          one,
+          clustered ? "write configuration and certificate" : "write the configuration",
+          () -> one.configure(release));
+    }
+  }
+
+  private boolean isConfigured(Installation one) {
+    return one.seen().stamps().contains(release(one).stamp());
+  }
+
+  private boolean isCurrent(Installation one) {
+    return one.seen().current().equals(release(one).id());
+  }
+
+  private boolean becomesCluster(Installation one) {
+    return clustered && !one.seen().clustered() && !one.seen().current().isEmpty();
+  }
+
+  private boolean needsBackup(Installation one) {
+    return becomesCluster(one) || !one.seen().packageId().equals(release(one).packageId());
+  }
+
+  /// It runs with other files and has never become ready, so waiting will not help. One that has
+  /// worked with them may only be slow.
+  private boolean isStuck(Installation one) throws IOException {
+    return !(isCurrent(one) && isConfigured(one))
+        && !one.seen().current().equals(one.seen().good())
+        && one.health().equals(Installation.SILENT);
+  }
+
+  /// Starts nodes together, because none is ready without a majority. Then tests the group, before
+  /// any running node is touched.
+  private void bringUp(List<Installation> down, Set<Installation> outdated) throws IOException {
+    Installation single = fleet.all.stream().filter(this::becomesCluster).findFirst().orElse(null);
+    boolean forms = single != null;
+    if (single != null) {
+      startNewcomers(single, down);
+    }
+    try {
+      steps.each(single == null ? down : List.of(single), this::start);
+      if (forms || down.size() == fleet.all.size() || Fleet.firstUp(fleet.all) == null) {
+        steps.step(clustered ? "wait for the cluster" : "wait until ready", fleet::awaitAny);
+      }
+      if (group.image() != null) {
+        return;
+      }
+      fleet.ensureKey();
+      Set<String> members = fleet.members().keySet();
+      for (Installation one : fleet.all) {
+        if (!forms && !members.isEmpty() && !members.contains(one.name())) {
+          fleet.join(one);
+        }
+      }
+      fleet.undrain();
+      steps.step(
+          fleet.all.size() == 1 ? "send a test message" : "send a test message over every pair",
+          () -> {
+            fleet.awaitReady(fleet.all);
+            Probes.exchangeMessages(fleet.all, steps);
+          });
+    } catch (IOException e) {
+      if (single != null) {
+        single.call("forget_good_if_joined");
+        single.survey();
+      }
+      throw fleet.goBack(
+          fleet.all.stream()
+              .filter(
+                  one -> !outdated.contains(one) && !one.seen().good().equals(release(one).id()))
+              .toList(),
+          e);
+    }
+  }
+
+  private void start(Installation one) throws IOException {
+    steps.step(one, "start", () -> one.call("activate", release(one).id()));
+  }
+
+  /// A single node keeps serving until it can reach the nodes that will form a cluster with it.
+  private void startNewcomers(Installation single, List<Installation> down) throws IOException {
+    steps.each(
+        fleet.all.stream().filter(one -> one != single).toList(),
+        one -> {
+          if (down.contains(one)) {
+            start(one);
+          }
+          steps.step(single, "connect to " + one.name(), () -> fleet.awaitReachable(single, one));
+        });
+  }
+
+  private void finish(Installation one) throws IOException {
+    if (!steps.isDry) {
+      one.call("approve");
+    }
+    if (release(one).hasOwnListeners()) {
+      return;
+    }
+    try {
+      steps.step(
+          one,
+          "connect to " + one.instance.mqtt() + " from here",
+          () -> {
+            if (steps.surroundings.connect(one.instance.address(), one.instance.ports().mqtt())
+                && group.provider() != Group.Provider.LOCAL) {
+              steps.dialog.tell(
+                  "warning: " + one.instance.mqtt() + " accepts clients without a password");
+            }
+          });
+    } catch (IOException e) { // behind a jump host, that is as it should be
+      steps.dialog.tell(
+          "warning: "
+              + e.getMessage()
+              + ". The broker is running. If devices on this network should reach it, open the port in the firewall");
+    }
+  }
+}

@@ -1,0 +1,669 @@
+package io.relais.manager;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.ApiFailure;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/// What a user can do with one group. A change edits the group's file, looks at the hosts, and does
+/// what is missing. So running it again continues after a failure.
+///
+/// Owner: the thread of the command. The first change locks the group until the manager is closed.
+public final class ManagedGroup implements AutoCloseable {
+  private static final Duration ENDLESS = Duration.ofDays(365);
+
+  /// @param version of this program
+  /// @param patience how long a node may take to start and catch up
+  /// @param isDry whether steps are only shown
+  public record Options(String version, Duration patience, boolean isDry) {}
+
+  private final GroupFiles files;
+  private final Options options;
+  private final Steps steps;
+  private final Secrets secrets;
+  private final Map<Instance, Installation> installations = new ConcurrentHashMap<>();
+  private @Nullable Group group;
+  private @Nullable Group beforeAdd;
+  private @Nullable Closeable lock;
+  private boolean isDraft; // the group exists only for a dry run
+
+  public ManagedGroup(GroupFiles files, Dialog dialog, Options options) {
+    this(files, dialog, options, new Surroundings.Real());
+  }
+
+  ManagedGroup(GroupFiles files, Dialog dialog, Options options, Surroundings surroundings) {
+    this.files = files;
+    this.options = options;
+    this.steps = new Steps(dialog, files.log(), options.isDry, surroundings);
+    this.secrets = new Secrets(files);
+  }
+
+  public Group group() throws IOException {
+    if (group == null) {
+      group = files.read();
+    }
+    return group;
+  }
+
+  private void lock() throws IOException {
+    if (lock == null) {
+      var _ = group(); // fails if there is none
+      lock = files.lock();
+      group = files.read();
+    }
+    if (!group().provider().isCloud() && Cloud.wasUsed(files, group())) {
+      throw new IOException(
+          "Terraform has created the machines of this group; put its provider back in "
+              + files.file());
+    }
+  }
+
+  private void save(Group changed) throws IOException {
+    if (!options.isDry && !changed.equals(group)) {
+      files.write(changed);
+    }
+    group = changed;
+  }
+
+  // ---- what is wanted
+
+  /// Writes the file of a new group. Installs nothing.
+  ///
+  /// @param count how many instances to add on this machine or in the cloud
+  /// @param hosts on which to add one each
+  public void create(Group first, int count, List<String> hosts) throws IOException {
+    Group made = new NewInstances(files, steps).addTo(first, count, hosts);
+    if (made.provider().isCloud()) { // a copied file names the machines of another group
+      made =
+          made.withInstances(
+              made.instances().stream()
+                  .map(one -> new Instance(one.name(), null, "", null, one.ports(), one.settings()))
+                  .toList());
+    }
+    isDraft = options.isDry && !files.exists() && !Files.exists(files.folder());
+    lock = files.lock();
+    if (files.exists()) {
+      throw new IOException(
+          "The group '%s' exists already. Install it, edit %s, or destroy it first"
+              .formatted(files.name(), files.file()));
+    }
+    save(made);
+    if (!options.isDry) {
+      files.keepCopy(made.withPackage(null));
+    }
+  }
+
+  /// Adds instances to the file. [#apply] installs them.
+  public void add(int count, List<String> hosts) throws IOException {
+    lock();
+    beforeAdd = group();
+    save(new NewInstances(files, steps).addTo(group(), count, hosts));
+  }
+
+  /// Sets variables of Terraform in the file. The others stay.
+  public void setVariables(ObjectNode variables) throws IOException {
+    lock();
+    save(group().withVariables(variables));
+  }
+
+  // ---- changes
+
+  /// Brings the hosts to what the group's file says.
+  public void apply() throws IOException {
+    if (!provideMachines()) {
+      return;
+    }
+    Fleet fleet = surveyed();
+    if (group().packageId() == null || group().image() != null) {
+      save(group().withPackage(defaultPackage()));
+    }
+    deploy(fleet);
+  }
+
+  /// The same with another package. After a failure, the file names the previous one again.
+  ///
+  /// @param file null: the manager's own
+  public void upgrade(@Nullable Path file) throws IOException {
+    Group.require(
+        group().image() == null,
+        "this group runs %s; for another version, change the image in %s and apply that"
+            .formatted(group().image(), files.file()));
+    String given = file == null ? null : packages().add(file);
+    if (!provideMachines()) {
+      return;
+    }
+    Fleet fleet = surveyed();
+    String before = files.installed().orElse(group()).packageId();
+    save(group().withPackage(given == null ? defaultPackage() : given));
+    try {
+      deploy(fleet);
+    } catch (IOException | ApiFailure e) {
+      if (before != null) {
+        save(group().withPackage(before));
+      }
+      throw e;
+    }
+  }
+
+  /// @return false if this is a dry run, and machines are missing
+  private boolean provideMachines() throws IOException {
+    lock();
+    if (!group().provider().isCloud()) {
+      return true;
+    }
+    requireKnownNames();
+    var cloud = new Cloud(files, group(), steps);
+    Set<String> lost = cloud.plan(null, false);
+    List<Installation> left =
+        chosen(List.of()).stream()
+            .filter(one -> cloud.had(one.name()) && !lost.contains(one.name()))
+            .toList();
+    if (!left.isEmpty() && left.size() <= lost.size() && files.installed().isPresent()) {
+      throw rescue(left, lost);
+    }
+    try {
+      cloud.approve();
+    } catch (Declined e) {
+      save(Objects.requireNonNullElse(beforeAdd, group()));
+      throw e;
+    }
+    save(cloud.apply());
+    if (options.isDry && left.size() < group().instances().size()) {
+
+      return false;
+    }
+    disconnect(); // a new machine can have the address of the old one
+    steps.each(chosen(List.of()), one -> cloud.awaitBoot(one, options.patience));
+    return true;
+  }
+
+  /// Without a majority, new machines could not join. So this saves what the others have.
+  private IOException rescue(List<Installation> left, Set<String> lost) throws IOException {
+    String saved =
+        "The other instances have the last copies of the data; start one, and run this again to get a backup.";
+    for (Installation one : left) {
+      if (!one.health().equals(Installation.SILENT)) {
+        fleet(left).backUp(one, files.folder().resolve("backups"));
+        saved =
+            options.isDry
+                ? ""
+                : "Copy the backup above to a safe place, and restore it into a new group before you destroy this one.";
+        break;
+      }
+    }
+    return new IOException(
+        "Without the machines of %s, the cluster has no majority, so new machines could not join. %s See docs/cloud.md"
+            .formatted(String.join(", ", lost), saved));
+  }
+
+  private PackageCache packages() throws IOException {
+    return new PackageCache(files.home(), group(), options.version);
+  }
+
+  private String defaultPackage() throws IOException {
+    String image = group().image();
+    if (image != null) {
+      return OtherBroker.packageId(image);
+    }
+    if (group().provider() != Group.Provider.LOCAL) {
+      steps.dialog.tell("Packing this program ...");
+    }
+    return packages().addOwn();
+  }
+
+  private void deploy(Fleet fleet) throws IOException {
+    var deployment = new Deployment(group(), fleet, steps, packages(), secrets);
+    deployment.check();
+    if (group().software() == Group.Software.DOCKER) {
+      steps.each(fleet.all, this::ensureDocker);
+    }
+    deployment.run(files.folder().resolve("backups"));
+    if (!options.isDry) {
+      files.keepCopy(group());
+    }
+  }
+
+  private void ensureDocker(Installation one) throws IOException {
+    String state = one.ask("docker_state");
+    if (state.endsWith("missing")) {
+      steps.step(
+          one, "install Docker", () -> one.callLong(null, "install_docker", dockerVersion(one)));
+    } else if (state.endsWith("stopped")) {
+      steps.step(one, "start Docker", () -> one.callLong(null, "install_docker"));
+    }
+  }
+
+  /// The first host decides, and the group's file pins that version for all others.
+  private synchronized String dockerVersion(Installation first) throws IOException {
+    if (group().dockerVersion() == null) {
+      save(group().withDocker(first.callLong(null, "docker_candidate").lines().toList().getLast()));
+    }
+    return requireNonNull(group().dockerVersion());
+  }
+
+  /// @param names empty: all instances
+  public void start(List<String> names) throws IOException {
+    Fleet fleet = reachable(names);
+    List<Installation> chosen = installed(names);
+    steps.each(
+        chosen.stream().filter(one -> !one.seen().isRunning()).toList(),
+        one -> steps.step(one, "start", () -> one.call("activate", one.seen().current())));
+    awaitStarted(fleet, chosen);
+  }
+
+  private void awaitStarted(Fleet fleet, List<Installation> chosen) throws IOException {
+    if (2 * fleet.all.stream().filter(one -> one.seen().isRunning() || chosen.contains(one)).count()
+        > group().instances().size()) {
+      steps.step("wait until ready", () -> fleet.awaitReady(chosen));
+    } else {
+      steps.dialog.tell("The cluster serves clients when more than half of its instances run.");
+    }
+  }
+
+  public void stop(List<String> names) throws IOException {
+    lock();
+    steps.each(
+        chosen(names),
+        one -> {
+          if (one.survey().claimed() && !one.seen().process().equals("stopped")) {
+            steps.step(one, "stop", () -> one.call("stop"));
+          }
+        });
+  }
+
+  /// Restarts nodes that do not work at once, and the others one at a time.
+  public void restart(List<String> names) throws IOException {
+    Fleet fleet = surveyed();
+    List<Installation> down = new ArrayList<>();
+    Map<Installation, String> up = new HashMap<>();
+    for (Installation one : installed(names)) {
+      if (one.seen().isRunning() && one.isUp()) {
+        up.put(one, one.seen().current());
+      } else {
+        down.add(one);
+      }
+    }
+    for (Installation one : fleet.all) {
+      if (!up.isEmpty() && !one.seen().isRunning() && !down.contains(one)) {
+        throw new IOException(
+            one.name()
+                + " is not running, so the cluster cannot spare another instance; start it first");
+      }
+    }
+    if (!down.isEmpty()) {
+      steps.each(
+          down,
+          one -> steps.step(one, "restart", () -> one.call("activate", one.seen().current())));
+      awaitStarted(fleet, down);
+    }
+    if (!up.isEmpty()) {
+      fleet.ensureKey();
+      fleet.roll(up, "restart");
+    }
+  }
+
+  /// Replaces the certificates of all nodes, without a restart.
+  public void renew(boolean newAuthority) throws IOException {
+    Fleet fleet = surveyed();
+    List<String> names = installed(List.of()).stream().map(Installation::name).toList();
+    new Renewal(
+            secrets, names, steps, () -> new Deployment(group(), fleet, steps, packages(), secrets))
+        .run(newAuthority);
+  }
+
+  /// Takes an instance out of the cluster, and deletes it with its copy of the data.
+  ///
+  /// @param force also if its host cannot be reached, or it is not in the file
+  public void remove(String name, boolean force) throws IOException {
+    lock();
+    List<Instance> rest = group().without(name).instances();
+    Group.require(!rest.isEmpty(), name + " is the last instance; use `relais manager destroy`");
+    List<Installation> leaving =
+        force && rest.equals(group().instances()) ? List.of() : chosen(List.of(name));
+    if (!group().provider().isCloud()) {
+      steps.each(leaveCluster(name, leaving, force), one -> uninstall(one, false));
+    } else if (Cloud.wasUsed(files, group())) {
+      removeMachine(name, leaving, force);
+    }
+    forget(name);
+  }
+
+  private void removeMachine(String name, List<Installation> leaving, boolean force)
+      throws IOException {
+    var cloud = new Cloud(files, group(), steps);
+    Set<String> lost = cloud.plan(name, force);
+    for (Instance one : group().instances()) {
+      if (!one.name().equals(name)
+          && (lost.contains(one.name()) || (cloud.had(name) && !cloud.had(one.name())))) {
+        throw new IOException(
+            one.name() + " needs a new machine; run `relais manager apply` first");
+      }
+    }
+    cloud.approve();
+    if (!cloud.had(name)) {
+      forget(name); // even if the quota is still too small for the others
+    } else if (group().packageId() != null) {
+      var _ = leaveCluster(name, leaving, force || lost.contains(name));
+    }
+    group = cloud.apply();
+  }
+
+  private void forget(String name) throws IOException {
+    Group rest = group().without(name);
+    if (!options.isDry) {
+      secrets.forget(name);
+      // The file may have edits that the hosts have not seen.
+      files.keepCopy(
+          files
+              .installed()
+              .map(installed -> installed.without(name))
+              .filter(installed -> !installed.instances().isEmpty())
+              .orElse(rest));
+    }
+    save(rest);
+  }
+
+  /// @return the leaving instance, if its host answers
+  private List<Installation> leaveCluster(String name, List<Installation> leaving, boolean force)
+      throws IOException {
+    List<Installation> reached =
+        survey(force ? List.of() : leaving, "\nIf this host is gone for good, add --force");
+    var others =
+        fleet(
+            reached.stream()
+                .filter(one -> !one.name().equals(name) && one.seen().isRunning())
+                .toList());
+    if (reached.stream().anyMatch(one -> one.seen().joined())
+        || reached.size() < group().instances().size() - leaving.size()) {
+      var _ = others.anyUp();
+      others.ensureKey();
+      if (others.members().containsKey(name)) {
+        others.leave(name);
+      }
+    } else if (leaving.stream().anyMatch(one -> !one.seen().good().isEmpty())) {
+      throw new IOException(
+          "Only "
+              + name
+              + " has the data, because the others have not joined it yet; run `relais manager apply` first");
+    }
+    if (leaving.isEmpty() && !group().provider().isCloud()) {
+      steps.dialog.tell(
+          "warning: "
+              + name
+              + " is not in the group's file, so its files and data stay on its host");
+    }
+    return leaving.stream().filter(reached::contains).toList();
+  }
+
+  /// Deletes all instances, and then the group.
+  ///
+  /// @param force also if hosts cannot be reached
+  public void destroy(boolean keepData, boolean force) throws IOException {
+    lock();
+    if (!force) {
+      requireKnownNames();
+    }
+    if (group().provider().isCloud() && !keepData) {
+      if (Cloud.wasUsed(files, group())) {
+        new Cloud(files, group(), steps).destroy(force);
+      }
+    } else if (group().packageId() != null
+        || files.installed().isPresent()) { // else no host was touched
+      steps.each(
+          survey(
+              force ? List.of() : chosen(List.of()),
+              "\nIf this host is gone for good, add --force"),
+          one -> uninstall(one, keepData));
+    }
+    if (keepData) {
+      steps.dialog.tell("The data and the group stay. `relais manager install` brings it back.");
+      if (group().provider().isCloud()) {
+        steps.dialog.tell("The machines stay too, and your cloud still charges for them.");
+      }
+      return;
+    }
+    steps.step(
+        "delete the group's file, keys and backups",
+        () -> {
+          Files.delete(files.file());
+          Home.delete(files.folder());
+        });
+  }
+
+  private void uninstall(Installation one, boolean keepData) throws IOException {
+    if (one.seen().claimed()) {
+      steps.step(
+          one,
+          keepData ? "stop and uninstall" : "stop, uninstall, and delete " + one.data,
+          () -> one.call("uninstall", keepData ? "keep" : "delete"));
+    }
+  }
+
+  // ---- looking
+
+  public GroupStatus status() throws IOException {
+    List<Installation> all = chosen(List.of());
+    Map<Installation, GroupStatus.Entry> found = new ConcurrentHashMap<>();
+    String advice =
+        group().provider().isCloud()
+            ? ". If the machine was deleted, `relais manager apply` creates a new one"
+            : "";
+    steps.each(all, one -> found.put(one, GroupStatus.Entry.of(one, advice)));
+    return new GroupStatus(
+        files.name(), group().provider(), all.stream().map(found::get).toList(), null);
+  }
+
+  /// The first password of `admin`, unless it was shown before.
+  public @Nullable String firstPasswordOnce() throws IOException {
+    return secrets.showOnce();
+  }
+
+  /// The address of a dashboard that answers. For a remote host, it works until the manager is
+  /// closed.
+  public URI dashboard(List<String> names) throws IOException {
+    OtherBroker other = group().otherBroker();
+    if (other != null && !other.hasDashboard()) {
+      throw new IOException(group().image() + " has no dashboard; see `relais manager logs`");
+    }
+    List<String> problems = new ArrayList<>();
+    for (Installation one : chosen(names)) {
+      try {
+        if (!one.health().equals(Installation.SILENT)) {
+          return one.dashboard().resolve("/");
+        }
+        problems.add(
+            one.name()
+                + ": the broker does not answer; if it is stopped, run `relais manager start`");
+      } catch (IOException e) {
+        problems.add(one.name() + ": " + e.getMessage());
+      }
+    }
+    throw new IOException(String.join("\n", problems));
+  }
+
+  /// The process ID of a local instance; empty if it has none.
+  public Optional<Long> process(String name) throws IOException {
+    return chosen(List.of(name))
+        .getFirst()
+        .ask("process_id")
+        .lines()
+        .map(Long::valueOf)
+        .findFirst();
+  }
+
+  /// @return the exit code of the shell
+  public int shell(List<String> names) throws IOException {
+    return Programs.interact(chosen(names).getFirst().host.shell());
+  }
+
+  public void logs(List<String> names, int lines, boolean follow) throws IOException {
+    List<Installation> some = chosen(names);
+    steps.each(
+        some,
+        one -> {
+          requireInstalled(one.name(), one.survey());
+          UnaryOperator<String> named = line -> some.size() == 1 ? line : one.name() + " | " + line;
+          if (follow) {
+            one.run(
+                List.of("logs", "" + lines, "-f"),
+                null,
+                ENDLESS,
+                line -> steps.dialog.tell(named.apply(line)));
+          } else {
+            steps.dialog.tell(
+                one.ask("logs", "" + lines).lines().map(named).collect(Collectors.joining("\n")));
+          }
+        });
+  }
+
+  /// Runs a command on hosts, on all at once.
+  ///
+  /// @param words one word is a line for the shell; several are a program and its arguments
+  public void run(List<String> names, List<String> words, boolean asRoot) throws IOException {
+    var script =
+        new Script(words.size() == 1 ? words.getFirst() : Programs.quoted(words), null, ENDLESS);
+    steps.each(
+        chosen(names),
+        one -> {
+          int code =
+              one.host
+                  .run(script, asRoot, line -> steps.dialog.tell(one.name() + " | " + line))
+                  .code();
+          if (code != 0) {
+            throw new IOException("the command ended with exit code " + code);
+          }
+        });
+  }
+
+  // ---- instances
+
+  /// @param names empty: all
+  private List<Installation> chosen(List<String> names) throws IOException {
+    List<String> known = group().instances().stream().map(Instance::name).toList();
+    names.forEach(
+        name ->
+            Group.require(
+                known.contains(name),
+                "the group has no instance '%s'; it has %s"
+                    .formatted(name, String.join(", ", known))));
+    files.createFolder();
+    List<Installation> found = new ArrayList<>();
+    for (Instance one : group().instances()) {
+      if (!installations.containsKey(one)) {
+        installations.put(one, new Installation(files, group(), one, secrets, steps));
+      }
+      if (names.isEmpty() || names.contains(one.name())) {
+        found.add(installations.get(one));
+      }
+    }
+    return found;
+  }
+
+  private List<Installation> installed(List<String> names) throws IOException {
+    List<Installation> some = chosen(names);
+    for (Installation one : some) {
+      requireInstalled(one.name(), one.seen());
+    }
+    return some;
+  }
+
+  private static void requireInstalled(String name, Survey seen) throws IOException {
+    if (seen.current().isEmpty()) {
+      throw new IOException(name + " is not installed; run `relais manager install` first");
+    }
+  }
+
+  private Fleet surveyed() throws IOException {
+    lock();
+    requireKnownNames();
+    Fleet fleet = reachable(List.of());
+    for (Installation one : fleet.all) {
+      String port = one.seen().dashboardPort();
+      if (one.seen().isRunning()
+          && !port.isEmpty()
+          && !port.equals("" + one.instance.ports().dashboard())) {
+        throw new IOException(
+            "%s runs with the dashboard port %s; to change that, stop this instance first"
+                .formatted(one.name(), port));
+      }
+    }
+    return fleet;
+  }
+
+  /// Under another name, the manager would not recognize an instance, and would leave it running.
+  private void requireKnownNames() throws IOException {
+    for (Instance known : files.installed().orElse(group()).instances()) {
+      if (group().instances().stream().noneMatch(one -> one.name().equals(known.name()))) {
+        throw new IOException(
+            "%s is installed, but is not in %s. Put it back; `relais manager remove` deletes an instance"
+                .formatted(known.name(), files.file()));
+      }
+    }
+  }
+
+  /// The instances whose hosts answer. Those with these names must.
+  private Fleet reachable(List<String> names) throws IOException {
+    lock();
+    return fleet(survey(chosen(names), ""));
+  }
+
+  /// Looks at all hosts.
+  ///
+  /// @return those that have answered
+  private List<Installation> survey(List<Installation> needed, String advice) throws IOException {
+    List<Installation> reached = new CopyOnWriteArrayList<>(chosen(List.of()));
+    steps.each(
+        List.copyOf(reached),
+        one -> {
+          try {
+            one.survey();
+          } catch (IOException e) {
+            if (needed.contains(one)) {
+              throw new IOException(e.getMessage() + advice, e);
+            }
+            reached.remove(one);
+            steps.dialog.tell("warning: " + one.name() + " stays as it is: " + e.getMessage());
+          }
+        });
+    return reached;
+  }
+
+  private Fleet fleet(List<Installation> some) {
+    return new Fleet(some, steps, secrets, options.patience);
+  }
+
+  private void disconnect() throws IOException {
+    for (Installation one : installations.values()) {
+      one.close();
+    }
+    installations.clear();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (var _ = lock) {
+      disconnect();
+      if (lock != null && isDraft) {
+        Home.delete(files.folder());
+      }
+    }
+  }
+}

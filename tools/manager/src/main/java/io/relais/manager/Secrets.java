@@ -1,0 +1,168 @@
+package io.relais.manager;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The identity, passwords and certificates of a group, each in a file. They are made when they are
+/// first needed.
+///
+/// Owner: its lock. Only the manager that holds the group's lock may make one.
+final class Secrets {
+  static final String FIRST_PASSWORD = "first-password";
+  private static final String AUTHORITY = "authority";
+  private static final String NEXT = "next-authority";
+  private static final String OLD = "old-authority";
+
+  private final GroupFiles files;
+
+  Secrets(GroupFiles files) {
+    this.files = files;
+  }
+
+  /// Tells this group from others with the same name.
+  String id() throws IOException {
+    return random("id", 4);
+  }
+
+  String firstPassword() throws IOException {
+    return random(FIRST_PASSWORD, 10);
+  }
+
+  /// The first password, if nobody has been shown it yet.
+  synchronized @Nullable String showOnce() throws IOException {
+    if (read("password-shown") != null) {
+      return null;
+    }
+    write("password-shown", Instant.now().toString());
+    return firstPassword();
+  }
+
+  @Nullable String apiKey() throws IOException {
+    return read("api-key");
+  }
+
+  void setApiKey(String key) throws IOException {
+    write("api-key", key);
+  }
+
+  private synchronized Authority.Issued authority() throws IOException {
+    Authority.Issued kept = issued(AUTHORITY);
+    return kept == null ? newAuthority(AUTHORITY) : kept;
+  }
+
+  private Authority.Issued newAuthority(String name) throws IOException {
+    return keep(
+        name, Authority.create("Relais group " + files.name(), Authority.CLUSTER_LIFETIME).kept());
+  }
+
+  /// The certificates that the nodes trust: that of the authority, and of the next or the last one
+  /// while it changes.
+  synchronized String trusted() throws IOException {
+    Set<String> all = new LinkedHashSet<>(List.of(authority().certificatePem()));
+    for (String other : List.of(NEXT, OLD)) {
+      String certificate = read(other + ".crt");
+      if (certificate != null) {
+        all.add(certificate + "\n");
+      }
+    }
+    return String.join("", all);
+  }
+
+  // The steps of a change of the authority. The files say how far it is, and each step can be
+  // repeated.
+
+  synchronized boolean isChangingAuthority() throws IOException {
+    return hasNextAuthority() || read(OLD + ".crt") != null;
+  }
+
+  synchronized boolean hasNextAuthority() throws IOException {
+    return read(NEXT + ".crt") != null;
+  }
+
+  synchronized void addNextAuthority() throws IOException {
+    var _ = newAuthority(NEXT);
+  }
+
+  synchronized void useNextAuthority(List<String> nodes) throws IOException {
+    if (read(OLD + ".crt") == null) {
+      write(OLD + ".crt", authority().certificatePem());
+    }
+    var _ = keep(AUTHORITY, Objects.requireNonNull(issued(NEXT)));
+    for (String node : nodes) {
+      forget(node);
+    }
+    delete(NEXT);
+  }
+
+  synchronized void dropOldAuthority() throws IOException {
+    delete(OLD);
+  }
+
+  synchronized Authority.Issued certificate(String node) throws IOException {
+    Authority.Issued kept = issued("node-" + node);
+    try {
+      return kept == null ? keep("node-" + node, Authority.of(authority()).issueNode(node)) : kept;
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      throw new IOException(
+          "The files of the authority in "
+              + files.folder()
+              + " are damaged; restore them from a backup",
+          e);
+    }
+  }
+
+  /// A later node with this name gets a new key.
+  void forget(String node) throws IOException {
+    delete("node-" + node);
+  }
+
+  private void delete(String name) throws IOException {
+    for (String ending : List.of(".crt", ".key")) {
+      Files.deleteIfExists(files.folder().resolve(name + ending));
+    }
+  }
+
+  private Authority.@Nullable Issued issued(String name) throws IOException {
+    String certificate = read(name + ".crt");
+    return certificate == null
+        ? null
+        : new Authority.Issued(
+            certificate + "\n", Files.readString(files.folder().resolve(name + ".key")));
+  }
+
+  private Authority.Issued keep(String name, Authority.Issued issued) throws IOException {
+    write(name + ".key", issued.keyPem());
+    write(name + ".crt", issued.certificatePem());
+    return issued;
+  }
+
+  private synchronized String random(String name, int bytes) throws IOException {
+    String value = read(name);
+    if (value == null) {
+      byte[] bits = new byte[bytes];
+      new SecureRandom().nextBytes(bits);
+      value = HexFormat.of().formatHex(bits);
+      write(name, value);
+    }
+    return value;
+  }
+
+  private @Nullable String read(String name) throws IOException {
+    Path file = files.folder().resolve(name);
+    return Files.exists(file) ? Files.readString(file).strip() : null;
+  }
+
+  private void write(String name, String text) throws IOException {
+    PrivateFile.replace(files.folder().resolve(name), text.strip() + "\n");
+  }
+}

@@ -1,0 +1,303 @@
+package io.relais.manager;
+
+import static java.util.Objects.requireNonNull;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+
+/// A machine that does in memory what the functions of `instance.sh` do. The API of its node
+/// listens on loopback, like the near end of a tunnel.
+///
+/// Owner: the lock of its [FakeNodes]. Tests change it between commands.
+final class FakeHost implements Host {
+  private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^ '])++");
+
+  static {
+    System.setProperty("sun.net.httpserver.nodelay", "true"); // or each answer takes 40 ms
+  }
+
+  private record Folder(String packageId, String stamp, Map<String, String> files) {}
+
+  final String address;
+
+  /// What functions print before they fail, by name.
+  final Map<String, String> failures = new ConcurrentHashMap<>();
+
+  /// A release does not start if its package or one of its files contains one of these.
+  final Set<String> fatal = ConcurrentHashMap.newKeySet();
+
+  /// The files of each call of `configure`.
+  final List<Map<String, String>> configured = new CopyOnWriteArrayList<>();
+
+  final Set<String> packages = new TreeSet<>();
+  volatile boolean isReachable = true;
+  volatile boolean allowsSudo = true;
+  volatile boolean hasFirewall;
+  volatile boolean reachesOthers = true;
+  volatile boolean ownsPort = true;
+  volatile String findings = "ok|port 1883 is free|";
+  volatile String docker = "missing";
+  volatile String offeredDocker = "20.10";
+  volatile String process = "stopped";
+  volatile boolean hasData;
+  volatile boolean hasJoined;
+  volatile boolean isDraining;
+  int starts;
+
+  private final FakeNodes nodes;
+  private final HttpServer api;
+  private final Map<String, Folder> releases = new HashMap<>();
+  private String owner = "";
+  private String current = "";
+  private String good = "";
+  private String log = "";
+
+  FakeHost(String address, FakeNodes nodes) throws IOException {
+    this.address = address;
+    this.nodes = nodes;
+    api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    api.createContext("/", exchange -> nodes.answer(this, exchange));
+    api.start();
+  }
+
+  @Override
+  public Programs.Result run(Script script, boolean privileged, Consumer<String> lines)
+      throws IOException {
+    requireReachable();
+    if (privileged && !allowsSudo) {
+      throw new IOException("sudo on " + address + " needs a password");
+    }
+    String text = script.text();
+    if (text.equals("true") || text.endsWith(Script.of(Map.of(), "doctor.sh"))) {
+      return new Programs.Result(0, findings, "");
+    }
+    if (!text.contains("\nrunner=") && !text.startsWith("runner=")) { // a command of the user
+      lines.accept((privileged ? "root: " : "user: ") + text);
+      return new Programs.Result(failures.containsKey(text) ? 7 : 0, "", "");
+    }
+    String runner = Script.of(Map.of(), variable("runner", text));
+    List<String> call = words(text.substring(text.indexOf(runner) + runner.length()));
+    String failure = failures.get(call.getFirst());
+    if (failure != null) {
+      return new Programs.Result(1, "", failure);
+    }
+    synchronized (nodes) {
+      try {
+        return new Programs.Result(0, perform(variable("instance", text), call), "");
+      } catch (IOException refusal) {
+        return new Programs.Result(1, "", String.valueOf(refusal.getMessage()));
+      }
+    }
+  }
+
+  private void requireReachable() throws IOException {
+    if (!isReachable) {
+      throw new IOException("cannot reach " + address);
+    }
+  }
+
+  private static String variable(String name, String script) {
+    return Pattern.compile("(?m)^" + name + "=(.*)")
+        .matcher(script)
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group(1);
+  }
+
+  private static List<String> words(String line) {
+    return WORD.matcher(line)
+        .results()
+        .map(MatchResult::group)
+        .map(word -> word.replaceAll("^'|'\\z", "").replace("'\\''", "'"))
+        .toList();
+  }
+
+  private String perform(String instance, List<String> call) throws IOException {
+    return switch (call.getFirst()) {
+      case "survey" -> owner.equals(instance) ? survey() : "";
+      case "process" -> process;
+      case "owns_port" -> isRunning() && ownsPort ? "yes" : "";
+      case "reaches" -> reachesOthers && nodes.runsAt(call.get(1)) ? "" : "no";
+      case "logs", "last_words" -> log;
+      case "docker_state" -> docker.matches("missing|stopped") ? docker : "running";
+      case "docker_candidate" -> offeredDocker;
+      default -> {
+        change(instance, call);
+        yield "";
+      }
+    };
+  }
+
+  private String survey() {
+    var lines = new StringJoiner("\n");
+    lines.add("claimed=true").add("process=" + process);
+    lines.add("current=" + current).add("good=" + good).add("package=" + packageId());
+    lines.add("packages=" + String.join(" ", packages));
+    lines.add("stamps=" + String.join(" ", releases.values().stream().map(Folder::stamp).toList()));
+    lines.add(
+        "dashboard=" + file("relais.yaml").replaceFirst("(?s).*\nadmin:\n[^\n]*:(\\d+).*", "$1"));
+    if (hasJoined) {
+      lines.add("joined=true");
+    }
+    if (hasJoined || isClustered()) {
+      lines.add("clustered=true");
+    }
+    return lines.toString();
+  }
+
+  private void change(String instance, List<String> call) throws IOException {
+    switch (call.getFirst()) {
+      case "await_boot" -> {}
+      case "require_free" -> requireFree(instance);
+      case "claim" -> {
+        requireFree(instance);
+        owner = instance;
+      }
+      case "install_docker" -> docker = call.size() > 1 ? call.get(1) : "started";
+      case "unpack", "import_archive", "pull" -> packages.add(call.get(1));
+      case "configure" -> configure(call);
+      case "activate" -> activate(call.get(1));
+      case "stop" -> process = "stopped";
+      case "point" -> good = call.get(2);
+      case "approve" -> {
+        good = current;
+        releases.keySet().retainAll(Set.of(current));
+        packages.retainAll(Set.of(packageId()));
+      }
+      case "forget_good_if_joined" -> good = hasJoined ? "" : good;
+      case "uninstall" -> uninstall(call.get(1).equals("keep"));
+      default -> throw new AssertionError("no such function: " + call);
+    }
+  }
+
+  private void requireFree(String instance) throws IOException {
+    if (!owner.isEmpty() && !owner.equals(instance)) {
+      throw new IOException("this host already belongs to the instance " + owner);
+    }
+  }
+
+  private void configure(List<String> call) {
+    Map<String, String> files = new HashMap<>();
+    for (int i = 4; i < call.size(); i += 2) {
+      files.put(call.get(i), call.get(i + 1));
+    }
+    releases.put(call.get(1), new Folder(call.get(2), call.get(3), files));
+    configured.add(files);
+  }
+
+  private void activate(String id) {
+    Folder release = requireNonNull(releases.get(id), id);
+    nodes.onStop(this);
+    current = id;
+    starts++;
+    isDraining = false;
+    boolean fails =
+        !packages.contains(release.packageId)
+            || (hasJoined && !isClustered())
+            || fatal.stream().anyMatch((release.packageId + release.files)::contains);
+    process = fails ? "failed" : "running";
+    log = fails ? "relais: cannot start" : "Relais is ready";
+    if (!fails) {
+      hasData = true;
+      nodes.onStart(this);
+    }
+  }
+
+  private void uninstall(boolean keepsData) {
+    process = "stopped";
+    packages.clear();
+    releases.clear();
+    current = "";
+    good = "";
+    if (!keepsData) {
+      owner = "";
+      hasData = false;
+      hasJoined = false;
+    }
+  }
+
+  /// As if its system was installed anew.
+  void wipe() {
+    uninstall(false);
+  }
+
+  /// As if somebody had edited the configuration on the host.
+  void spoilFiles() {
+    releases.replaceAll((_, whole) -> new Folder(whole.packageId, "", whole.files));
+  }
+
+  boolean isBare() {
+    return owner.isEmpty() && packages.isEmpty() && !hasData && !isRunning();
+  }
+
+  boolean isRunning() {
+    return process.equals("running");
+  }
+
+  boolean isClustered() {
+    return file("relais.yaml").contains("\ncluster:");
+  }
+
+  String name() {
+    return owner.replaceFirst("\\..*", "");
+  }
+
+  String version() {
+    return PackageCache.version(packageId());
+  }
+
+  private String packageId() {
+    Folder release = releases.get(current);
+    return release == null ? "" : release.packageId;
+  }
+
+  /// Of the current release; empty if there is none.
+  String file(String name) {
+    synchronized (nodes) {
+      Folder release = releases.get(current);
+      return release == null ? "" : release.files.getOrDefault(name, "");
+    }
+  }
+
+  /// The addresses under `cluster.members`, by name.
+  JsonNode listedMembers() {
+    return GroupFiles.YAML.readTree(file("relais.yaml")).at("/cluster/members");
+  }
+
+  boolean isAt(int nearPort) {
+    return api.getAddress().getPort() == nearPort;
+  }
+
+  @Override
+  public int reach(int port) throws IOException {
+    requireReachable();
+    return api.getAddress().getPort();
+  }
+
+  @Override
+  public ProcessBuilder shell() {
+    throw new AssertionError("a fake host has no shell");
+  }
+
+  @Override
+  public void close() {}
+
+  void dispose() {
+    api.stop(0);
+  }
+}
