@@ -94,7 +94,7 @@ public final class Administration {
             store,
             tree,
             loops,
-            services.settings().limits().connections(),
+            () -> settings.get().limits().connections(),
             desk,
             counters,
             listenerCounters);

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The counters and measurements of the broker, for operators.
@@ -24,7 +25,7 @@ public final class Measurements {
   private final Store store;
   private final SubscriptionTree tree;
   private final List<LoopParts> loops;
-  private final int connectionsMax;
+  private final IntSupplier connectionsMax;
   private final Desk desk;
   private final NodeCounters counters;
   private final ListenerCounters listenerCounters;
@@ -35,7 +36,7 @@ public final class Measurements {
       Store store,
       SubscriptionTree tree,
       List<LoopParts> loops,
-      int connectionsMax,
+      IntSupplier connectionsMax,
       Desk desk,
       NodeCounters counters,
       ListenerCounters listenerCounters) {
@@ -75,7 +76,7 @@ public final class Measurements {
   }
 
   public int connectionsMax() {
-    return connectionsMax;
+    return connectionsMax.getAsInt();
   }
 
   public HeldBytes heldBytes() {

@@ -175,6 +175,18 @@ class PulseApiTest {
   }
 
   @Test
+  void the_alarm_on_connections_follows_a_changed_limit() {
+    clients.connected(MQTT_5);
+
+    api.send("PATCH", "/api/v1/configuration", Api.json("{'changes': {'limits.connections': 1}}"))
+        .is(200);
+
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertThat(alarms("").toString()).contains("1 of 1 connections"));
+  }
+
+  @Test
   void a_disk_with_less_free_than_it_should_have_raises_an_alarm(@TempDir Path data) {
     relais.restart("store=disk", "data=" + data, "alarms.disk-free-bytes=1023TiB");
     api = Api.ready(relais);
