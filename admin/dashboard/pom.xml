@@ -10,6 +10,8 @@
   <artifactId>relais-dashboard</artifactId>
   <description>The front end that the admin listener serves</description>
   <properties>
+    <!-- Maven Central wants a jar of sources, although there is no Java here. -->
+    <maven.source.forceCreation>true</maven.source.forceCreation>
     <npm.version>11.21.2</npm.version>
     <npm.sha512>ec73c0a64f807e53146af4ac78bd4f9ba0a762a3081e4e77c7e2a6ba1aa64c3a8f9233cc8312294cf713aac13dd4428dc3880504957d7e75e249d1a6d435eaf4</npm.sha512>
     <!-- Where no profile below knows the platform, or on the command line: the Node that is installed. -->

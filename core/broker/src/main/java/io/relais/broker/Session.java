@@ -241,7 +241,7 @@ final class Session {
   /// Remembers why the client left, unless its ID will never be used again.
   void onLeft(DeviceMemory devices, long nowMillis, String reason) {
     if (unnamed && !status.isPersistent()) {
-      devices.forget(status.clientId());
+      devices.onUnnamedLeft(status.client());
     } else {
       devices.onLeft(status.client(), visit(nowMillis, reason));
     }

@@ -8,9 +8,11 @@ import io.relais.broker.control.Explainer;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.protocol.Topics;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,13 +23,19 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
   private static final int LINES_MAX = 20;
 
   String text(List<String> connected) {
-    List<DeviceFacts> facts = Relais.await(broker.devices().remembered());
+    Collection<DeviceFacts> facts =
+        Relais.await(broker.devices().remembered()).stream()
+            .collect(
+                Collectors.toMap(
+                    DeviceFacts::clientId, one -> one, DeviceFacts::with, TreeMap::new))
+            .values();
     // The likeliest reasons come first.
     List<String> lines =
         Stream.of(
                 facts.stream().flatMap(this::refusedMessage),
                 facts.stream().flatMap(Diagnosis::refusedLogin),
                 facts.stream().flatMap(this::published),
+                subscribed(connected),
                 facts.stream()
                     .filter(one -> !connected.contains(one.clientId()))
                     .flatMap(Diagnosis::left))
@@ -52,29 +60,46 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
     String topic = refusal.topic();
     if (refusal.reason().startsWith("subscription")) {
       return Stream.of(
-          "'%s' was not allowed to subscribe to '%s'.".formatted(client.clientId(), topic));
+          "'%s' was not allowed to subscribe to '%s': %s."
+              .formatted(client.clientId(), topic, refusal.detail()));
     }
     return Stream.of(
         "A message of '%s' to '%s' was refused: %s."
             .formatted(
                 client.clientId(),
                 topic,
-                denial(client.clientId(), topic).orElse(String.valueOf(refusal.detail()))));
+                denial(client, topic).orElse(String.valueOf(refusal.detail()))));
   }
 
-  /// What *explain* says about the same message now. It knows only connected clients.
-  private Optional<String> denial(String clientId, String topic) {
-    if (Topics.problemWithName(topic) != null || broker.clients().nodeOf(clientId) == null) {
+  /// What *explain* says about the same message now. Of a client that has left, it lacks the groups
+  /// and rules of the login, so then it only names a policy.
+  private Optional<String> denial(DeviceFacts client, String topic) {
+    boolean isConnected = broker.clients().nodeOf(client.clientId()) != null;
+    if (Topics.problemWithName(topic) != null || (!isConnected && client.visits().isEmpty())) {
       return Optional.empty();
     }
-    var asked = new ExplainPublish(clientId, null, null, topic, null, null);
+    String username = isConnected ? null : client.visits().getFirst().username();
+    var asked = new ExplainPublish(client.clientId(), username, null, topic, null, null);
     return explainer
         .publish(asked, name -> Audience.onThisNode(broker, name, _ -> true))
         .steps()
         .stream()
-        .filter(step -> step.outcome().equals("denied") && !step.step().equals("deliver"))
+        .filter(step -> step.outcome().equals("denied"))
+        .filter(step -> isConnected ? !step.step().equals("deliver") : step.step().equals("policy"))
         .map(Explanation.Step::detail)
         .findFirst();
+  }
+
+  private Stream<String> subscribed(List<String> connected) {
+    return Relais.await(broker.subscriptions().of(connected.stream().limit(LINES_MAX).toList()))
+        .stream()
+        .flatMap(
+            client ->
+                client.subscriptions().stream()
+                    .map(
+                        one ->
+                            "'%s' has subscribed to '%s'."
+                                .formatted(client.clientId(), one.filter().text())));
   }
 
   private static Stream<String> refusedLogin(DeviceFacts client) {
@@ -91,11 +116,11 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
     return client.values().stream()
         .map(
             value ->
-                "'%s' has published to '%s', which %s."
+                "'%s' has published to '%s'%s."
                     .formatted(
                         client.clientId(),
                         value.topic(),
-                        Topics.matches(filter, value.topic()) ? "matches" : "does not match"));
+                        Topics.matches(filter, value.topic()) ? "" : ", which does not match"));
   }
 
   private static Stream<String> left(DeviceFacts client) {

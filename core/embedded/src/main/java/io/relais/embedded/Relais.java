@@ -8,6 +8,9 @@ import io.relais.node.Node;
 import io.relais.node.NodeOptions;
 import io.relais.node.ServingListener;
 import io.relais.node.extension.HostExtensions;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.Topics;
+import io.relais.server.config.HostPort;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;
 import io.relais.spi.Message;
@@ -19,7 +22,9 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +60,7 @@ public final class Relais implements AutoCloseable {
   private final long memoryBytes;
   private final Node node;
   private final List<URI> listeners;
+  private final Map<String, String> bound = new HashMap<>();
   private final @Nullable URI dashboard;
   private volatile boolean isClosed;
 
@@ -107,10 +113,30 @@ public final class Relais implements AutoCloseable {
                 loaded.configuration().admin().tls() == null ? "http" : "https",
                 admin.bound(),
                 "/");
+    noteAddresses(admin);
     var _ =
         failure.thenAcceptAsync(
             cause -> stopBecauseOf(cause, onFailure),
             Thread.ofPlatform().name("relais-failure")::start);
+  }
+
+  private void noteAddresses(@Nullable AdminListener admin) {
+    List<ServingListener> serving = node.serving();
+    for (int i = 0; i < serving.size(); i++) {
+      if (serving.get(i).address() instanceof InetSocketAddress at) {
+        String host = serving.get(i).listener().hostPort().host();
+        bound.put("listeners." + i + ".bind", new HostPort(host, at.getPort()).toString());
+      }
+    }
+    if (admin != null) {
+      InetSocketAddress at = admin.bound();
+      bound.put("admin.bind", new HostPort(at.getHostString(), at.getPort()).toString());
+    }
+  }
+
+  /// The keys that give another broker the same addresses.
+  Map<String, String> bound() {
+    return bound;
   }
 
   private void stopBecauseOf(Throwable cause, Consumer<Throwable> onFailure) {
@@ -181,6 +207,10 @@ public final class Relais implements AutoCloseable {
   /// @throws IllegalArgumentException if its topic is invalid, or it is too large
   /// @throws IllegalStateException if the broker refuses it, for example because the store is full
   public void publish(Message message) {
+    if (Topics.isReserved(DelayedTopic.inner(message.topic()))) {
+      throw new IllegalArgumentException(
+          "The topic '%s' is invalid: only the broker publishes there".formatted(message.topic()));
+    }
     int bytesMax = node.configuration().limits().payloadBytes();
     await(running().messages().publish(PublishedMessages.fromSpi(message, null, bytesMax)));
   }
@@ -225,7 +255,8 @@ public final class Relais implements AutoCloseable {
         .toList();
   }
 
-  /// How many sessions and shared groups of this node would get a message to a topic.
+  /// How many sessions and shared groups would get a message to a topic. Persistent sessions count
+  /// also while they are away or on another node, the others only on this node.
   public int subscribers(String topic) {
     return Audience.onThisNode(running(), topic, _ -> true).count();
   }

@@ -8,11 +8,13 @@ import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.Loaded;
 import io.relais.server.config.Origin;
+import io.relais.server.config.Problem;
 import io.relais.spi.Authenticator;
 import io.relais.spi.Authorizer;
 import io.relais.spi.Interceptor;
 import io.relais.spi.Message;
 import io.relais.spi.Plugin;
+import java.net.URI;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,12 +36,18 @@ import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 /// Describes a broker. By default, it keeps everything in memory, listens on a free port of
 /// 127.0.0.1, and lets every client in.
 ///
-/// The methods override [#yaml] and [#configFile]. Environment variables are not read. A builder is
-/// for one thread, and can start several brokers.
+/// The methods override [#yaml] or [#configFile], and [#port] and [#listen] replace all listeners
+/// of it. Environment variables are not read. A builder is for one thread, and can start several
+/// brokers.
 public final class RelaisBuilder {
   private static final Logger LOG = LoggerFactory.getLogger(RelaisBuilder.class);
   private static final long MEMORY_BYTES = 256L << 20;
   private static final long MEMORY_BYTES_MIN = 16L << 20;
+  private static final Pattern FEATURE =
+      Pattern.compile(
+          "(?:^|^authentication\\.(?!http)|\\.type is ')(bridges|influxdb|http|postgresql|sql|kafka|rabbitmq|redis|ldap)[ ']");
+  private static final Map<String, String> PLUGIN_OF =
+      Map.of("bridges", "bridge", "influxdb", "http", "postgresql", "sql");
 
   private final Map<String, String> keys = new LinkedHashMap<>();
   private final List<String> listeners = new ArrayList<>();
@@ -69,9 +78,20 @@ public final class RelaisBuilder {
   /// Adds a listener, in place of the default one.
   ///
   /// @param address `[TRANSPORT://]HOST:PORT[/PATH]`, like `0.0.0.0:1883` or
-  ///   `websocket://127.0.0.1:0`
+  ///   `websocket://127.0.0.1:0`. The schemes of [Relais#listeners] work too
   public RelaisBuilder listen(String address) {
-    listeners.add(Objects.requireNonNull(address));
+    listeners.add(
+        address
+            .replaceFirst("^ssl://", "tls://")
+            .replaceFirst("^ws://", "websocket://")
+            .replaceFirst("^wss://", "secure-websocket://"));
+    return this;
+  }
+
+  /// For a restart: takes the ports that an earlier broker with the same listeners had, also for
+  /// the dashboard.
+  public RelaisBuilder portsOf(Relais earlier) {
+    keys.putAll(earlier.bound());
     return this;
   }
 
@@ -145,26 +165,54 @@ public final class RelaisBuilder {
 
   /// Sets any key of docs/configuration.md, like `set("limits.queue-messages", 500)`.
   ///
-  /// @param value a text as in a file, or a number, boolean, `Duration`, `Path` or list of texts
+  /// @param value a text as in a file, a number, boolean, `Duration`, `Path` or `URI`, a `List` of
+  ///   values, or a `Map` with the keys of a section
+  /// @throws IllegalArgumentException for any other value
   public RelaisBuilder set(String key, Object value) {
-    keys.put(
-        Objects.requireNonNull(key),
-        value instanceof Duration time ? time.toMillis() + "ms" : value.toString());
+    switch (value) {
+      case Duration time -> keys.put(key, time.toMillis() + "ms");
+      case CharSequence _, Number _, Boolean _, Path _, URI _ -> keys.put(key, value.toString());
+      case List<?> items -> {
+        keys.keySet().removeIf(other -> other.startsWith(key + "."));
+        keys.put(key, "[]");
+        for (int i = 0; i < items.size(); i++) {
+          set(key + "." + i, items.get(i));
+        }
+      }
+      case Map<?, ?> section when section.isEmpty() -> keys.put(key, "{}");
+      case Map<?, ?> section -> section.forEach((name, inner) -> set(key + "." + name, inner));
+      case null, default ->
+          throw new IllegalArgumentException(
+              "%s is %s; give it a text, a number, a boolean, a Duration, Path, URI, List or Map"
+                  .formatted(key, value == null ? "null" : "a " + value.getClass().getTypeName()));
+    }
     return this;
   }
 
-  /// Takes the text of a configuration file, in place of an earlier one.
+  /// Takes the text of a configuration file.
+  ///
+  /// @throws IllegalStateException if there is a text or a file already
   public RelaisBuilder yaml(String text) {
+    requireNoFile();
     yaml = Objects.requireNonNull(text);
-    file = null;
     return this;
   }
 
-  /// Reads a configuration file, in place of an earlier one.
+  /// Reads a configuration file.
+  ///
+  /// @throws IllegalStateException if there is a text or a file already
   public RelaisBuilder configFile(Path yamlFile) {
+    requireNoFile();
     file = Objects.requireNonNull(yamlFile);
-    yaml = null;
     return this;
+  }
+
+  /// To replace the first one would drop its users and access rules unnoticed.
+  private void requireNoFile() {
+    if (file != null || yaml != null) {
+      throw new IllegalStateException(
+          "Call yaml or configFile only once; to change single keys of it, use set");
+    }
   }
 
   /// Adds a source of users, which is asked before the configured ones. The broker does not close
@@ -211,9 +259,10 @@ public final class RelaisBuilder {
 
   /// Starts a broker. When this returns, clients can connect.
   ///
-  /// @throws IllegalArgumentException with everything that is wrong with the settings
+  /// @throws IllegalArgumentException with everything that is wrong with the settings, such as a
+  ///   missing file or plugin
   /// @throws IllegalStateException if a library on the class path is too old
-  /// @throws java.io.UncheckedIOException if a port, a file or a dependency is not available.
+  /// @throws java.io.UncheckedIOException if a port, a store or the dashboard is not available.
   ///   Nothing runs then
   public Relais start() {
     requireJackson();
@@ -290,17 +339,31 @@ public final class RelaisBuilder {
           new ConfigurationLoader.Sources(file, Map.of(), addresses, set, false, yaml, true),
           installed);
     } catch (InvalidConfiguration e) {
-      // The options of the command mean nothing here.
       throw new IllegalArgumentException(
           e.problems().stream()
-              .map(
-                  one ->
-                      one.origin() instanceof Origin.Option option && option.text().startsWith("--")
-                          ? one.message()
-                          : one.toString())
+              .map(one -> inWordsOfTheBuilder(one) + dependencyFor(one.message(), installed))
               .collect(Collectors.joining("\n")),
           e);
     }
+  }
+
+  /// The options of the command mean nothing here.
+  private static String inWordsOfTheBuilder(Problem problem) {
+    return problem.origin() instanceof Origin.Option option && option.text().startsWith("--")
+        ? problem.message()
+        : problem.toString();
+  }
+
+  /// @return empty unless the problem is about a feature whose plugin is missing
+  private static String dependencyFor(String problem, Plugins installed) {
+    return FEATURE
+        .matcher(problem)
+        .results()
+        .map(found -> PLUGIN_OF.getOrDefault(found.group(1), found.group(1)))
+        .filter(name -> installed.all().stream().noneMatch(one -> one.name().equals(name)))
+        .map(name -> ". Add the dependency io.relais:relais-" + name)
+        .findFirst()
+        .orElse("");
   }
 
   private static boolean isSet(Loaded loaded, String prefix) {

@@ -5,11 +5,15 @@ import io.relais.broker.Tap;
 import io.relais.protocol.Topics;
 import io.relais.spi.Message;
 import io.relais.storage.PublishedMessages;
+import io.relais.storage.State.RetainedPage;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -38,7 +42,8 @@ public final class Subscription implements AutoCloseable {
   private final AtomicLong dropped = new AtomicLong();
   private final Thread thread =
       Thread.ofPlatform().daemon().name("relais-subscription").unstarted(this::run);
-  private volatile boolean withRetained;
+  private final CompletableFuture<RetainedPage> stopped = new CompletableFuture<>();
+  private volatile @Nullable RetainedPage firstRetained;
   private volatile boolean isClosed;
 
   Subscription(
@@ -83,16 +88,18 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  void begin(boolean retained) {
-    withRetained = retained;
+  /// Reads the first retained messages before it returns, so that what the caller publishes next
+  /// does not come twice.
+  void begin(boolean withRetained) {
+    if (withRetained) {
+      firstRetained = retainedAfter(null);
+    }
     thread.start();
   }
 
   private void run() {
     try {
-      if (withRetained) {
-        passRetained();
-      }
+      passRetained();
       long told = 0;
       for (var next = waiting.take(); next != END && !isClosed; next = waiting.take()) {
         waitingBytes.addAndGet(-next.bytes());
@@ -109,18 +116,24 @@ public final class Subscription implements AutoCloseable {
   }
 
   private void passRetained() {
+    RetainedPage page = firstRetained;
+    firstRetained = null;
     try {
-      String after = null;
-      do {
-        var page = Relais.await(messages.retained(filter, after, RETAINED_AT_ONCE));
+      while (page != null) {
         page.messages().forEach(this::pass);
-        after = page.next();
-      } while (after != null && !isClosed);
-    } catch (IllegalStateException e) {
+        page = page.next() == null || isClosed ? null : retainedAfter(page.next());
+      }
+    } catch (IllegalStateException | RejectedExecutionException e) {
       LOG.atLevel(isClosed ? Level.DEBUG : Level.WARN)
           .setCause(e)
           .log("The retained messages of '{}' cannot be read", filter);
     }
+  }
+
+  /// A broker that stops may never answer.
+  private RetainedPage retainedAfter(@Nullable String topic) {
+    return Relais.await(
+        messages.retained(filter, topic, RETAINED_AT_ONCE).applyToEither(stopped, page -> page));
   }
 
   private void pass(io.relais.storage.Message message) {
@@ -140,6 +153,7 @@ public final class Subscription implements AutoCloseable {
 
   /// The broker has stopped. The listener gets a few seconds for the messages that wait.
   void finish() {
+    stopped.completeExceptionally(new IllegalStateException("The broker is closed"));
     waiting.add(END);
     try {
       if (thread != Thread.currentThread() && thread.isAlive() && !thread.join(FINISHING)) {

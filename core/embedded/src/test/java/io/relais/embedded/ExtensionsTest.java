@@ -3,6 +3,7 @@ package io.relais.embedded;
 import static io.relais.testkit.MqttSocket.subscription;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
@@ -66,6 +67,8 @@ class ExtensionsTest {
     assertThat(Running.answerTo(client, "open/b", "x").reason().isError()).isFalse();
     assertThat(Running.answerTo(client, "open/secret", "x").reason())
         .isEqualTo(ReasonCode.NOT_AUTHORIZED);
+    assertThat(Running.answerTo(client, "$delayed/1/open/secret", "x").reason())
+        .isEqualTo(ReasonCode.NOT_AUTHORIZED);
     assertThat(Running.answerTo(client, "closed", "x").reason())
         .isEqualTo(ReasonCode.NOT_AUTHORIZED);
     assertThat(
@@ -118,6 +121,30 @@ class ExtensionsTest {
     assertThat(text(reader.receive())).isEqualTo("changed");
   }
 
+  @Test
+  void a_new_message_of_an_interceptor_keeps_the_qos_of_the_client() {
+    running.start(Relais.builder().interceptor((_, _) -> Message.of("new", "y")));
+    MqttSocket reader = running.connected("reader").subscribe("#", 1);
+
+    running.connected("writer").publish("t", "x", 1);
+
+    assertThat(reader.receive().qos()).isEqualTo(1);
+  }
+
+  @Test
+  void explain_names_the_authorizer_after_the_client_has_left() {
+    Relais broker =
+        running.start(Relais.builder().authorizer(denying("secret", new AtomicInteger(), false)));
+    MqttSocket client = running.connected("a");
+    Running.answerTo(client, "secret", "x");
+
+    client.disconnect();
+
+    await().until(() -> broker.explain("secret").contains("has left"));
+    assertThat(broker.explain("secret"))
+        .contains("was refused: the authorizer of the application does not allow this");
+  }
+
   private static Interceptor of(String filter, Interceptor does) {
     return new Interceptor() {
       @Override
@@ -166,7 +193,7 @@ class ExtensionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"error", "null", "hang", "qos", "wildcard", "reserved", "large"})
+  @ValueSource(strings = {"error", "null", "hang", "wildcard", "reserved", "large"})
   @SuppressWarnings("NullAway") // a plugin need not obey it
   void an_interceptor_that_fails_refuses_and_holds_up_nobody_else(String fault) {
     var never = new CountDownLatch(1);
@@ -182,7 +209,6 @@ class ExtensionsTest {
                           case "error" -> throw new NoClassDefFoundError("secret detail");
                           case "null" -> null;
                           case "hang" -> message.withRetain(never.await(1, TimeUnit.MINUTES));
-                          case "qos" -> message.withQos(0);
                           case "wildcard" -> message.withTopic("a/#");
                           case "reserved" -> message.withTopic("$SYS/a");
                           default -> message.withPayload(new byte[11]);

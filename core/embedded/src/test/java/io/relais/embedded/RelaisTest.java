@@ -14,6 +14,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -84,6 +86,42 @@ class RelaisTest {
     broker.close();
 
     assertThat(received).isEmpty();
+  }
+
+  @Test
+  void a_message_just_before_the_close_arrives_once() {
+    for (int round = 1; round <= 30; round++) {
+      try (Relais broker = Relais.builder().start()) {
+        broker.subscribe("home/#", received::add);
+        broker.publish(Message.of("home/kitchen", "21.5").withRetain(true));
+      }
+
+      assertThat(received).hasSize(round);
+    }
+  }
+
+  @Test
+  void set_takes_lists_and_sections_and_no_value_without_a_text() {
+    RelaisBuilder builder =
+        Relais.builder()
+            .yaml(
+                "authorization: {rules: [{effect: allow, filter: a}, {effect: allow, filter: b}]}")
+            .set("authorization.rules", List.of(Map.of("effect", "allow", "filter", "c,d")));
+
+    running.start(builder);
+
+    MqttSocket client = running.connected("a");
+    assertThat(Running.answerTo(client, "c,d", "x").reason().isError()).isFalse();
+    assertThat(Running.answerTo(client, "b", "x").reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+    assertThatThrownBy(() -> builder.set("admin.password", "secret".toCharArray()))
+        .hasMessageStartingWith("admin.password is a char[]; give it a text");
+  }
+
+  @Test
+  void a_second_file_does_not_replace_the_first() {
+    RelaisBuilder builder = Relais.builder().configFile(Path.of("relais.yaml"));
+
+    assertThatThrownBy(() -> builder.yaml("store: memory")).hasMessageContaining("only once");
   }
 
   @Test
@@ -169,8 +207,10 @@ class RelaisTest {
         "admin: {bind: '127.0.0.1:0'} | io.relais:relais-admin",
         "{node: {id: a}, cluster: {members: {a: '127.0.0.1:7883'}}} | io.relais:relais-raft",
         "telemetry: {rules: {a: {filter: a}}} | io.relais:relais-history",
-        "bridges: {a: {url: 'mqtt://127.0.0.1'}} | bridges needs a plugin",
-        "telemetry: {sinks: {a: {type: kafka}}} | needs a plugin",
+        "bridges: {a: {url: 'mqtt://127.0.0.1'}} | io.relais:relais-bridge",
+        "telemetry: {sinks: {a: {type: kafka}}} | io.relais:relais-kafka",
+        "telemetry: {sinks: {a: {type: influxdb}}} | io.relais:relais-http",
+        "authentication: {ldap: {url: a}} | io.relais:relais-ldap",
         "interceptors: {stamp: {}} | interceptors.stamp needs a plugin"
       })
   void a_feature_without_its_dependency_says_what_to_add(String yaml, String advice) {

@@ -3,7 +3,7 @@ package io.relais.spi;
 import java.io.IOException;
 
 /// A source of users. Relais asks it after its own users, tokens and directories, and before an
-/// HTTP service.
+/// HTTP service. Those that a program gives to the builder of an embedded broker are asked first.
 ///
 /// Several threads call it at once, and it may wait. If it throws or takes longer than
 /// `limits.plugin-timeout`, the client is refused.

@@ -20,6 +20,8 @@ public interface Authorizer extends AutoCloseable {
   }
 
   /// Called for each message, and at CONNECT for the will.
+  ///
+  /// @param topic after rewriting, and without the prefix `$delayed/SECONDS/`
   default boolean mayPublish(Client client, String topic, int qos, boolean retain)
       throws Exception {
     return true;

@@ -34,10 +34,10 @@ public interface Batch {
   long stream();
 
   /// The offset of the first message.
-  long from();
+  long firstOffset();
 
   /// The offset after the last message.
-  long below();
+  long nextOffset();
 
   /// When the first message arrived, in milliseconds since 1970.
   long firstMillis();

@@ -32,8 +32,8 @@ public interface Interceptor extends AutoCloseable {
     return "#";
   }
 
-  /// @return the message, or a changed copy with the same QoS. The access rules are not asked about
-  ///   a new topic
+  /// @return the message, or another one. The QoS stays that of the client, and the access rules
+  ///   are not asked about a new topic
   /// @throws Refusal if nobody must get the message
   Message intercept(Client client, Message message) throws Exception;
 

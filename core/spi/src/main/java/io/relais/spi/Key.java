@@ -17,7 +17,7 @@ public @interface Key {
   /// What the key means, as a sentence.
   String value();
 
-  /// The default, written as in a file.
+  /// The default, written as in a file. Empty: it has none.
   String defaultValue() default "";
 
   /// A typical value. The dashboard's form puts keys with an example first, with the required ones.

@@ -308,7 +308,7 @@ final class Follower {
         });
     endsAtStart.remove(place.stream);
     place.upToMillis = batch.lastMillis();
-    advance(place, batch.below(), unread, Math.max(0, count - rejected[0]), rejected[0]);
+    advance(place, batch.nextOffset(), unread, Math.max(0, count - rejected[0]), rejected[0]);
   }
 
   /// About what a point needs in memory.

@@ -16,10 +16,12 @@ final class Inbox {
   static final String EVENTS = "$events/";
 
   private static final long BYTES_MAX = 64L << 20;
+  private static final int TAKEN_TOPICS_MAX = 100;
 
   private record Kept(Message message, long bytes) {}
 
   private final Deque<Kept> kept = new ArrayDeque<>();
+  private final Deque<String> takenTopics = new ArrayDeque<>();
   private long bytes;
   private long forgotten;
 
@@ -50,6 +52,10 @@ final class Inbox {
         if (Topics.matches(filter, one.message.topic())) {
           all.remove();
           bytes -= one.bytes;
+          takenTopics.add(one.message.topic());
+          if (takenTopics.size() > TAKEN_TOPICS_MAX) {
+            takenTopics.remove();
+          }
           return one.message;
         }
       }
@@ -66,6 +72,11 @@ final class Inbox {
     }
   }
 
+  /// Whether [#take] has lately returned such a message.
+  synchronized boolean hasTaken(String filter) {
+    return takenTopics.stream().anyMatch(topic -> Topics.matches(filter, topic));
+  }
+
   /// For the message of a failure; empty if all is well.
   synchronized String note() {
     return forgotten == 0
@@ -76,6 +87,7 @@ final class Inbox {
 
   synchronized void clear() {
     kept.clear();
+    takenTopics.clear();
     bytes = 0;
     forgotten = 0;
   }

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -46,12 +47,12 @@ final class Nodes {
   private final @Nullable Path folder;
   private final Map<String, String> members = new TreeMap<>();
   private final Set<Integer> chosenPorts = new HashSet<>();
-  private final int[] ports;
+  private final int count;
   private final Map<Integer, Relais> byIndex = new ConcurrentSkipListMap<>();
 
   Nodes(int count, boolean isOnDisk, Consumer<RelaisBuilder> settings) {
     this.settings = settings;
-    this.ports = IntStream.range(0, count).map(_ -> freePort()).toArray();
+    this.count = count;
     for (int index = 0; count > 1 && index < count; index++) {
       members.put(name(index), "127.0.0.1:" + freePort());
     }
@@ -66,7 +67,7 @@ final class Nodes {
     return "node-" + index;
   }
 
-  /// The port for the log of a cluster is free as well.
+  /// For a member of a cluster. The port for its log is free as well.
   private int freePort() {
     IOException last = null;
     for (int attempt = 0; attempt < 1_000; attempt++) {
@@ -85,7 +86,7 @@ final class Nodes {
   }
 
   Relais get(int index) {
-    Objects.checkIndex(index, ports.length);
+    Objects.checkIndex(index, count);
     return Objects.requireNonNull(byIndex.get(index), "The node did not start");
   }
 
@@ -96,7 +97,7 @@ final class Nodes {
   /// At the same time, because each node of a cluster waits for a majority.
   void startStopped() {
     List<Callable<Relais>> starts =
-        IntStream.range(0, ports.length)
+        IntStream.range(0, count)
             .filter(index -> !byIndex.containsKey(index) || !get(index).isRunning())
             .<Callable<Relais>>mapToObj(index -> () -> start(index))
             .toList();
@@ -130,7 +131,7 @@ final class Nodes {
   }
 
   private Relais start(int index) {
-    RelaisBuilder builder = Relais.builder().port(ports[index]);
+    RelaisBuilder builder = Relais.builder();
     if (folder != null) {
       builder.data(folder.resolve(name(index))).set("limits.disk-reserve-bytes", 0);
     }
@@ -138,6 +139,7 @@ final class Nodes {
       builder.cluster(name(index), members);
     }
     settings.accept(builder);
+    Optional.ofNullable(byIndex.get(index)).ifPresent(builder::portsOf);
     Relais node = builder.start();
     byIndex.put(index, node);
     return node;

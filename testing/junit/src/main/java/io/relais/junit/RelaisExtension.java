@@ -69,7 +69,7 @@ public final class RelaisExtension
     return this;
   }
 
-  /// Changes the settings of each node.
+  /// Changes the settings of each node, from its next start on.
   public RelaisExtension configure(Consumer<RelaisBuilder> change) {
     settings.add(change);
     return this;
@@ -140,8 +140,9 @@ public final class RelaisExtension
   public Message awaitMessage(String filter, Duration within) {
     Message message = inbox.take(filter, within);
     if (message == null) {
+      String which = inbox.hasTaken(filter) ? "further message" : "message";
       throw failure(
-          "No message to '%s' came within %s.".formatted(filter, Units.duration(within)), filter);
+          "No %s to '%s' came within %s.".formatted(which, filter, Units.duration(within)), filter);
     }
     return message;
   }
@@ -153,7 +154,8 @@ public final class RelaisExtension
     Message message = inbox.take(filter, during);
     if (message != null) {
       throw new AssertionError(
-          "No message to '%s' was expected, but there is %s".formatted(filter, message));
+          "No message to '%s' was expected, but there is %s: %.200s"
+              .formatted(filter, message, message.text()));
     }
   }
 
@@ -165,8 +167,8 @@ public final class RelaisExtension
         node -> node.clients().contains(clientId));
   }
 
-  /// Waits until a client has a subscription that matches a topic. Call it before you publish to a
-  /// program that has just started.
+  /// Waits until a session has a subscription that matches a topic, also one that is away. Call it
+  /// before you publish to a program that has just started.
   public void awaitSubscriber(String topic) {
     await(
         "No client subscribed to '%s'".formatted(topic),

@@ -13,6 +13,7 @@ import io.relais.testkit.MqttSocket;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,8 @@ class RelaisExtensionTest {
         assertThat(relais.awaitMessage("a/+").text()).isEqualTo("first");
         assertThat(relais.awaitMessage("a/+").text()).isEqualTo("second");
         relais.expectNoMessage("a/+", BRIEFLY);
+        assertThatThrownBy(() -> relais.awaitMessage("a/+", BRIEFLY))
+            .hasMessageStartingWith("No further message");
         assertThatThrownBy(() -> relais.expectNoMessage("b", BRIEFLY))
             .hasMessageContaining("there is Message[b");
       }
@@ -63,7 +66,10 @@ class RelaisExtensionTest {
             .connected(MQTT_5, how -> how.id("lock"))
             .sendPublish("home/door", "open", 1, 1)
             .expect(Packet.Puback.class);
-        clients.connected(MQTT_5, how -> how.id("lamp")).publish("Home/lamp", "on", 1);
+        clients
+            .connected(MQTT_5, how -> how.id("lamp"))
+            .publish("Home/lamp", "on", 1)
+            .subscribe("lamp/sett", 0);
         clients.open(MQTT_5).sendConnect("$bridge/x", how -> how).expect(Packet.Connack.class);
 
         assertThatThrownBy(() -> relais.awaitMessage("home/#", BRIEFLY))
@@ -71,7 +77,24 @@ class RelaisExtensionTest {
                 "A message of 'lock' to 'home/door' was refused: rule 1 of 2 decides: {\"effect\":\"deny\"",
                 "'lamp' has published to 'Home/lamp', which does not match.",
                 "'$bridge/x' was not allowed to connect: client IDs that begin with",
+                "'lamp' has subscribed to 'lamp/sett'.",
                 "Connected: lamp, lock.");
+      }
+    }
+
+    @Test
+    void the_refusal_of_a_client_without_an_id_outlasts_it() {
+      try (Clients clients = clientsOf(relais.uri())) {
+        MqttSocket client = clients.connected(MQTT_5, how -> how.id(""));
+        client.sendPublish("home/door", "open", 1, 1).expect(Packet.Puback.class);
+
+        client.disconnect();
+
+        await()
+            .untilAsserted(
+                () ->
+                    assertThat(relais.node(0).explain("home/#"))
+                        .contains("'(no client ID)' to 'home/door' was refused: rule 1 of 2"));
       }
     }
 
@@ -89,6 +112,27 @@ class RelaisExtensionTest {
         assertThatThrownBy(() -> relais.drop("lamp"))
             .hasMessageContaining("'lamp' was connected, and has left");
       }
+    }
+  }
+
+  @Nested
+  class OwnListeners {
+    @RegisterExtension
+    final RelaisExtension relais =
+        RelaisExtension.broker()
+            .configure(
+                builder ->
+                    builder.yaml(
+                        "listeners: [{bind: '127.0.0.1:0', transport: websocket}, {bind: '127.0.0.1:0'}]"));
+
+    @Test
+    void they_keep_their_ports_at_a_restart() {
+      List<URI> before = relais.node(0).listeners();
+
+      relais.restart();
+
+      assertThat(before).extracting(URI::getScheme).containsExactly("ws", "tcp");
+      assertThat(relais.node(0).listeners()).isEqualTo(before);
     }
   }
 

@@ -111,6 +111,20 @@ public final class DeviceMemory {
     table.add(client.network(), DeviceFacts.of(client.clientId(), visit));
   }
 
+  /// Nobody will use this client ID again. Only a refusal stays, under [#UNNAMED].
+  public void onUnnamedLeft(Client client) {
+    FairTable table = client.username() == null ? anonymousMessages : userMessages;
+    List<DeviceFacts> facts = table.get(client.clientId()).toList();
+    forget(client.clientId());
+    for (DeviceFacts one : facts) {
+      if (one.refusedMessage() != null) {
+        table.add(
+            client.network(),
+            new DeviceFacts(UNNAMED, List.of(), List.of(), null, one.refusedMessage()));
+      }
+    }
+  }
+
   public void forget(String clientId) {
     tables.forEach(table -> table.remove(clientId));
   }

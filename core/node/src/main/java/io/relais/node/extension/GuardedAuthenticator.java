@@ -41,7 +41,9 @@ public record GuardedAuthenticator(
       case REFUSE ->
           new Answer.Refuse(
               ReasonCode.BAD_USER_NAME_OR_PASSWORD,
-              "the plugin %s refuses the login".formatted(guard.name()));
+              guard.name().equals(HostExtensions.NAME)
+                  ? "wrong password"
+                  : "wrong password, says the plugin " + guard.name());
       case UNKNOWN -> Answer.ABSTAIN;
     };
   }

@@ -2,6 +2,7 @@ package io.relais.node.extension;
 
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
+import io.relais.protocol.DelayedTopic;
 import io.relais.spi.Authorizer;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -20,7 +21,8 @@ record GuardedAuthorizer(Authorizer authorizer, boolean isStable, PluginGuard gu
       Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
     return ask(
         "mayPublish",
-        () -> authorizer.mayPublish(new PluginClient(client), topic, qos, retain),
+        () ->
+            authorizer.mayPublish(new PluginClient(client), DelayedTopic.inner(topic), qos, retain),
         later);
   }
 

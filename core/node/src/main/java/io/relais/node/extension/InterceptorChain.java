@@ -82,9 +82,6 @@ record InterceptorChain(List<Link> links, Duration limit) implements Interceptio
     if (result == given) {
       return message;
     }
-    if (result.qos() != message.qos()) {
-      throw new IllegalArgumentException("An interceptor cannot change the QoS");
-    }
     if (!result.topic().equals(meant)
         && (result.topic().startsWith("$") || !Topics.isPortable(result.topic()))) {
       throw new IllegalArgumentException(
@@ -92,6 +89,6 @@ record InterceptorChain(List<Link> links, Duration limit) implements Interceptio
     }
     String delay = message.topic().substring(0, message.topic().length() - meant.length());
     return PublishedMessages.fromSpi(
-        result.withTopic(delay + result.topic()), message, payloadBytesMax);
+        result.withTopic(delay + result.topic()).withQos(message.qos()), message, payloadBytesMax);
   }
 }

@@ -79,6 +79,7 @@ public final class Reference {
         """);
     Schema.Section root = keys.root;
     table(
+        root,
         root.entries().stream().filter(entry -> entry.schema() instanceof Schema.One).toList(),
         "",
         page);
@@ -112,7 +113,7 @@ public final class Reference {
     if (section.hasVariants()) {
       variants(section, prefix, page);
     } else if (!section.entries().isEmpty()) {
-      table(section.entries(), prefix + ".", page);
+      table(section, section.entries(), prefix + ".", page);
     }
     section.entries().forEach(inner -> section(inner, prefix + "." + inner.name(), page));
   }
@@ -123,6 +124,7 @@ public final class Reference {
             .map(one -> Spelling.kebab(one.getName()))
             .toList();
     table(
+        any,
         any.entries().stream().filter(entry -> own.contains(entry.name())).toList(),
         prefix + ".",
         page);
@@ -131,18 +133,22 @@ public final class Reference {
             (type, variant) -> {
               page.append("\nWith `type: ").append(type).append("`:\n\n");
               table(
+                  variant,
                   variant.entries().stream().filter(entry -> !own.contains(entry.name())).toList(),
                   prefix + ".",
                   page);
             });
   }
 
-  private void table(List<Schema.Entry> entries, String prefix, StringBuilder page) {
+  private void table(
+      Schema.Section of, List<Schema.Entry> entries, String prefix, StringBuilder page) {
     page.append(
         "| key | type | default | changes | set by | meaning |\n|---|---|---|---|---|---|\n");
     for (Schema.Entry entry : entries) {
       String type =
           switch (entry.schema()) {
+            case Schema.One _ when of.hasVariants() && entry.name().equals(Schema.Section.TYPE) ->
+                "`" + String.join("`, `", of.variants().keySet()) + "`";
             case Schema.One one -> one.describe();
             case Schema.Many many when many.element() instanceof Schema.One one ->
                 "list of " + one.describe();

@@ -99,8 +99,8 @@ final class SchemaReader {
     for (Schema.Entry entry : entries) {
       if (!names.add(entry.name())) {
         throw new IllegalArgumentException(
-            "A plugin adds the key '%s' to %s, which has it already; rename it"
-                .formatted(entry.name(), type.getSimpleName()));
+            "A plugin uses the name '%s' in a section that has such a key already; rename it"
+                .formatted(entry.name()));
       }
     }
     return entries;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 public record StreamBatch(
     String measurement,
     long stream,
-    long from,
-    long below,
+    long firstOffset,
+    long nextOffset,
     long firstMillis,
     long lastMillis,
     List<Point> points,

@@ -154,19 +154,19 @@ final class MeasurementWriter {
         () -> {
           appendSeries(added);
           appendPoints(rows);
-          if (batch.from() > offset(batch.stream())) {
+          if (batch.firstOffset() > offset(batch.stream())) {
             noteGap(batch.firstMillis());
           }
           database.run(
               "UPDATE relais.measurements SET stream = ?, stream_offset = ?, last_millis = ?, chunk_rows = ? WHERE id = ?",
               batch.stream(),
-              batch.below(),
+              batch.nextOffset(),
               batch.lastMillis(),
               chunkRows + rows.size(),
               measurement.id);
         });
     stream = batch.stream();
-    offset = batch.below();
+    offset = batch.nextOffset();
     lastMillis = batch.lastMillis();
     chunkRows += rows.size();
   }

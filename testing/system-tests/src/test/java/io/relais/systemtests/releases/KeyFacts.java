@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 /// node reads its configuration with.
 final class KeyFacts {
   private static final Pattern SECTION = Pattern.compile("## `(.+)`");
+  private static final Pattern VARIANT = Pattern.compile("With `type: (.+)`:");
   private static final Pattern ROW = Pattern.compile("\\| `([^`]+)` \\| (.+?) \\| (.+?) \\|(.*)");
   private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
   private static final Set<String> NO_DEFAULT = Set.of("required", "must be given");
@@ -25,21 +26,26 @@ final class KeyFacts {
   static List<String> of(Build build) {
     List<String> facts = new ArrayList<>();
     String reference = build.output("config reference");
+    String ofType = "";
     for (String line : reference.substring(reference.indexOf("## Keys")).lines().toList()) {
       Matcher section = SECTION.matcher(line);
       Matcher row = ROW.matcher(line);
+      Matcher variant = VARIANT.matcher(line);
       if (section.matches()) {
+        ofType = "";
         facts.add("key " + section.group(1));
         facts.add("key " + section.group(1).replaceFirst("(\\[]|\\.NAME)$", ""));
+      } else if (variant.matches()) {
+        ofType = " of type " + variant.group(1);
       } else if (row.matches()) {
-        addKey(row.group(1), row.group(2), row.group(3), row.group(4), facts);
+        addKey(row.group(1), row.group(2), row.group(4), facts);
+        addToSection(row.group(1), ofType, NO_DEFAULT.contains(row.group(3)), facts);
       }
     }
     return facts;
   }
 
-  private static void addKey(
-      String key, String type, String standard, String rest, List<String> facts) {
+  private static void addKey(String key, String type, String rest, List<String> facts) {
     String subject = "key " + key;
     facts.add(subject);
     if (type.startsWith("list of ")) {
@@ -54,9 +60,23 @@ final class KeyFacts {
     if (LISTED_IN_WORDS.matcher(key).matches()) {
       addValues(subject, rest, facts);
     }
+  }
+
+  /// Each type of a section has its own keys, and requires its own.
+  private static void addToSection(
+      String key, String ofType, boolean isRequired, List<String> facts) {
     int dot = key.lastIndexOf('.');
-    if (NO_DEFAULT.contains(standard) && dot > 0) {
-      facts.add("key " + key.substring(0, dot) + REQUIRES + key.substring(dot + 1));
+    if (dot < 0) {
+      return;
+    }
+    String section = "key " + key.substring(0, dot) + ofType;
+    String name = key.substring(dot + 1);
+    if (!ofType.isEmpty()) {
+      facts.add(section);
+      facts.add(section + " has " + name);
+    }
+    if (isRequired) {
+      facts.add(section + REQUIRES + name);
     }
   }
 
