@@ -28,6 +28,7 @@ final class StartWatch {
   private static final long LOOKS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
   private static final long LOGS_EACH_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long LOGS_FIRST_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long INTERRUPTS_EACH_NANOS = TimeUnit.SECONDS.toNanos(5); // time to clean up
 
   static final String ONLY_COPY =
       "Most nodes have lost their data, so this node may have the only copy. If their disks do not come back, stop it, run `relais cluster recover` with its data directory, and start it again";
@@ -63,6 +64,7 @@ final class StartWatch {
   private final Supplier<Situation> now;
   private final Thread starter = Thread.currentThread();
   private long loggedNanos = System.nanoTime() - LOGS_EACH_NANOS + LOGS_FIRST_NANOS;
+  private long interruptedNanos;
   private boolean ended;
   private @Nullable IOException refusal;
 
@@ -90,6 +92,13 @@ final class StartWatch {
     if (ended) {
       return false;
     }
+    if (refusal != null) {
+      // A library can swallow an interrupt. RocksDB does while it loads.
+      if (System.nanoTime() - interruptedNanos >= INTERRUPTS_EACH_NANOS) {
+        interrupt();
+      }
+      return true;
+    }
     Situation situation = now.get();
     Membership own = situation.own;
     if (2 * situation.incompatible.size() > situation.members) {
@@ -98,13 +107,17 @@ final class StartWatch {
       refusal = refusal(own, situation.others);
     }
     if (refusal != null) {
-      ended = true;
-      starter.interrupt();
+      interrupt();
     } else if (System.nanoTime() - loggedNanos >= LOGS_EACH_NANOS) {
       loggedNanos = System.nanoTime();
       log(situation);
     }
-    return !ended;
+    return true;
+  }
+
+  private void interrupt() {
+    interruptedNanos = System.nanoTime();
+    starter.interrupt();
   }
 
   /// Only a cluster that has a majority counts: otherwise a single wrong node, or one that was
