@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: its thread.
 final class Rival {
-  private static final Duration ANSWER_MAX = Duration.ofMillis(500);
+  /// A node that knows of the takeover closes at once. One that does not may be slow to commit.
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
   private final Client client;
   private @Nullable Connection owner;
