@@ -10,10 +10,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.relais.broker.access.Passwords;
+import io.relais.node.Node;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
-import io.relais.server.Relais;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.clients.Tool;
 import io.relais.testkit.Clients;
@@ -64,7 +64,7 @@ class UsersApiTest {
   void a_node_without_users_warns_of_listeners_that_nobody_can_use() throws IOException {
     String users = "authentication.password-file=" + Files.createFile(folder.resolve("users"));
     ListAppender<ILoggingEvent> log = new ListAppender<>();
-    Logger logger = (Logger) LoggerFactory.getLogger(Relais.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(Node.class);
     log.start();
     logger.addAppender(log);
 

@@ -212,7 +212,7 @@ class HistoryPagesTest {
     }
   }
 
-  private static Locator input(Visitor visitor, String label) {
+  static Locator input(Visitor visitor, String label) {
     return visitor.page().getByLabel(label, new Page.GetByLabelOptions().setExact(true));
   }
 

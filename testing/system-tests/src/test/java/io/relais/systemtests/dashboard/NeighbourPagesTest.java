@@ -56,7 +56,7 @@ class NeighbourPagesTest {
       assertThat(main).containsText("queue: commands");
 
       visitor.turn("/sinks").button("Add a sink").click();
-      visitor.dialog().getByLabel("Name").fill("routed");
+      HistoryPagesTest.input(visitor, "Name").fill("routed");
       visitor.dialog().getByLabel("Type").selectOption("RabbitMQ");
       visitor.dialog().getByLabel("URL").fill("amqp://127.0.0.1:1");
       visitor.dialog().getByLabel("Exchange").fill("plant");
@@ -79,7 +79,7 @@ class NeighbourPagesTest {
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("400")).signedIn()) {
       visitor.turn("/sinks").button("Add a sink").click();
-      visitor.dialog().getByLabel("Name").fill("recent");
+      HistoryPagesTest.input(visitor, "Name").fill("recent");
       visitor.dialog().getByLabel("Type").selectOption("Redis");
       visitor.dialog().getByLabel("URL").fill("127.0.0.1:1");
       visitor.dialog().getByLabel("Stream").fill("plant");
@@ -137,10 +137,11 @@ class NeighbourPagesTest {
         Visitor visitor = Visitor.of(extended).signedIn()) {
       Locator main = visitor.page().locator("main");
       visitor.turn("/plugins");
-      assertThat(main).containsText("odd Not configured 1.0 sink lines");
+      Locator cells = main.locator("td");
+      assertThat(cells).containsText(new String[] {"odd", "Not configured", "1.0", "sink lines"});
 
       visitor.turn("/sinks").button("Add a sink").click();
-      visitor.dialog().getByLabel("Name").fill("notes");
+      HistoryPagesTest.input(visitor, "Name").fill("notes");
       visitor.dialog().getByLabel("Type").selectOption("Lines in a file");
       assertThat(visitor.dialog()).containsText("Begins each line.");
       visitor.dialog().getByLabel("path").fill(folder.resolve("notes.txt").toString());
@@ -148,7 +149,7 @@ class NeighbourPagesTest {
 
       assertThat(main).containsText("notes lines");
       visitor.turn("/plugins");
-      assertThat(main).containsText("odd In use");
+      assertThat(cells).containsText(new String[] {"odd", "In use"});
     }
   }
 }
