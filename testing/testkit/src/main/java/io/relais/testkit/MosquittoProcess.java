@@ -26,7 +26,7 @@ public final class MosquittoProcess implements BrokerUnderTest {
             "mosquitto",
             List.of("mosquitto", "-p", String.valueOf(tcp.getPort())),
             Path.of(System.getProperty("java.io.tmpdir")),
-            line -> line.contains("running"));
+            line -> line.endsWith(" running"));
     process.awaitReady();
     return new MosquittoProcess(process, tcp);
   }

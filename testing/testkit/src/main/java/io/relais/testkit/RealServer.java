@@ -45,7 +45,7 @@ public final class RealServer implements AutoCloseable {
                 "mosquitto",
                 List.of("mosquitto", "-c", "mosquitto.conf"),
                 directory,
-                line -> line.contains("running")));
+                line -> line.endsWith(" running")));
   }
 
   /// Redis, which syncs each write.

@@ -111,7 +111,7 @@ final class EveryListener implements AutoCloseable {
               "mosquitto",
               List.of("mosquitto", "-c", file.toString()),
               directory,
-              line -> line.contains("running"));
+              line -> line.endsWith(" running"));
       process.awaitReady();
       return process;
     } catch (IOException e) {

@@ -165,7 +165,7 @@ class DifferentialTest {
   private Set<String> byMosquitto(Case given) {
     List<String> command = List.of("mosquitto", "-c", folder.resolve("mosquitto.conf").toString());
     try (var process =
-        ServerProcess.start("mosquitto", command, folder, line -> line.contains("running"))) {
+        ServerProcess.start("mosquitto", command, folder, line -> line.endsWith(" running"))) {
       process.awaitReady();
       return probed(given);
     }
