@@ -146,6 +146,9 @@ public final class RelaisProcess implements BrokerUnderTest {
                 // Saves a quarter of a start without a cache. The tests of packages do verify.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
+                // Most processes end before code that is compiled early would pay off.
+                "-XX:-AOTReplayTraining",
+                "-XX:CompileThresholdScaling=3",
                 "-ea"));
     command.addAll(launcherOptions());
     command.addAll(NativeLibrary.options());
