@@ -25,6 +25,7 @@ import {
   toast,
 } from "../ui";
 import { CopyToStore } from "./copy-to-store";
+import { LoginTimeNotice } from "./login-time";
 import { RowButtons } from "./row-buttons";
 import { UserImport } from "./user-import";
 import "./access.css";
@@ -123,6 +124,7 @@ export default function Users() {
           }
         />
       )}
+      <LoginTimeNotice />
       <div class="row">
         <SearchField label={words.search} value={filter} onSearch={(text) => setQuery({ filter: text })} />
       </div>

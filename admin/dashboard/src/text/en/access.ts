@@ -149,6 +149,8 @@ export const access = {
     jsonKey: (number: string, key: string) => `Rule ${number} has an unknown field: ${key}`,
   },
   users: {
+    loginTime: (time: string, slow: string) =>
+      `After a restart, this node needs about ${time} to check all passwords, because ${slow} users have a slow hash. Generated passwords are far quicker: relais ctl users generate`,
     search: "User name contains…",
     nobodyLike: "No matching users",
     about: "Users that clients can log in as, with a password that Relais stores.",

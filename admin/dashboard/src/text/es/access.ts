@@ -149,6 +149,8 @@ export const access: typeof English = {
     jsonKey: (number, key) => `La regla ${number} tiene un campo desconocido: ${key}`,
   },
   users: {
+    loginTime: (time: string, slow: string) =>
+      `Tras un reinicio, este nodo tarda unos ${time} en comprobar todas las contraseñas, porque ${slow} usuarios tienen un hash lento. Las contraseñas generadas son mucho más rápidas: relais ctl users generate`,
     search: "El nombre de usuario contiene…",
     nobodyLike: "Ningún usuario coincide",
     about: "Usuarios con los que los clientes se conectan, con una contraseña que guarda Relais.",

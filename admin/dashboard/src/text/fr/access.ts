@@ -152,6 +152,8 @@ export const access: typeof English = {
     jsonKey: (number, key) => `La règle ${number} a un champ inconnu : ${key}`,
   },
   users: {
+    loginTime: (time: string, slow: string) =>
+      `Après un redémarrage, ce nœud met environ ${time} à vérifier tous les mots de passe, car ${slow} utilisateurs ont un hachage lent. Les mots de passe générés sont bien plus rapides : relais ctl users generate`,
     search: "Le nom d’utilisateur contient…",
     nobodyLike: "Aucun utilisateur trouvé",
     about: "Les utilisateurs sous lesquels les clients se connectent, avec un mot de passe que Relais conserve.",

@@ -6,6 +6,7 @@ import io.relais.broker.access.BuiltInUsers;
 import io.relais.broker.access.MadeUpSalts;
 import io.relais.broker.access.PasswordFile;
 import io.relais.broker.access.Passwords;
+import io.relais.broker.access.Rehashing;
 import io.relais.server.config.AuthenticationConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ListenerConfiguration;
@@ -103,6 +104,7 @@ final class AuthenticationSources implements AutoCloseable {
   private @Nullable BuiltInUsers users;
   private final Authentication authentication = new Authentication(List.of());
   private @Nullable MadeUpSalts salts;
+  private @Nullable Rehashing rehashing;
 
   /// @param first sources that are asked before the configured ones
   /// @throws IOException with the file that causes the problem
@@ -135,6 +137,17 @@ final class AuthenticationSources implements AutoCloseable {
     users().acceptScram(forUnknownUsers);
   }
 
+  /// Sets who replaces hashes, if the configuration asks for that. Called once.
+  void rehashBy(Rehashing by) {
+    rehashing = by;
+    useAlgorithm();
+  }
+
+  private void useAlgorithm() {
+    AuthenticationConfiguration shared = opened.wanted.shared;
+    users().hashWith(shared.passwordHash(), shared.rehash() ? rehashing : null);
+  }
+
   private void use() {
     Opened now = opened;
     AuthenticationConfiguration shared = now.wanted.shared;
@@ -142,6 +155,7 @@ final class AuthenticationSources implements AutoCloseable {
         .change(
             now.files.get(shared.passwordFile()), listener -> !now.following(listener).isEmpty());
     users().limitWrongPasswords(shared.wrongPasswords());
+    useAlgorithm();
     List<AuthenticationSource> all = new ArrayList<>(first);
     all.add(users());
     all.addAll(now.following);

@@ -6,6 +6,7 @@ import io.relais.broker.Broker;
 import io.relais.broker.access.BuiltInUsers;
 import io.relais.broker.access.MadeUpSalts;
 import io.relais.broker.access.Passwords;
+import io.relais.broker.access.Rehashing;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.Bans;
 import io.relais.broker.control.Explainer;
@@ -124,9 +125,9 @@ public final class Node implements AutoCloseable {
             options.policy(),
             options.version());
     Administration administration = broker.administration();
-    sources
-        .users()
-        .renewHashesBy((name, before, hash) -> renewHash(administration, name, before, hash));
+    var rehashing = new Rehashing(change -> storeHash(administration, change));
+    closedAfter.add(rehashing);
+    sources.rehashBy(rehashing);
     sources.acceptScram(new MadeUpSalts(store.documents(), administration::submit));
     sources.onRemoved(administration.access()::onUsersChanged);
     listeners = new Listeners(broker);
@@ -187,7 +188,6 @@ public final class Node implements AutoCloseable {
     administration
         .access()
         .setPoliciesOfPlugins(plugins.openAuthorizers(configuration.authorization().authorizers()));
-    // INTERCEPT
     administration
         .access()
         .setInterception(plugins.openInterceptors(configuration.interceptors().byName()));
@@ -221,10 +221,9 @@ public final class Node implements AutoCloseable {
   }
 
   /// If this fails, the next login tries again.
-  private static void renewHash(
-      Administration administration, String username, String before, String hash) {
+  private static void storeHash(Administration administration, Command.ChangeUser change) {
     try {
-      var _ = administration.submit(new Command.ChangeUser(username, before, hash, null));
+      var _ = administration.submit(change);
     } catch (IllegalStateException e) {
       LOG.debug("The node ends before a hash is renewed: {}", e.getMessage());
     }

@@ -36,6 +36,8 @@ import picocli.CommandLine.Spec;
       "To use the file, set the configuration key authentication.password-file."
     })
 final class PasswdCommand implements Runnable {
+  private static final String QUICK = "sha512-pbkdf2";
+
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Option(names = "-c", description = "Create a new file. Overwrites an existing one.")
@@ -49,6 +51,14 @@ final class PasswdCommand implements Runnable {
 
   @Option(names = "-D", description = "Delete the user.")
   boolean delete;
+
+  @Option(
+      names = "-H",
+      paramLabel = "HASH",
+      description =
+          "argon2id (default), or sha512-pbkdf2, which is far quicker, but protects only passwords"
+              + " that nobody can guess.")
+  @Nullable String algorithm;
 
   @Option(
       names = "--scram",
@@ -93,6 +103,12 @@ final class PasswdCommand implements Runnable {
     if (delete && (batch || create)) {
       throw wrong("Use -D without -b and -c");
     }
+    if (algorithm != null && !algorithm.equals("argon2id") && !algorithm.equals(QUICK)) {
+      throw wrong("-H is '%s', but must be argon2id or %s".formatted(algorithm, QUICK));
+    }
+    if (algorithm != null && Boolean.TRUE.equals(scram)) {
+      throw wrong("Use either -H or --scram");
+    }
     if (user.isEmpty()
         || user.indexOf(':') >= 0
         || user.startsWith("#")
@@ -125,7 +141,10 @@ final class PasswdCommand implements Runnable {
       boolean wasScram =
           at >= 0 && PasswordHash.isScram(lines.get(at).substring(user.length() + 1));
       String given = password == null ? ask() : password;
-      String line = user + ":" + PasswordHash.of(given, scram == null ? wasScram : scram);
+      boolean isScram = scram == null ? wasScram && algorithm == null : scram;
+      String hash =
+          QUICK.equals(algorithm) ? PasswordHash.quickOf(given) : PasswordHash.of(given, isScram);
+      String line = user + ":" + hash;
       if (at < 0) {
         lines.add(line);
       } else {

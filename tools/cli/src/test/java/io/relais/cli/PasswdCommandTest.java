@@ -35,6 +35,18 @@ class PasswdCommandTest {
   }
 
   @Test
+  void the_hash_is_chosen_as_with_mosquitto_passwd() throws IOException {
+    Path file = folder.resolve("users");
+
+    Ran quick = Ran.relais("passwd", "-c", "-H", "sha512-pbkdf2", "-b", file.toString(), "a", "b");
+    Ran unknown = Ran.relais("passwd", "-H", "md5", "-b", file.toString(), "a", "b");
+
+    assertThat(quick).isEqualTo(new Ran(0, "", ""));
+    assertThat(unknown.err()).contains("-H is 'md5', but must be argon2id or sha512-pbkdf2");
+    assertThat(Files.readString(file)).startsWith("a:$7$1000$");
+  }
+
+  @Test
   void a_user_keeps_its_kind_of_hash_until_an_option_changes_it() throws IOException {
     Path file = Files.writeString(folder.resolve("users"), "");
 

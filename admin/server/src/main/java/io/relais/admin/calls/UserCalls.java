@@ -7,16 +7,21 @@ import io.relais.admin.rest.NodeScope;
 import io.relais.admin.rest.Operations;
 import io.relais.admin.rest.Pages;
 import io.relais.api.AuthenticationSource;
+import io.relais.api.GeneratedUsers;
+import io.relais.api.GeneratedUsers.GeneratedUser;
 import io.relais.api.ImportedUser;
 import io.relais.api.Items;
+import io.relais.api.LoginTime;
 import io.relais.api.Role;
 import io.relais.api.User;
 import io.relais.api.UserChange;
 import io.relais.api.UsersImported;
 import io.relais.api.UsersImported.Refusal;
+import io.relais.api.UsersToGenerate;
 import io.relais.broker.Administration;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.BuiltInUsers;
+import io.relais.broker.access.GeneratedPassword;
 import io.relais.broker.access.Groups;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.control.ApiException;
@@ -71,6 +76,18 @@ public final class UserCalls {
         .creates()
         .by(this::makeUser);
     operations
+        .get(
+            "/api/v1/users/login-time",
+            Role.OPERATOR,
+            "Estimate how long this node needs to check all passwords once")
+        .gives(LoginTime.class)
+        .by(this::loginTime);
+    operations
+        .post("/api/v1/users/generate", Role.ADMINISTRATOR, "Add users with generated passwords")
+        .takes(UsersToGenerate.class)
+        .gives(GeneratedUsers.class)
+        .by(this::generate);
+    operations
         .post("/api/v1/users/import", Role.ADMINISTRATOR, "Add users from a file")
         .query("format", String.class, "csv, json or mosquitto; required")
         .query("replace", boolean.class, "Replace existing users")
@@ -110,6 +127,12 @@ public final class UserCalls {
             inFile.contains(name)
                 ? new User(name, "file", List.of(), users.hasVerifier(name))
                 : user(name));
+  }
+
+  private Object loginTime(Call call) {
+    BuiltInUsers.Workload work = users.workload();
+    return new LoginTime(
+        work.users(), work.slowUsers(), Math.ceilDiv(work.time().toMillis(), 1_000));
   }
 
   private User user(String username) {
@@ -193,7 +216,7 @@ public final class UserCalls {
     if (scram && !allowsVerifiers()) {
       throw ApiException.conflict(NO_VERIFIERS);
     }
-    return Passwords.hash(password, scram);
+    return scram ? Passwords.hash(password, true) : users.algorithm().hash(password);
   }
 
   /// Nodes of the version before cannot check a verifier, so they would refuse its user.
@@ -276,6 +299,31 @@ public final class UserCalls {
           "This node has no users in a password file. To add users from another file, import it");
     }
     return audited(call, take(lines, Set.of(), true, false, false), false);
+  }
+
+  private Object generate(Call call) {
+    UsersToGenerate given = call.body(UsersToGenerate.class);
+    List<String> names = Objects.requireNonNullElse(given.usernames(), List.of());
+    var check = new FieldCheck();
+    check.require(
+        !names.isEmpty() && names.size() <= UserFile.USERS_MAX,
+        "usernames",
+        "has %d names, but needs 1 to %d".formatted(names.size(), UserFile.USERS_MAX));
+    List<String> groups = groups(given.groups(), check);
+    check.throwIfAny();
+    List<GeneratedUser> made = new ArrayList<>();
+    List<UserFile.Line> lines = new ArrayList<>();
+    for (String name : names) {
+      GeneratedPassword next = GeneratedPassword.next();
+      made.add(new GeneratedUser(name, next.password()));
+      lines.add(
+          new UserFile.Line(made.size(), new ImportedUser(name, null, next.hash(), groups), null));
+    }
+    boolean replace = Boolean.TRUE.equals(given.replace());
+    List<Refusal> refusals =
+        audited(call, take(lines, users.namesInFile(), replace, false, false), false).refusals();
+    refusals.reversed().forEach(one -> made.remove(one.line() - 1));
+    return new GeneratedUsers(made, refusals);
   }
 
   private UsersImported audited(Call call, Report report, boolean dryRun) {
@@ -365,7 +413,7 @@ public final class UserCalls {
     String hash =
         user.password() == null
             ? String.valueOf(user.passwordHash())
-            : Passwords.hash(user.password(), scram || hasVerifier(username));
+            : hash(user.password(), scram || hasVerifier(username));
     List<String> groups = user.groups() == null ? null : user.groups().stream().distinct().toList();
     return broker.submit(
         isNew

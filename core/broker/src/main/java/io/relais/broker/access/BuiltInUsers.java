@@ -3,11 +3,12 @@ package io.relais.broker.access;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.Users;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Users with passwords, from the store and from a password file. If both have a user, the file
 /// decides. Users whose hash is a SCRAM verifier can also log in with a [ScramExchange].
 ///
-/// Owner: any thread. Limits: those of [Passwords] and [Guesses], and names of [#NAME_LENGTH_MAX].
+/// Owner: any thread. Limits: those of [Passwords] and [PasswordChecks], and names of
+/// [#NAME_LENGTH_MAX].
 public final class BuiltInUsers implements AuthenticationSource {
   /// In characters. No password is hashed for longer names.
   private static final int NAME_LENGTH_MAX = 1_024;
@@ -25,10 +27,10 @@ public final class BuiltInUsers implements AuthenticationSource {
   private final @Nullable Users stored;
   private final String name;
   private final Passwords passwords;
-  private final Guesses guesses = new Guesses();
+  private final PasswordChecks checks;
   private volatile Predicate<String> followed; // by other sources, on a listener
-  private volatile int wrongPasswordsMax; // 0: any number
-  private volatile @Nullable Renewal renewal;
+  private volatile HashAlgorithm algorithm = HashAlgorithm.ARGON2ID;
+  private volatile @Nullable Rehashing rehashing;
   private volatile @Nullable MadeUpSalts salts;
 
   /// @param file null: none is configured
@@ -55,6 +57,7 @@ public final class BuiltInUsers implements AuthenticationSource {
     this.file = file;
     this.stored = stored;
     this.passwords = passwords;
+    this.checks = new PasswordChecks(passwords);
   }
 
   /// The users of a listener that has a password file of its own. The store does not count there.
@@ -66,7 +69,7 @@ public final class BuiltInUsers implements AuthenticationSource {
   /// @param most how many different wrong passwords are checked for a user name from one address
   ///   within ten minutes; 0: unlimited
   public void limitWrongPasswords(int most) {
-    wrongPasswordsMax = most;
+    checks.limitWrongPasswords(most);
   }
 
   /// Whether it accepted this client and the user no longer exists. Any thread.
@@ -127,14 +130,15 @@ public final class BuiltInUsers implements AuthenticationSource {
     }
     String hash = user == null ? null : user.hash;
     Grant grant = user == null ? Grant.NONE : user.grant;
+    Rehashing by = rehashing;
     Reply told =
-        username == null || hash == null || !grant.ofStoredUser() || !Passwords.isForeign(hash)
+        username == null || hash == null || !grant.ofStoredUser() || by == null
             ? reply
             : reply.with(
                 answer -> {
                   reply.accept(answer);
                   if (answer instanceof Answer.Accept) {
-                    renew(username, text(password), hash);
+                    by.onLogin(username, text(password), hash, algorithm);
                   }
                 });
     check(client, username, password, hash, new Answer.Accept(username, grant), told);
@@ -217,48 +221,7 @@ public final class BuiltInUsers implements AuthenticationSource {
       reply.accept(wrong("the user name or password is too long"));
       return;
     }
-    Supplier<Answer> check =
-        () ->
-            passwords.matches(name, given, hash)
-                ? ifRight
-                : wrong(hash == null ? "unknown user" : "wrong password");
-    String address = client.network();
-    execute(
-        address,
-        () ->
-            reply.isWanted()
-                ? judge(address, name, guesses.digest(String.valueOf(hash), given), check)
-                : Answer.LEFT,
-        reply::accept);
-  }
-
-  private void execute(String address, Supplier<Answer> task, Consumer<Answer> told) {
-    if (!passwords.execute(address, () -> told.accept(task.get()))) {
-      told.accept(new Answer.Refuse(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping"));
-    }
-  }
-
-  /// Runs the check unless there were too many wrong guesses. Runs on a thread for passwords.
-  private Answer judge(String address, String name, long guess, Supplier<Answer> check) {
-    int most = wrongPasswordsMax;
-    long who = guesses.digest(name, address);
-    long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    switch (most == 0
-        ? Guesses.Verdict.CHECK
-        : guesses.begin(who, address, guess, most, nowMillis)) {
-      case WRONG -> {
-        return wrong("the same wrong password again");
-      }
-      case TOO_MANY -> {
-        return new Answer.Refuse(
-            ReasonCode.CONNECTION_RATE_EXCEEDED,
-            "more than %d wrong passwords for this user name from this address".formatted(most));
-      }
-      case CHECK -> {}
-    }
-    Answer answer = check.get();
-    guesses.checked(who, address, guess, answer instanceof Answer.Accept);
-    return answer;
+    checks.check(client.network(), name, given, hash, ifRight, reply);
   }
 
   static Answer wrong(String why) {
@@ -284,33 +247,40 @@ public final class BuiltInUsers implements AuthenticationSource {
         : null;
   }
 
-  /// Checks a SCRAM proof within the same limit as passwords. Two proofs do not show whether they
-  /// come from the same password, so each wrong one counts.
-  ///
-  /// @param nonce is different for each exchange
+  /// See [PasswordChecks#checkProof].
   void checkProof(
       Client client, String name, String nonce, Supplier<Answer> check, Consumer<Answer> told) {
-    String address = client.network();
-    execute(address, () -> judge(address, name, guesses.digest(nonce), check), told);
+    checks.checkProof(client.network(), name, nonce, check, told);
   }
 
-  /// Sets who replaces the password hashes of other programs with ours.
+  /// Sets how new passwords are hashed.
   ///
-  /// @param told gets the user name, the old hash and the new one, on a thread for passwords
-  public void renewHashesBy(Renewal told) {
-    renewal = told;
+  /// @param ofOthers gives stored users such a hash when they log in; null: they keep theirs
+  public void hashWith(HashAlgorithm chosen, @Nullable Rehashing ofOthers) {
+    algorithm = chosen;
+    rehashing = ofOthers;
   }
 
-  /// Replaces a hash that another program has created.
-  public interface Renewal {
-    void renew(String username, String ofHash, String passwordHash);
+  /// How new passwords are hashed.
+  public HashAlgorithm algorithm() {
+    return algorithm;
   }
 
-  /// This is only possible now, while the password is known.
-  private void renew(String username, String given, String ofHash) {
-    Renewal by = renewal;
-    if (by != null) {
-      by.renew(username, ofHash, Passwords.hash(given));
+  /// @param slowUsers those whose hash is not a quick one
+  /// @param time an estimate for checking the password of each user once
+  public record Workload(int users, int slowUsers, Duration time) {}
+
+  /// Looks at every user.
+  public Workload workload() {
+    Set<String> names = new HashSet<>(namesInFile());
+    if (stored != null) {
+      names.addAll(stored.names());
     }
+    int slow = 0;
+    for (String username : names) {
+      Found user = find(username);
+      slow += user == null || Passwords.isQuick(user.hash) ? 0 : 1;
+    }
+    return new Workload(names.size(), slow, passwords.timeFor(names.size() - slow, slow));
   }
 }

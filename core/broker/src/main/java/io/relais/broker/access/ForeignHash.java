@@ -3,6 +3,7 @@ package io.relais.broker.access;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.util.Base64;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -18,10 +19,29 @@ record ForeignHash(int iterations, byte[] salt, byte[] hash) {
   /// With more iterations, a check would take seconds.
   static final int ITERATIONS_MAX = 1_000_000;
 
+  /// Up to here, a check takes about a millisecond.
+  static final int QUICK_ITERATIONS = 1_000;
+
   static final String SHA_512 = "$6$";
   static final String PBKDF2 = "$7$";
   private static final int HASH_BYTES = 64;
   private static final int SALT_BYTES_MAX = 1_024;
+  private static final int SALT_BYTES = 12; // mosquitto 2.0 reads no other length
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  static ForeignHash of(String password, int iterations) {
+    byte[] salt = new byte[SALT_BYTES];
+    RANDOM.nextBytes(salt);
+    return new ForeignHash(iterations, salt, hash(password, salt, iterations));
+  }
+
+  String text() {
+    Base64.Encoder base64 = Base64.getEncoder();
+    return (iterations == 0 ? SHA_512 : PBKDF2 + iterations + "$")
+        + base64.encodeToString(salt)
+        + "$"
+        + base64.encodeToString(hash);
+  }
 
   static boolean isOne(String text) {
     return text.startsWith(SHA_512) || text.startsWith(PBKDF2);
@@ -72,10 +92,14 @@ record ForeignHash(int iterations, byte[] salt, byte[] hash) {
   }
 
   boolean matches(String password) {
-    return MessageDigest.isEqual(hash, iterations == 0 ? digest(password) : derived(password));
+    return MessageDigest.isEqual(hash, hash(password, salt, iterations));
   }
 
-  private byte[] digest(String password) {
+  private static byte[] hash(String password, byte[] salt, int iterations) {
+    return iterations == 0 ? digest(password, salt) : derived(password, salt, iterations);
+  }
+
+  private static byte[] digest(String password, byte[] salt) {
     try {
       MessageDigest sha = MessageDigest.getInstance("SHA-512");
       sha.update(password.getBytes(StandardCharsets.UTF_8));
@@ -85,7 +109,7 @@ record ForeignHash(int iterations, byte[] salt, byte[] hash) {
     }
   }
 
-  private byte[] derived(String password) {
+  private static byte[] derived(String password, byte[] salt, int iterations) {
     var given = new PBEKeySpec(password.toCharArray(), salt, iterations, HASH_BYTES * Byte.SIZE);
     try {
       return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")

@@ -1,15 +1,11 @@
 package io.relais.broker.access;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.stream.Stream;
 
 /// Limits how many wrong passwords are checked for a user name from one address. The same user can
 /// still log in from other addresses.
@@ -41,6 +37,7 @@ public final class Guesses {
     final long sinceMillis;
     long[] wrong = {};
     final List<Long> underWay = new ArrayList<>(0);
+    final List<Long> postponed = new ArrayList<>(0); // each only once
 
     Tried(String address, long sinceMillis) {
       this.address = address;
@@ -54,6 +51,9 @@ public final class Guesses {
     /// @return false if this check is not under way here
     boolean end(long password, boolean right) {
       boolean wasUnderWay = underWay.remove((Long) password); // one of them
+      if (wasUnderWay) {
+        postponed.remove((Long) password);
+      }
       if (wasUnderWay && !right && !wasWrong(password)) {
         wrong = Arrays.copyOf(wrong, wrong.length + 1);
         wrong[wrong.length - 1] = password;
@@ -61,36 +61,33 @@ public final class Guesses {
       return wasUnderWay;
     }
 
+    /// @return false if this check is not under way here
+    boolean postpone(long password) {
+      boolean wasUnderWay = underWay.remove((Long) password);
+      if (wasUnderWay && !postponed.contains(password)) {
+        postponed.add(password);
+      }
+      return wasUnderWay;
+    }
+
+    Stream<Long> undecided() {
+      return Stream.concat(underWay.stream(), postponed.stream());
+    }
+
     /// The number of different passwords that were wrong, or are still being checked.
     long count() {
-      return wrong.length + underWay.stream().distinct().filter(one -> !wasWrong(one)).count();
+      return wrong.length + undecided().distinct().filter(one -> !wasWrong(one)).count();
     }
   }
 
   private final LinkedHashMap<Long, Tried> known = new LinkedHashMap<>(); // the oldest first
   private final LinkedHashMap<String, Tried> overflow = new LinkedHashMap<>(); // by address
   private final FairBudget room = new FairBudget(KNOWN_MAX); // in `known`
-  private final byte[] key = new byte[16];
-
-  public Guesses() {
-    new SecureRandom().nextBytes(key);
-  }
+  private final KeyedHash keyed = new KeyedHash();
 
   /// The hash of one or more texts.
   public long digest(String... parts) {
-    MessageDigest digest;
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has SHA-256", e);
-    }
-    digest.update(key);
-    for (String part : parts) {
-      byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
-      digest.update(ByteBuffer.allocate(4).putInt(bytes.length).flip());
-      digest.update(bytes);
-    }
-    return ByteBuffer.wrap(digest.digest()).getLong();
+    return keyed.shortOf(parts);
   }
 
   /// Call this before each check. So parallel attempts count too.
@@ -111,7 +108,7 @@ public final class Guesses {
       return Verdict.WRONG;
     }
     // If many devices of a user connect with the same right password at once, it counts only once.
-    if (!tried.underWay.contains(guess) && tried.count() >= most) {
+    if (tried.undecided().noneMatch(one -> one == guess) && tried.count() >= most) {
       return Verdict.TOO_MANY;
     }
     tried.underWay.add(guess);
@@ -134,6 +131,17 @@ public final class Guesses {
       }
     } else if (shared != null && shared.end(guess, right) && shared.count() == 0) {
       overflow.remove(address);
+    }
+  }
+
+  /// In place of [#checked]. The password keeps counting until it is checked after another
+  /// [#begin].
+  synchronized void postpone(long who, String address, long password) {
+    long guess = guess(who, password);
+    Tried own = known.get(who);
+    Tried shared = overflow.get(address);
+    if ((own == null || !own.postpone(guess)) && shared != null) {
+      var _ = shared.postpone(guess);
     }
   }
 

@@ -67,7 +67,7 @@ public final class PasswordFile implements AutoCloseable {
         throw new IOException(file + " line " + number + ": the SCRAM verifier " + problem);
       }
       // mosquitto ignores blanks around a name.
-      users.put(Passwords.isForeign(hash) ? name.strip() : name, hash);
+      users.put(ForeignHash.isOne(hash) ? name.strip() : name, hash);
     }
     if (!skipped.isEmpty()) {
       String mistake =

@@ -3,6 +3,7 @@ package io.relais.broker.access;
 import com.password4j.Argon2Function;
 import com.password4j.Password;
 import com.password4j.types.Argon2;
+import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,12 +13,12 @@ import org.slf4j.LoggerFactory;
 
 /// Hashes and checks passwords with Argon2id (19 MiB, two passes, one lane). This is slow on
 /// purpose, so it has its own threads. It can also check hashes of mosquitto_passwd, and SCRAM
-/// verifiers.
+/// verifiers. Quick checks have further threads, so that they never wait for slow ones.
 ///
 /// Owner: any thread. Limits: passwords of [#LENGTH_MAX]. The caller must limit how many checks
 /// wait.
 public final class Passwords implements AutoCloseable {
-  private static final String HASH_PREFIX = "$argon2id$";
+  static final String ARGON2ID = "$argon2id$";
 
   /// In characters. A longer password is always wrong, because nobody can set one.
   public static final int LENGTH_MAX = 1_024;
@@ -48,12 +49,19 @@ public final class Passwords implements AutoCloseable {
   private static final ScramVerifier NO_VERIFIER =
       ScramVerifier.ofNobody(new byte[ScramVerifier.SALT_BYTES]);
 
+  private static final long QUICK_NANOS = 500_000;
+
   private final Workers workers;
+  private final Workers quickWorkers;
+  private final int threads;
   private final LongAdder checks = new LongAdder();
+  private volatile long slowNanos = 100_000_000; // a moving average. It may lose an update
 
   /// @param name the start of the threads' names
   public Passwords(String name, int threads) {
-    workers = new Workers(name, threads);
+    this.workers = new Workers(name, threads);
+    this.quickWorkers = new Workers(name + "quick-", threads);
+    this.threads = threads;
   }
 
   /// Takes several ten milliseconds.
@@ -76,7 +84,7 @@ public final class Passwords implements AutoCloseable {
 
   /// Whether a text looks like a supported hash.
   public static boolean looksLikeHash(String text) {
-    return text.startsWith(HASH_PREFIX) || ForeignHash.isOne(text) || isScram(text);
+    return text.startsWith(ARGON2ID) || ForeignHash.isOne(text) || isScram(text);
   }
 
   /// Why a hash cannot be checked, or null.
@@ -94,7 +102,7 @@ public final class Passwords implements AutoCloseable {
         return null;
       }
       if (!looksLikeHash(hash)) {
-        return "does not begin with " + HASH_PREFIX + ", $7$ or $6$, and is not a SCRAM verifier";
+        return "does not begin with " + ARGON2ID + ", $7$ or $6$, and is not a SCRAM verifier";
       }
     } catch (IllegalArgumentException e) {
       return e.getMessage();
@@ -116,9 +124,42 @@ public final class Passwords implements AutoCloseable {
         : "is not an Argon2id hash";
   }
 
-  /// Whether the hash should be replaced with one of ours when the password is known.
-  public static boolean isForeign(String hash) {
-    return ForeignHash.isOne(hash);
+  /// Whether a hash is one for [#matchesQuickly].
+  static boolean isQuick(String hash) {
+    return quick(hash) != null;
+  }
+
+  private static @Nullable ForeignHash quick(@Nullable String hash) {
+    if (hash == null || !ForeignHash.isOne(hash) || problemWithHash(hash) != null) {
+      return null; // `matches` reports a damaged one
+    }
+    ForeignHash parsed = ForeignHash.parse(hash);
+    return parsed.iterations() <= ForeignHash.QUICK_ITERATIONS ? parsed : null;
+  }
+
+  /// Like [#execute], for a task that may call [#matchesQuickly].
+  boolean executeQuick(String address, Runnable check) {
+    return quickWorkers.execute(address, check);
+  }
+
+  /// A failure takes the same time for every hash, and without one.
+  ///
+  /// @return false also if the hash is not a quick one
+  boolean matchesQuickly(String given, @Nullable String hash) {
+    ForeignHash quick = quick(hash);
+    if (quick != null && quick.matches(given)) {
+      return true;
+    }
+    var _ =
+        ForeignHash.of(
+            given, ForeignHash.QUICK_ITERATIONS - (quick == null ? 0 : quick.iterations()));
+    return false;
+  }
+
+  /// An estimate of how long these numbers of checks take.
+  Duration timeFor(int quick, int slow) {
+    int parallel = Math.min(threads, Runtime.getRuntime().availableProcessors());
+    return Duration.ofNanos((quick * QUICK_NANOS + slow * slowNanos) / parallel);
   }
 
   /// Runs a task that may call [#matches]. Addresses take turns.
@@ -135,6 +176,7 @@ public final class Passwords implements AutoCloseable {
   /// @param hash null: the user does not exist. The check takes the same time and fails
   public boolean matches(String whose, String given, @Nullable String hash) {
     checks.increment();
+    long begun = System.nanoTime();
     try {
       if (hash != null && ForeignHash.isOne(hash) && ForeignHash.parse(hash).matches(given)) {
         return true;
@@ -155,15 +197,19 @@ public final class Passwords implements AutoCloseable {
     } catch (RuntimeException e) { // a hash that is damaged
       LOG.warn("Cannot read the password hash of '{}': {}", whose, e.getMessage());
       return false;
+    } finally {
+      long before = slowNanos;
+      slowNanos = before + (System.nanoTime() - begun - before) / 8;
     }
   }
 
   @Override
   public void close() {
+    quickWorkers.close();
     workers.close();
   }
 
-  /// How many passwords have been hashed for checks.
+  /// How many passwords have been checked with [#matches].
   public long checks() {
     return checks.sum();
   }

@@ -170,10 +170,10 @@ class AuthenticationTest {
     state.apply(new Command.PutUser("ann", SHA_512), 1);
     state.apply(new Command.PutUser("bob", PBKDF2), 1);
     var renewed = new LinkedBlockingQueue<Command.ChangeUser>();
-    try (var passwords = new Passwords("test-", 1)) {
+    try (var passwords = new Passwords("test-", 1);
+        var rehashing = new Rehashing(renewed::add)) {
       var users = new BuiltInUsers(null, state.users(), passwords);
-      users.renewHashesBy(
-          (n, old, made) -> renewed.add(new Command.ChangeUser(n, old, made, null)));
+      users.hashWith(HashAlgorithm.ARGON2ID, rehashing);
       var chain = new Authentication(List.of(users));
 
       assertThat(reason(ask(chain, true, "ann", "bobspass")))

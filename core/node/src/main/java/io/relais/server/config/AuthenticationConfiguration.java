@@ -1,5 +1,6 @@
 package io.relais.server.config;
 
+import io.relais.broker.access.HashAlgorithm;
 import io.relais.connectors.directory.Directory;
 import io.relais.spi.Authenticator;
 import io.relais.spi.Key;
@@ -30,7 +31,19 @@ public record AuthenticationConfiguration(
                     + " within 10 minutes. After that, it refuses further logins. `0`: no limit. Up"
                     + " to 1000.",
             defaultValue = "10")
-        int wrongPasswords) {
+        int wrongPasswords,
+    @Key(
+            value =
+                "How Relais hashes new passwords of users. `sha512-pbkdf2` is far quicker, but"
+                    + " protects only passwords that nobody can guess.",
+            defaultValue = "argon2id")
+        HashAlgorithm passwordHash,
+    @Key(
+            value =
+                "Replaces other hashes with `password-hash` when their user logs in. It leaves"
+                    + " password files, SCRAM verifiers and generated passwords as they are.",
+            defaultValue = "false")
+        boolean rehash) {
 
   public AuthenticationConfiguration {
     Violations violations = new Violations();

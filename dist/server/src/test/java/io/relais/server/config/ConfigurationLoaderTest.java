@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.relais.broker.access.HashAlgorithm;
 import io.relais.server.config.ConfigurationLoader.Sources;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -88,7 +89,9 @@ class ConfigurationLoaderTest {
                 new FlappingConfiguration(0, Duration.ofMinutes(1), Duration.ofMinutes(5)),
                 new RatesConfiguration(NO_RATE, NO_RATE, NO_RATE, NO_RATE)));
     assertThat(c.authentication())
-        .isEqualTo(new AuthenticationConfiguration(null, null, Map.of(), Map.of(), null, 10));
+        .isEqualTo(
+            new AuthenticationConfiguration(
+                null, null, Map.of(), Map.of(), null, 10, HashAlgorithm.ARGON2ID, false));
     assertThat(c.mqtt())
         .isEqualTo(
             new MqttConfiguration(

@@ -128,6 +128,25 @@ class CtlTest {
 
   @Test
   @Tag("slow")
+  void a_fleet_gets_generated_passwords_as_a_table() throws IOException {
+    var key = Map.of("RELAIS_KEY", String.valueOf(Api.ready(relais).token()));
+
+    Ran made = ctl(key, "users", "generate", "--count", "3000", "pump-").done();
+    Ran partly = ctl(key, "users", "generate", "pump-0001", "hall \"A\", left");
+
+    List<String> lines = made.out().lines().toList();
+    assertThat(lines).hasSize(3_001).startsWith("username,password");
+    String password = lines.getLast().replace("pump-3000,", "");
+    clients.open(MQTT_5).connect("pump", how -> how.username("pump-3000").password(password));
+    assertThat(partly.code()).isOne();
+    assertThat(partly.out()).matches("username,password\n\"hall \"\"A\"\", left\",\\w+");
+    assertThat(partly.err()).contains("pump-0001: already exists");
+    assertThat(ctl(key, "users", "login-time").done().out())
+        .contains("Users: 3001, with a slow hash: 0");
+  }
+
+  @Test
+  @Tag("slow")
   void a_rule_is_tried_and_set_and_its_values_are_queried_exported_and_deleted() throws Exception {
     Api api = Api.ready(relais);
     var key = Map.of("RELAIS_KEY", String.valueOf(api.token()));

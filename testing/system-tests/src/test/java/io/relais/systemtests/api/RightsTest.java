@@ -68,6 +68,8 @@ class RightsTest {
       GET authentication | operator | authentication:read
       GET users | operator | users:read
       POST users | administrator | users:write
+      GET users/login-time | operator | users:read
+      POST users/generate | administrator | users:write
       POST users/import | administrator | users:write
       POST users/copy-to-store | administrator | users:write
       POST authorization/rules/copy-to-store | administrator | authorization:write

@@ -4,6 +4,7 @@ import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
 import static io.relais.testkit.MqttSocket.text;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
@@ -23,7 +24,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -353,7 +356,7 @@ class UsersApiTest {
   }
 
   @Test
-  void what_mosquitto_passwd_wrote_is_checked_as_it_is_and_becomes_argon2id_at_the_first_log_in()
+  void what_mosquitto_passwd_wrote_is_checked_as_it_is_and_becomes_argon2id_only_on_request()
       throws IOException, InterruptedException {
     Path file = folder.resolve("passwords");
     passwd("-c", "-b", "-H", "sha512", file.toString(), "ann", "anns password");
@@ -367,7 +370,14 @@ class UsersApiTest {
         .containsExactly(
             "4 cat hash does not begin with $argon2id$, $7$ or $6$, and is not a SCRAM verifier");
     assertThat(connect("ann", "bobs: é")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-    assertThat(hash("ann")).startsWith("$6$");
+    passwd("-c", "-b", "-H", "sha512", file.toString(), "early", "its password");
+    imported("format=mosquitto", Files.readString(file)).is(200);
+    assertThat(connect("early", "its password")).isEqualTo(ReasonCode.SUCCESS);
+    String generated = requireNonNull(generate("'usernames': ['sensor']").get("sensor"));
+
+    configure("'authentication.rehash': true");
+
+    assertThat(connect("sensor", generated)).isEqualTo(ReasonCode.SUCCESS);
     assertThat(connect("ann", "anns password")).isEqualTo(ReasonCode.SUCCESS);
     assertThat(connect("bob", "bobs: é")).isEqualTo(ReasonCode.SUCCESS);
     for (String name : List.of("ann", "bob")) {
@@ -378,6 +388,65 @@ class UsersApiTest {
     assertThat(connect("ann", "anns password")).isEqualTo(ReasonCode.SUCCESS);
     assertThat(connect("bob", "bobs: é")).isEqualTo(ReasonCode.SUCCESS);
     assertThat(connect("bob", "anns password")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+    assertThat(List.of(hash("early"), hash("sensor"))).allMatch(hash -> hash.startsWith("$6$"));
+  }
+
+  private void configure(String changes) {
+    api.send("PATCH", "/api/v1/configuration", json("{'changes': {" + changes + "}}")).is(200);
+  }
+
+  /// The passwords by user name.
+  private Map<String, String> generate(String fields) {
+    Map<String, String> passwords = new HashMap<>();
+    api.post(USERS + "/generate", json("{" + fields + "}"))
+        .is(200)
+        .get("users")
+        .forEach(
+            one ->
+                passwords.put(
+                    one.get("username").stringValue(), one.get("password").stringValue()));
+    return passwords;
+  }
+
+  @Test
+  void the_operator_chooses_the_hash_of_new_passwords_and_of_those_who_log_in() {
+    makeAnn("");
+    assertThat(api.get(USERS + "/login-time").is(200).body())
+        .contains(json("'users':1,'slowUsers':1"));
+
+    configure("'authentication.password-hash': 'sha512-pbkdf2', 'authentication.rehash': true");
+    api.post(USERS, json("{'username': 'bob', 'password': 'bobs password'}")).is(201);
+
+    assertThat(hash("bob")).startsWith("$7$1000$");
+    assertThat(connect("bob", "bobs password")).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(connect("ann", "anns password")).isEqualTo(ReasonCode.SUCCESS);
+    org.awaitility.Awaitility.await().until(() -> hash("ann").startsWith("$7$1000$"));
+    assertThat(connect("ann", "anns password")).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(api.get(USERS + "/login-time").body()).contains(json("'users':2,'slowUsers':0"));
+  }
+
+  @Test
+  void passwords_are_generated_in_bulk_and_shown_only_once() {
+    makeAnn(", 'groups': ['crew']");
+
+    Map<String, String> made =
+        generate("'usernames': ['a', 'ann', '', null, 'a', 'generate'], 'groups': ['fleet']");
+
+    assertThat(made).containsOnlyKeys("a", "generate");
+    assertThat(made.values()).doesNotHaveDuplicates().allMatch(one -> one.matches("\\w{29}"));
+    made.forEach((name, secret) -> assertThat(connect(name, secret)).isEqualTo(ReasonCode.SUCCESS));
+    assertThat(connect("ann", "anns password")).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(api.get("/api/v1/audit").body()).doesNotContain(made.values());
+
+    String replaced = requireNonNull(generate("'usernames': ['ann'], 'replace': true").get("ann"));
+    assertThat(connect("ann", "anns password")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+    assertThat(connect("ann", replaced)).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(api.get(USERS).get("items").valueStream().flatMap(user -> groups(user).stream()))
+        .containsExactly("fleet", "crew", "fleet");
+    api.delete(USERS + "/generate").is(204);
+    api.post(USERS + "/generate", "{}").isWrongAt("usernames");
+    api.post(USERS + "/generate", json("{'usernames': [" + "'a',".repeat(10_000) + "'a']}"))
+        .isWrongAt("usernames");
   }
 
   private String hash(String username) {

@@ -30,6 +30,7 @@ final class AccessCommands {
 
   @Command(
       name = "users",
+      subcommands = GenerateUsers.class,
       mixinStandardHelpOptions = true,
       description = "Lists, adds, changes and removes the users that MQTT clients log in as.")
   static final class Users implements Callable<Integer> {
@@ -176,6 +177,22 @@ final class AccessCommands {
                     "users",
                     said.get("added").intValue() + said.get("replaced").intValue(),
                     "authentication.password-file"));
+          });
+    }
+
+    @Command(
+        name = "login-time",
+        mixinStandardHelpOptions = true,
+        description =
+            "Estimates how long the node needs to check all passwords once, as after a restart.")
+    int loginTime(@Mixin ApiOptions asked) throws IOException {
+      return asked.run(
+          api -> {
+            JsonNode time = api.call("GET", "/api/v1/users/login-time", null, JsonNode.class);
+            asked.tell(
+                time,
+                "About %s s. Users: %s, with a slow hash: %s"
+                    .formatted(time.get("seconds"), time.get("users"), time.get("slowUsers")));
           });
     }
 

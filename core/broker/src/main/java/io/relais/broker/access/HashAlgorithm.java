@@ -1,0 +1,20 @@
+package io.relais.broker.access;
+
+/// How new passwords are hashed. The names are those of `mosquitto_passwd -H`.
+public enum HashAlgorithm {
+  /// Slow on purpose, so it protects weak passwords too.
+  ARGON2ID,
+  /// Quick. It protects only passwords that nobody can guess.
+  SHA512_PBKDF2;
+
+  public String hash(String password) {
+    return switch (this) {
+      case ARGON2ID -> Passwords.hash(password);
+      case SHA512_PBKDF2 -> ForeignHash.of(password, ForeignHash.QUICK_ITERATIONS).text();
+    };
+  }
+
+  boolean hasMade(String hash) {
+    return hash.startsWith(this == ARGON2ID ? Passwords.ARGON2ID : ForeignHash.PBKDF2);
+  }
+}

@@ -1,0 +1,39 @@
+package io.relais.broker.access;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+
+/// SHA-256 of texts, with a random key that never leaves the memory.
+///
+/// Owner: immutable.
+final class KeyedHash {
+  private final byte[] key = new byte[16];
+
+  KeyedHash() {
+    new SecureRandom().nextBytes(key);
+  }
+
+  byte[] of(String... parts) {
+    MessageDigest digest;
+    try {
+      digest = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every Java has SHA-256", e);
+    }
+    digest.update(key);
+    for (String part : parts) {
+      byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
+      digest.update(ByteBuffer.allocate(4).putInt(bytes.length).flip());
+      digest.update(bytes);
+    }
+    return digest.digest();
+  }
+
+  /// The first 64 bits.
+  long shortOf(String... parts) {
+    return ByteBuffer.wrap(of(parts)).getLong();
+  }
+}

@@ -1,0 +1,138 @@
+package io.relais.broker.access;
+
+import io.relais.protocol.ReasonCode;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Checks passwords within the limit for wrong ones, in two steps with threads of their own. The
+/// quick step accepts a password that is remembered or has a quick hash. All others go on to the
+/// slow step, which takes the same time for a wrong password and for an unknown user.
+///
+/// Owner: any thread. Limits: those of [Guesses], and [#REMEMBERED_MAX] users.
+final class PasswordChecks {
+  private static final int REMEMBERED_MAX = 200_000;
+
+  private static final Answer STOPPING =
+      new Answer.Refuse(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping");
+
+  private final Passwords passwords;
+  private final Guesses guesses = new Guesses();
+  private final RememberedPasswords remembered = new RememberedPasswords(REMEMBERED_MAX);
+  private volatile int wrongPasswordsMax; // 0: any number
+
+  PasswordChecks(Passwords passwords) {
+    this.passwords = passwords;
+  }
+
+  void limitWrongPasswords(int most) {
+    wrongPasswordsMax = most;
+  }
+
+  /// @param hash null: the user does not exist
+  /// @param ifRight the answer if the password is right
+  void check(
+      String address,
+      String name,
+      String given,
+      @Nullable String hash,
+      Answer ifRight,
+      Reply reply) {
+    Runnable quickStep =
+        () -> {
+          var guess = new Guess(address, name, guesses.digest(String.valueOf(hash), given));
+          Answer answer = reply.isWanted() ? guess.begin() : Answer.LEFT;
+          if (answer != null) {
+            reply.accept(answer);
+          } else if (isRemembered(name, given, hash) || passwords.matchesQuickly(given, hash)) {
+            reply.accept(guess.end(ifRight));
+          } else {
+            // It counts from now on, because the delay alone tells a guesser that it was wrong.
+            guess.postpone();
+            Supplier<Answer> check = () -> checkSlowly(name, given, hash, ifRight);
+            slowStep(
+                address, () -> reply.isWanted() ? guess.judge(check) : Answer.LEFT, reply::accept);
+          }
+        };
+    if (!passwords.executeQuick(address, quickStep)) {
+      reply.accept(STOPPING);
+    }
+  }
+
+  private boolean isRemembered(String name, String given, @Nullable String hash) {
+    return remembered.has(name, String.valueOf(hash), given);
+  }
+
+  private Answer checkSlowly(String name, String given, @Nullable String hash, Answer ifRight) {
+    if (isRemembered(name, given, hash)) { // another client of this user was before it
+      return ifRight;
+    }
+    String slow = hash == null || Passwords.isQuick(hash) ? null : hash;
+    if (passwords.matches(name, given, slow) && slow != null) {
+      remembered.add(name, slow, given);
+      return ifRight;
+    }
+    return BuiltInUsers.wrong(hash == null ? "unknown user" : "wrong password");
+  }
+
+  /// Checks a SCRAM proof within the same limit as passwords. Two proofs do not show whether they
+  /// come from the same password, so each wrong one counts.
+  ///
+  /// @param nonce is different for each exchange
+  void checkProof(
+      String address, String name, String nonce, Supplier<Answer> check, Consumer<Answer> told) {
+    slowStep(address, () -> new Guess(address, name, guesses.digest(nonce)).judge(check), told);
+  }
+
+  private void slowStep(String address, Supplier<Answer> task, Consumer<Answer> told) {
+    if (!passwords.execute(address, () -> told.accept(task.get()))) {
+      told.accept(STOPPING);
+    }
+  }
+
+  /// One password for one user name from one address.
+  private final class Guess {
+    private final String address;
+    private final long who;
+    private final long password;
+
+    Guess(String address, String name, long password) {
+      this.address = address;
+      this.who = guesses.digest(name, address);
+      this.password = password;
+    }
+
+    /// @return the refusal, or null if it may be checked
+    @Nullable Answer begin() {
+      int most = wrongPasswordsMax;
+      if (most == 0) {
+        return null;
+      }
+      long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+      return switch (guesses.begin(who, address, password, most, nowMillis)) {
+        case CHECK -> null;
+        case WRONG -> BuiltInUsers.wrong("the same wrong password again");
+        case TOO_MANY ->
+            new Answer.Refuse(
+                ReasonCode.CONNECTION_RATE_EXCEEDED,
+                "more than %d wrong passwords for this user name from this address"
+                    .formatted(most));
+      };
+    }
+
+    Answer end(Answer answer) {
+      guesses.checked(who, address, password, answer instanceof Answer.Accept);
+      return answer;
+    }
+
+    void postpone() {
+      guesses.postpone(who, address, password);
+    }
+
+    Answer judge(Supplier<Answer> check) {
+      Answer refusal = begin();
+      return refusal != null ? refusal : end(check.get());
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.relais.broker.access;
+
+import java.security.MessageDigest;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Passwords that have matched a slow hash, so that the next login needs none. It keeps a keyed
+/// hash of the password together with the stored hash. So an entry is void as soon as its user is
+/// changed or removed.
+///
+/// Owner: the monitor of `byUser`. Limits: it forgets the user who has not logged in for the
+/// longest time.
+final class RememberedPasswords {
+  private final KeyedHash keyed = new KeyedHash();
+  private final Map<Long, byte[]> byUser;
+
+  RememberedPasswords(int usersMax) {
+    byUser =
+        new LinkedHashMap<>(16, 0.75f, true) {
+          @Override
+          protected boolean removeEldestEntry(Map.Entry<Long, byte[]> eldest) {
+            return size() > usersMax;
+          }
+        };
+  }
+
+  void add(String username, String hash, String password) {
+    long user = keyed.shortOf(username);
+    byte[] proof = keyed.of(hash, password);
+    synchronized (byUser) {
+      byUser.put(user, proof);
+    }
+  }
+
+  boolean has(String username, String hash, String password) {
+    long user = keyed.shortOf(username);
+    byte[] proof = keyed.of(hash, password);
+    synchronized (byUser) {
+      return MessageDigest.isEqual(proof, byUser.get(user));
+    }
+  }
+}

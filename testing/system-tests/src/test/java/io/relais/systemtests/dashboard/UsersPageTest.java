@@ -1,0 +1,38 @@
+package io.relais.systemtests.dashboard;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import io.relais.broker.access.Passwords;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@ExtendWith(Chromium.class)
+@Tag("slow")
+class UsersPageTest {
+  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
+  private final Api api = Api.ready(relais);
+
+  @Test
+  void it_says_how_long_a_fleet_with_slow_hashes_needs_to_return() {
+    String hash = Passwords.hash("a password");
+    api.post(
+            "/api/v1/users/import?format=mosquitto",
+            IntStream.range(0, 600)
+                .mapToObj(number -> "pump-" + number + ":" + hash + "\n")
+                .collect(Collectors.joining()))
+        .is(200);
+
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.turn("/users");
+
+      assertThat(visitor.page().locator("main"))
+          .containsText("to check all passwords, because 600 users have a slow hash");
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.GeneratedUsers;
+import io.relais.api.Json;
+import io.relais.api.UsersToGenerate;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `relais ctl users generate`.
+@Command(
+    name = "generate",
+    mixinStandardHelpOptions = true,
+    description =
+        "Adds users with generated passwords, which are quick to check, and prints them as CSV."
+            + " Nobody can see the passwords again.")
+final class GenerateUsers implements Callable<Integer> {
+  private static final int COUNT_MAX = 10_000;
+
+  @Mixin ApiOptions options = new ApiOptions();
+
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      description = "Add N users, up to 10000. Their names are USER and a number, like USER0001.")
+  @Nullable Integer count;
+
+  @Option(
+      names = "--group",
+      paramLabel = "GROUP",
+      description = "Put the users into this group. Repeatable.")
+  @Nullable List<String> groups;
+
+  @Option(names = "--replace", description = "Give existing users new passwords.")
+  boolean replace;
+
+  @Parameters(arity = "1..*", paramLabel = "USER", description = "User names.")
+  List<String> names = List.of();
+
+  private boolean anyRefused;
+
+  @Override
+  public Integer call() throws IOException {
+    var wanted = new UsersToGenerate(usernames(), groups, replace);
+    int code =
+        options.run(
+            api -> print(api.call("POST", "/api/v1/users/generate", wanted, GeneratedUsers.class)));
+    return code == 0 && anyRefused ? 1 : code;
+  }
+
+  private List<String> usernames() {
+    if (!options.json && names.stream().anyMatch(name -> name.matches("(?s)\\s*[-=+@].*"))) {
+      throw options.wrong(
+          "A spreadsheet would run a name that begins with =, +, - or @ as a formula. Use --json");
+    }
+    if (count == null) {
+      return names;
+    }
+    if (count < 1 || count > COUNT_MAX || names.size() != 1) {
+      throw options.wrong(
+          "--count needs a number from 1 to %d and one name, like --count 500 sensor-"
+              .formatted(COUNT_MAX));
+    }
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(number -> String.format(Locale.ROOT, "%s%04d", names.getFirst(), number))
+        .toList();
+  }
+
+  private void print(GeneratedUsers made) {
+    anyRefused = !made.refusals().isEmpty();
+    if (options.json) {
+      options.print(Json.MAPPER.valueToTree(made));
+      return;
+    }
+    options.say("username,password");
+    made.users().forEach(user -> options.say(cell(user.username()) + "," + user.password()));
+    made.refusals().forEach(one -> options.warn(one.username() + ": " + one.reason()));
+  }
+
+  private static String cell(String text) {
+    return text.matches("[^\\s,;\"]*") ? text : '"' + text.replace("\"", "\"\"") + '"';
+  }
+}
