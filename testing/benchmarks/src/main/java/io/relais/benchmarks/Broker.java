@@ -89,8 +89,12 @@ sealed interface Broker {
     @Override
     public Launch launch(Seat seat) {
       List<String> command = new ArrayList<>(List.of(launcher.toString(), "start"));
-      command.addAll(List.of("--listen", "tcp://127.0.0.1:" + seat.port()));
       List<String> all = new ArrayList<>();
+      if (settings.stream().anyMatch(setting -> setting.startsWith("listeners.0."))) {
+        all.add("listeners.0.bind=127.0.0.1:" + seat.port()); // --listen would replace them
+      } else {
+        command.addAll(List.of("--listen", "tcp://127.0.0.1:" + seat.port()));
+      }
       all.add("data=" + seat.directory().resolve("data"));
       all.add("admin.bind=127.0.0.1:" + seat.adminPort());
       all.addAll(settings);

@@ -1,0 +1,244 @@
+package io.relais.benchmarks;
+
+import io.relais.benchmarks.Broker.Launched;
+import io.relais.benchmarks.Broker.Mosquitto;
+import io.relais.benchmarks.Broker.Relais;
+import io.relais.benchmarks.RunningBroker.Stay;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+
+/// `testing/benchmarks/fleet`: how long devices need to get in if they all connect at once, to a
+/// broker that has just started. The devices are `load/fleet.c`.
+///
+/// Owner: the main thread. Limits: a wave ends after [#SECONDS_MAX].
+final class Fleet {
+  private static final int SECONDS_MAX = 60;
+  private static final String MOSQUITTO = "mosquitto";
+  private static final List<String> LOADS = List.of("tls-passwords", "tls", "passwords", "plain");
+
+  private static final String USAGE =
+      """
+      testing/benchmarks/fleet [--devices N] [--rounds N] [--loads A,B] [--other CLONE] [--save]
+      Devices connect at once, each with a persistent session, a will and a subscription. Then the
+      broker restarts, and they return.
+
+        --devices   up to 19000 (default 3000)
+        --rounds    default 3
+        --loads     of tls-passwords, tls, passwords, plain (default: all)
+        --other     also measures the Relais in this clone, for example of an earlier commit
+        --save      also writes the output to testing/benchmarks/results/fleet.txt
+      """;
+
+  /// @param in the devices that got their SUBACK
+  private record Wave(int in, double seconds, int attempts, double cpuMillis) {}
+
+  private record Row(String load, String sessions, String broker) {}
+
+  private final Bench bench;
+  private final int devices;
+  private final Path folder;
+  private final Map<Row, List<Wave>> waves = new LinkedHashMap<>();
+
+  private Fleet(Bench bench, int devices) throws IOException {
+    this.bench = bench;
+    this.devices = devices;
+    this.folder = bench.newRunDirectory();
+  }
+
+  public static void main(String[] args) throws InterruptedException {
+    Program.run("testing/benchmarks/fleet", args, Fleet::run);
+  }
+
+  private static int run(Path root, List<String> words, Children children)
+      throws IOException, InterruptedException {
+    int devices = 3_000;
+    int rounds = 3;
+    List<String> loads = LOADS;
+    var bench = new Bench(root, children);
+    List<Launched> brokers = new ArrayList<>(List.of(bench.broker("relais")));
+    for (int at = 0; at < words.size(); at += 2) {
+      String value = at + 1 < words.size() ? words.get(at + 1) : "";
+      switch (words.get(at)) {
+        case "--help", "-h" -> {
+          System.out.print(USAGE);
+          return 0;
+        }
+        case "--devices" -> devices = number("--devices", value, 19_000);
+        case "--rounds" -> rounds = number("--rounds", value, 100);
+        case "--loads" -> loads = List.of(value.split(",", -1));
+        case "--other" -> brokers.add(other(value));
+        default -> throw new UsageError("unknown option '" + words.get(at) + "'");
+      }
+    }
+    if (!LOADS.containsAll(loads)) {
+      throw new UsageError("--loads needs some of " + String.join(",", LOADS));
+    }
+    brokers.add(new Mosquitto(Bench.onPath(MOSQUITTO), Mosquitto.STORING));
+    return new Fleet(bench, devices).measure(brokers, loads, rounds);
+  }
+
+  private static int number(String option, String text, int most) {
+    int number = text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
+    if (number < 1 || number > most) {
+      throw new UsageError("%s needs a number from 1 to %d".formatted(option, most));
+    }
+    return number;
+  }
+
+  private static Launched other(String clone) {
+    Path launcher = Path.of(clone, "relais").toAbsolutePath();
+    if (clone.isEmpty() || !Files.isRegularFile(launcher)) {
+      throw new UsageError("--other needs a clone of Relais, but there is no " + launcher);
+    }
+    return new Relais("other", launcher, List.of(), "");
+  }
+
+  private int measure(List<Launched> brokers, List<String> loads, int rounds)
+      throws IOException, InterruptedException {
+    List<String> versions = new ArrayList<>();
+    for (Launched broker : brokers) {
+      versions.add(broker.name() + ": " + bench.version(broker));
+    }
+    Machine machine = Machine.here(bench.root(), bench.children());
+    writeCredentials();
+    for (int round = 1; round <= rounds; round++) {
+      for (String load : loads) {
+        for (Launched broker : round % 2 == 1 ? brokers : brokers.reversed()) {
+          System.err.printf("round %d: %s, %s%n", round, load, broker.name());
+          Path seat = folder.resolve(String.join("-", broker.name(), load, "" + round));
+          for (String sessions : List.of("new", "after a restart")) {
+            waves
+                .computeIfAbsent(new Row(load, sessions, broker.name()), _ -> new ArrayList<>())
+                .add(wave(configured(broker, load), load, seat));
+          }
+          RunningBroker.deleteTree(seat);
+        }
+      }
+    }
+    System.out.println(table().text());
+    versions.forEach(System.out::println);
+    System.out.print(machine.text());
+    return waves.values().stream().flatMap(List::stream).allMatch(one -> one.in == devices) ? 0 : 1;
+  }
+
+  private void writeCredentials() throws IOException, InterruptedException {
+    Files.write(
+        folder.resolve("users"),
+        IntStream.range(0, devices).mapToObj(i -> "device-" + i + ":password-" + i).toList());
+    tool("mosquitto_passwd -U users");
+    tool("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout key -out crt");
+  }
+
+  private void tool(String command) throws IOException, InterruptedException {
+    Path log = folder.resolve("tools.log");
+    var builder = new ProcessBuilder(command.split(" ", -1)).directory(folder.toFile());
+    Process process =
+        bench.children().start(builder.redirectErrorStream(true).redirectOutput(log.toFile()));
+    if (process.waitFor() != 0) {
+      throw new IOException(command + " failed: " + Files.readString(log));
+    }
+  }
+
+  private Launched configured(Launched broker, String load) {
+    List<String> ours = new ArrayList<>();
+    List<String> theirs = new ArrayList<>(Mosquitto.STORING);
+    if (load.contains("tls")) {
+      ours.add("listeners.0.transport=tls");
+      ours.add("listeners.0.tls.certificate=" + folder.resolve("crt"));
+      ours.add("listeners.0.tls.key=" + folder.resolve("key"));
+      theirs.add("certfile " + folder.resolve("crt"));
+      theirs.add("keyfile " + folder.resolve("key"));
+    }
+    if (load.contains("passwords")) {
+      ours.add("authentication.password-file=" + folder.resolve("users"));
+      theirs.add("password_file " + folder.resolve("users"));
+    }
+    return broker instanceof Relais relais
+        ? new Relais(relais.name(), relais.launcher(), ours, "")
+        : new Mosquitto(Bench.onPath(MOSQUITTO), theirs);
+  }
+
+  private Wave wave(Launched broker, String load, Path seat)
+      throws IOException, InterruptedException {
+    Children children = bench.children();
+    try (var running = RunningBroker.start(broker, seat, Stay.KEPT, Pinning.NONE, children)) {
+      Duration before = cpu(running);
+      var command =
+          new ProcessBuilder(
+              bench.root().resolve("testing/benchmarks/target/fleet").toString(),
+              "" + running.port(),
+              "" + devices,
+              load.contains("tls") ? "tls" : "plain",
+              load.contains("passwords") ? "passwords" : "anonymous",
+              "" + SECONDS_MAX);
+      Process fleet = children.start(command.redirectErrorStream(true));
+      try (BufferedReader output = fleet.inputReader(StandardCharsets.UTF_8)) {
+        String line = String.valueOf(output.readLine());
+        if (!line.matches("\\d+ [\\d.]+ \\d+")) {
+          throw new IOException("the devices failed: " + line);
+        }
+        String[] said = line.split(" ", -1);
+        return new Wave(
+            Integer.parseInt(said[0]),
+            Double.parseDouble(said[1]),
+            Integer.parseInt(said[2]),
+            cpu(running).minus(before).toNanos() / 1e6);
+      } finally {
+        children.end(fleet, Duration.ofSeconds(5));
+      }
+    }
+  }
+
+  private static Duration cpu(RunningBroker broker) throws IOException {
+    return ProcessHandle.of(broker.pid().orElseThrow())
+        .flatMap(process -> process.info().totalCpuDuration())
+        .orElseThrow(() -> new IOException("the broker has ended"));
+  }
+
+  private Table table() {
+    List<List<String>> rows = new ArrayList<>();
+    for (Row row : waves.keySet()) {
+      var peer = new Row(row.load, row.sessions, MOSQUITTO);
+      ToDoubleFunction<Wave> cpu = wave -> wave.cpuMillis / Math.max(1, wave.in);
+      rows.add(
+          List.of(
+              row.load,
+              row.sessions,
+              row.broker,
+              Table.spread(Spread.of(each(row, Wave::in))),
+              Table.spread(Spread.of(each(row, Wave::attempts))),
+              Table.spread(Spread.of(each(row, Wave::seconds))),
+              Table.spread(Spread.of(each(row, cpu))),
+              Table.spread(Spread.ofRatios(each(row, Wave::seconds), each(peer, Wave::seconds))),
+              Table.spread(Spread.ofRatios(each(row, cpu), each(peer, cpu)))));
+    }
+    return new Table(
+        List.of(
+            "load",
+            "sessions",
+            "broker",
+            "devices in",
+            "attempts",
+            "seconds",
+            "ms CPU/device",
+            "time:mosquitto",
+            "CPU:mosquitto"),
+        rows,
+        3,
+        0);
+  }
+
+  private List<Double> each(Row row, ToDoubleFunction<Wave> figure) {
+    return waves.getOrDefault(row, List.of()).stream().map(figure::applyAsDouble).toList();
+  }
+}
