@@ -124,7 +124,7 @@ export default function Users() {
           }
         />
       )}
-      <LoginTimeNotice />
+      {users.items.length > 0 && <LoginTimeNotice />}
       <div class="row">
         <SearchField label={words.search} value={filter} onSearch={(text) => setQuery({ filter: text })} />
       </div>
