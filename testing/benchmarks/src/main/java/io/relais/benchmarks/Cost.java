@@ -13,7 +13,7 @@ enum Cost {
   ACCEPT_RATE("6,455", "", "connections/s of a warm node", "run.txt"),
   FILTER_BYTES("456", " bytes", "for a filter in the topic tree", "scale.txt"),
   CONNECTION_KIB("6.6", " KiB", "for a connection with a subscription", "performance.md"),
-  LOGIN_RATE("6.6", " logins", "a second with Argon2id", "performance.md");
+  LOGIN_RATE("13", " logins", "a second with Argon2id", "performance.md");
 
   private final String figure;
   private final String unit;
