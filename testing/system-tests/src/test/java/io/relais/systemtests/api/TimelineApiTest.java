@@ -193,6 +193,9 @@ class TimelineApiTest {
     MqttSocket away = clients.open(MQTT_5);
     away.connect("away", io.relais.testkit.Connecting::persistent);
     away.subscribe("t/1", 1).disconnect();
+    // The socket closes before the store hears of it.
+    Awaitility.await()
+        .until(() -> api.get("/api/v1/clients/away").body().contains("\"connected\":false"));
     MqttSocket publisher = clients.open(MQTT_5);
     publisher.connect("press-7");
 
