@@ -26,9 +26,14 @@ public final class MosquittoProcess implements BrokerUnderTest {
             "mosquitto",
             List.of("mosquitto", "-p", String.valueOf(tcp.getPort())),
             Path.of(System.getProperty("java.io.tmpdir")),
-            line -> line.endsWith(" running"));
+            MosquittoProcess::saysReady);
     process.awaitReady();
     return new MosquittoProcess(process, tcp);
+  }
+
+  /// Whether this line of its output says that it listens. An earlier one may contain the word too.
+  public static boolean saysReady(String line) {
+    return line.endsWith(" running");
   }
 
   @Override

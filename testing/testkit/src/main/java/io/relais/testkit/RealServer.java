@@ -45,7 +45,7 @@ public final class RealServer implements AutoCloseable {
                 "mosquitto",
                 List.of("mosquitto", "-c", "mosquitto.conf"),
                 directory,
-                line -> line.endsWith(" running")));
+                MosquittoProcess::saysReady));
   }
 
   /// Redis, which syncs each write.

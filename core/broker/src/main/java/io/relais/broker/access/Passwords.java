@@ -130,11 +130,15 @@ public final class Passwords implements AutoCloseable {
   }
 
   private static @Nullable ForeignHash quick(@Nullable String hash) {
-    if (hash == null || !ForeignHash.isOne(hash) || problemWithHash(hash) != null) {
-      return null; // `matches` reports a damaged one
+    if (hash == null || !ForeignHash.isOne(hash)) {
+      return null;
     }
-    ForeignHash parsed = ForeignHash.parse(hash);
-    return parsed.iterations() <= ForeignHash.QUICK_ITERATIONS ? parsed : null;
+    try {
+      ForeignHash parsed = ForeignHash.parse(hash);
+      return parsed.iterations() <= ForeignHash.QUICK_ITERATIONS ? parsed : null;
+    } catch (IllegalArgumentException _) {
+      return null; // it is damaged, which `matches` reports
+    }
   }
 
   /// Like [#execute], for a task that may call [#matchesQuickly].

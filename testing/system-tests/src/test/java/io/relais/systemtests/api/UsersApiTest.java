@@ -369,7 +369,6 @@ class UsersApiTest {
     assertThat(refusals(done))
         .containsExactly(
             "4 cat hash does not begin with $argon2id$, $7$ or $6$, and is not a SCRAM verifier");
-    assertThat(connect("ann", "bobs: é")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     passwd("-c", "-b", "-H", "sha512", file.toString(), "early", "its password");
     imported("format=mosquitto", Files.readString(file)).is(200);
     assertThat(connect("early", "its password")).isEqualTo(ReasonCode.SUCCESS);
@@ -377,6 +376,8 @@ class UsersApiTest {
 
     configure("'authentication.rehash': true");
 
+    assertThat(connect("ann", "bobs: é")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+    assertThat(hash("ann")).startsWith("$6$");
     assertThat(connect("sensor", generated)).isEqualTo(ReasonCode.SUCCESS);
     assertThat(connect("ann", "anns password")).isEqualTo(ReasonCode.SUCCESS);
     assertThat(connect("bob", "bobs: é")).isEqualTo(ReasonCode.SUCCESS);

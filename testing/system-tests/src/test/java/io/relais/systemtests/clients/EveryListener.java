@@ -1,5 +1,6 @@
 package io.relais.systemtests.clients;
 
+import io.relais.testkit.MosquittoProcess;
 import io.relais.testkit.RelaisProcess;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
@@ -111,7 +112,7 @@ final class EveryListener implements AutoCloseable {
               "mosquitto",
               List.of("mosquitto", "-c", file.toString()),
               directory,
-              line -> line.endsWith(" running"));
+              MosquittoProcess::saysReady);
       process.awaitReady();
       return process;
     } catch (IOException e) {

@@ -11,6 +11,7 @@ import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.ConfigurationLoader.Sources;
 import io.relais.server.config.Loaded;
 import io.relais.testkit.Commands;
+import io.relais.testkit.MosquittoProcess;
 import io.relais.testkit.ServerProcess;
 import io.relais.testkit.UsualPorts;
 import java.io.IOException;
@@ -165,7 +166,7 @@ class DifferentialTest {
   private Set<String> byMosquitto(Case given) {
     List<String> command = List.of("mosquitto", "-c", folder.resolve("mosquitto.conf").toString());
     try (var process =
-        ServerProcess.start("mosquitto", command, folder, line -> line.endsWith(" running"))) {
+        ServerProcess.start("mosquitto", command, folder, MosquittoProcess::saysReady)) {
       process.awaitReady();
       return probed(given);
     }
