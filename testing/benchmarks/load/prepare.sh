@@ -3,7 +3,7 @@
 set -eu
 root=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd -P)
 target=$root/testing/benchmarks/target
-classes=$target/classes
+classes=$target/harness
 
 is_25() { [ -x "$1/bin/javac" ] && grep -q '^JAVA_VERSION="25[."]' "$1/release" 2>/dev/null; }
 jdk=
@@ -29,12 +29,28 @@ fi
 if newer "$root/testing/benchmarks/load/Floor.java" "$target/floor/Floor.class"; then
   "$jdk/bin/javac" --release 25 -d "$target/floor" "$root/testing/benchmarks/load/Floor.java"
 fi
-build() {
-  touch "$target/harness.stamp.new"
-  (cd "$root" && JAVA_HOME=$jdk ./mvnw -q -pl testing/benchmarks -am -Dmaven.test.skip=true -Dspotless.check.skip=true package)
-  mv "$target/harness.stamp.new" "$target/harness.stamp"
+
+# Only commands that use libraries need Maven. The arguments are the sources that they depend on.
+build_with_maven() {
+  for source in "$root/testing/benchmarks/pom.xml" "$@"; do
+    newer "$source" "$target/maven.stamp" || continue
+    touch "$target/maven.stamp.new"
+    (cd "$root" && JAVA_HOME=$jdk ./mvnw -q -pl testing/benchmarks -am -Dmaven.test.skip=true -Dspotless.check.skip=true package)
+    mv "$target/maven.stamp.new" "$target/maven.stamp"
+  done
+  classes=$target/classes:$(cat "$target/classpath")
 }
-if newer "$root/testing/benchmarks/src/main" "$target/harness.stamp" || newer "$root/testing/benchmarks/pom.xml" "$target/harness.stamp"; then build; fi
+
+# The others need only the annotations of JSpecify, which any earlier build has downloaded.
+annotations=$(find "$HOME/.m2/repository/org/jspecify" -name 'jspecify-*[0-9].jar' 2>/dev/null | head -n 1)
+if [ -z "$annotations" ]; then
+  build_with_maven "$root/testing/benchmarks/src/main"
+elif newer "$root/testing/benchmarks/src/main" "$classes"; then
+  rm -rf "$classes" "$classes.new"
+  grep -LZE '^import (com\.microsoft|org\.openjdk)' "$root"/testing/benchmarks/src/main/java/io/relais/benchmarks/*.java |
+    xargs -0 "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$annotations" -d "$classes.new"
+  mv "$classes.new" "$classes"
+fi
 
 # 10,000 connections need as many open files, here and in the broker.
 ulimit -n "$(ulimit -H -n)" 2>/dev/null || true
