@@ -22,10 +22,14 @@ if ! command -v cc >/dev/null; then
 fi
 mkdir -p "$target/floor"
 newer() { [ ! -e "$2" ] || [ -n "$(find "$1" -newer "$2" -print 2>/dev/null | head -n 1)" ]; }
-if newer "$root/testing/benchmarks/load/mqttload.c" "$target/mqttload"; then
-  cc -O2 -o "$target/mqttload.new" "$root/testing/benchmarks/load/mqttload.c" -lpthread
-  mv "$target/mqttload.new" "$target/mqttload"
-fi
+for generator in mqttload fleet; do
+  newer "$root/testing/benchmarks/load/$generator.c" "$target/$generator" || continue
+  cc -O2 -o "$target/$generator.new" "$root/testing/benchmarks/load/$generator.c" -lpthread -lssl -lcrypto || {
+    echo "benchmarks: $generator.c needs the headers of OpenSSL (Debian: apt-get install libssl-dev)" >&2
+    exit 2
+  }
+  mv "$target/$generator.new" "$target/$generator"
+done
 if newer "$root/testing/benchmarks/load/Floor.java" "$target/floor/Floor.class"; then
   "$jdk/bin/javac" --release 25 -d "$target/floor" "$root/testing/benchmarks/load/Floor.java"
 fi

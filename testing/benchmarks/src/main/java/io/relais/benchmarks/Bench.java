@@ -15,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -106,6 +108,59 @@ record Bench(Path root, Children children) {
               "no broker that stores is called '%s'; there are relais, mosquitto, hivemq"
                   .formatted(name));
     };
+  }
+
+  /// The same broker with the transport that a load needs.
+  Launched listening(Launched broker, Set<Need> needs) throws IOException, InterruptedException {
+    if (needs.contains(Need.WEBSOCKET)) {
+      // mosquitto 2.0 keeps to the address only with socket_domain, and needs one other listener.
+      return broker.with(
+          List.of("listeners.0.transport=websocket"),
+          List.of("protocol websockets", "socket_domain ipv4", "listener 0 unused.socket"));
+    }
+    if (!needs.contains(Need.TLS)) {
+      return broker;
+    }
+    Path folder = Files.createDirectories(root.resolve("testing/benchmarks/target/tls"));
+    Path certificate = folder.resolve("crt");
+    Path key = folder.resolve("key");
+    if (!Files.exists(certificate)) {
+      tool(
+          folder,
+          "openssl req -x509 -newkey rsa:2048 -nodes -days 3650 -subj /CN=localhost -keyout key -out crt");
+    }
+    return broker.with(
+        List.of(
+            "listeners.0.transport=tls",
+            "listeners.0.tls.certificate=" + certificate,
+            "listeners.0.tls.key=" + key),
+        List.of("certfile " + certificate, "keyfile " + key));
+  }
+
+  void tool(Path folder, String command) throws IOException, InterruptedException {
+    Path log = folder.resolve("tools.log");
+    var builder = new ProcessBuilder(Scenario.words(command)).directory(folder.toFile());
+    Process process =
+        children.start(builder.redirectErrorStream(true).redirectOutput(log.toFile()));
+    if (process.waitFor() != 0) {
+      throw new IOException(command + " failed: " + Files.readString(log));
+    }
+  }
+
+  /// One run of a scenario, with a broker that starts for it.
+  Outcome run(Scenario scenario, Broker broker, Generator generator, Path directory)
+      throws InterruptedException {
+    Path results = directory.resolveSibling(directory.getFileName() + ".load");
+    try (RunningBroker running =
+        RunningBroker.start(
+            broker instanceof Launched launched ? listening(launched, scenario.needs()) : broker,
+            directory,
+            generator.pinning(),
+            children)) {
+      return generator.run(scenario, running, results);
+    } catch (IOException | IllegalArgumentException broken) {
+      return new Outcome.Failed(String.valueOf(broken.getMessage()), Optional.empty());
+    }
   }
 
   static Path java() {

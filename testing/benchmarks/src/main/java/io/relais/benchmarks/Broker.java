@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Something that is put under load. A further peer is one more record.
 sealed interface Broker {
@@ -27,13 +28,32 @@ sealed interface Broker {
     Pattern versionLine();
 
     Launch launch(Seat seat) throws IOException;
+
+    /// The same with more settings, if it is one of these two.
+    default Launched with(List<String> ofRelais, List<String> ofMosquitto) {
+      if (this instanceof Relais relais) {
+        return new Relais(
+            name(),
+            relais.launcher(),
+            join(relais.settings(), ofRelais),
+            relais.jvmOptions(),
+            relais.environment());
+      }
+      return this instanceof Mosquitto mosquitto
+          ? new Mosquitto(mosquitto.executable(), join(mosquitto.settings(), ofMosquitto))
+          : this;
+    }
+
+    private static List<String> join(List<String> usual, List<String> more) {
+      return Stream.concat(usual.stream(), more.stream()).toList();
+    }
   }
 
   /// One that runs already; CPU and memory are measured only if its process is known.
   record Existing(String name, String host, int port, OptionalLong pid) implements Broker {
     @Override
     public Set<Need> lacks() {
-      return EnumSet.noneOf(Need.class);
+      return EnumSet.of(Need.TLS, Need.WEBSOCKET);
     }
   }
 
@@ -236,7 +256,7 @@ sealed interface Broker {
 
     @Override
     public Set<Need> lacks() {
-      return EnumSet.noneOf(Need.class);
+      return EnumSet.of(Need.TLS, Need.WEBSOCKET);
     }
 
     @Override
@@ -292,7 +312,7 @@ sealed interface Broker {
 
     @Override
     public Set<Need> lacks() {
-      return EnumSet.of(Need.MQTT_5, Need.SHARED_SUBSCRIPTIONS);
+      return EnumSet.of(Need.MQTT_5, Need.SHARED_SUBSCRIPTIONS, Need.TLS, Need.WEBSOCKET);
     }
 
     @Override
@@ -339,7 +359,8 @@ sealed interface Broker {
 
     @Override
     public Set<Need> lacks() {
-      return EnumSet.of(Need.MQTT_5, Need.QOS_2, Need.SHARED_SUBSCRIPTIONS);
+      return EnumSet.of(
+          Need.MQTT_5, Need.QOS_2, Need.SHARED_SUBSCRIPTIONS, Need.TLS, Need.WEBSOCKET);
     }
 
     @Override

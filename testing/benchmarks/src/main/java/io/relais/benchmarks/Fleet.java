@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
@@ -135,37 +136,17 @@ final class Fleet {
     Files.write(
         folder.resolve("users"),
         IntStream.range(0, devices).mapToObj(i -> "device-" + i + ":password-" + i).toList());
-    tool("mosquitto_passwd -U users");
-    tool("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout key -out crt");
+    bench.tool(folder, "mosquitto_passwd -U users");
   }
 
-  private void tool(String command) throws IOException, InterruptedException {
-    Path log = folder.resolve("tools.log");
-    var builder = new ProcessBuilder(command.split(" ", -1)).directory(folder.toFile());
-    Process process =
-        bench.children().start(builder.redirectErrorStream(true).redirectOutput(log.toFile()));
-    if (process.waitFor() != 0) {
-      throw new IOException(command + " failed: " + Files.readString(log));
-    }
-  }
-
-  private Launched configured(Launched broker, String load) {
-    List<String> ours = new ArrayList<>();
-    List<String> theirs = new ArrayList<>(Mosquitto.STORING);
-    if (load.contains("tls")) {
-      ours.add("listeners.0.transport=tls");
-      ours.add("listeners.0.tls.certificate=" + folder.resolve("crt"));
-      ours.add("listeners.0.tls.key=" + folder.resolve("key"));
-      theirs.add("certfile " + folder.resolve("crt"));
-      theirs.add("keyfile " + folder.resolve("key"));
-    }
-    if (load.contains("passwords")) {
-      ours.add("authentication.password-file=" + folder.resolve("users"));
-      theirs.add("password_file " + folder.resolve("users"));
-    }
-    return broker instanceof Relais relais
-        ? new Relais(relais.name(), relais.launcher(), ours, "")
-        : new Mosquitto(Bench.onPath(MOSQUITTO), theirs);
+  private Launched configured(Launched broker, String load)
+      throws IOException, InterruptedException {
+    Launched listening = load.contains("tls") ? bench.listening(broker, Set.of(Need.TLS)) : broker;
+    Path users = folder.resolve("users");
+    return load.contains("passwords")
+        ? listening.with(
+            List.of("authentication.password-file=" + users), List.of("password_file " + users))
+        : listening;
   }
 
   private Wave wave(Launched broker, String load, Path seat)

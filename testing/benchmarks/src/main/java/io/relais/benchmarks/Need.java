@@ -5,6 +5,8 @@ enum Need {
   MQTT_5("MQTT 5"),
   QOS_2("QoS 2"),
   SHARED_SUBSCRIPTIONS("shared subscriptions"),
+  TLS("TLS listener here"),
+  WEBSOCKET("WebSocket listener here"),
   SESSIONS("sessions"),
   RETAINED_MESSAGES("retained messages"),
   /// Matching that does not look at every subscription.

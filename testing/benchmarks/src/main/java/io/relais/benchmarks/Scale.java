@@ -1,8 +1,6 @@
 package io.relais.benchmarks;
 
 import io.relais.benchmarks.Broker.Launched;
-import io.relais.benchmarks.Broker.Mosquitto;
-import io.relais.benchmarks.Broker.Relais;
 import io.relais.benchmarks.Growth.Load;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.stream.Stream;
 
 /// `testing/benchmarks/scale`: how the cost of brokers grows with the size of what they carry, one
 /// table for each kind of growth.
@@ -105,7 +102,11 @@ final class Scale {
             Path seat =
                 directory.resolve(
                     "%s-%d-%s".formatted(load.scenario().name(), round, broker.name()));
-            Outcome outcome = run(load.scenario(), settled(broker, kind), seat);
+            Outcome outcome =
+                run(
+                    load.scenario(),
+                    broker.with(kind.relaisSettings(), kind.mosquittoSettings()),
+                    seat);
             if (bench.children().isEnding()) {
               throw new Children.InterruptedRun();
             }
@@ -117,26 +118,6 @@ final class Scale {
       }
     }
     return points;
-  }
-
-  /// With what the sizes of `kind` need beyond a broker's usual settings.
-  private static Launched settled(Launched broker, Growth kind) {
-    if (broker instanceof Relais relais) {
-      return new Relais(
-          relais.name(),
-          relais.launcher(),
-          join(relais.settings(), kind.relaisSettings()),
-          relais.jvmOptions());
-    }
-    if (broker instanceof Mosquitto mosquitto) {
-      return new Mosquitto(
-          mosquitto.executable(), join(mosquitto.settings(), kind.mosquittoSettings()));
-    }
-    return broker;
-  }
-
-  private static List<String> join(List<String> usual, List<String> more) {
-    return Stream.concat(usual.stream(), more.stream()).toList();
   }
 
   private Outcome run(Scenario scenario, Launched broker, Path seat) throws InterruptedException {

@@ -116,9 +116,14 @@ record Scenario(
         all.add(flow(name, needs, "fanin -P 100 -S 1 -E 50", version, qos));
       }
     }
+    for (int qos = 0; qos <= 1; qos++) {
+      all.add(flow("tls-q" + qos, Set.of(Need.TLS), "p2p -P 10 --tls", 4, qos));
+      all.add(flow("websocket-q" + qos, Set.of(Need.WEBSOCKET), "p2p -P 10 --ws", 4, qos));
+    }
     Set<Need> nothing = EnumSet.noneOf(Need.class);
     all.add(flow("trickle-q0", nothing, "p2p -P 500 -r 10000", 4, 0));
     all.add(flow("trickle-q1", nothing, "p2p -P 500 -r 10000", 4, 1));
+    all.add(flow("trickle8k-q1", nothing, "p2p -P 500 -r 8000", 4, 1));
     all.add(flow("alone-q1", nothing, "p2p -P 1 -w 1 -E 1", 4, 1));
     all.add(flow("lat2k-q1", nothing, "latency -P 10 -r 2000", 4, 1));
     all.add(

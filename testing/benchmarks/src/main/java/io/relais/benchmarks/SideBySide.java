@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /// `testing/benchmarks/run`: the same load on each broker in turn, round by round, and one table of
@@ -73,7 +72,7 @@ final class SideBySide {
         for (Broker broker : inRound(round, able)) {
           Path seat =
               directory.resolve("%s-%d-%s".formatted(scenario.name(), round, broker.name()));
-          Outcome outcome = run(scenario, broker, generator, pinning, seat);
+          Outcome outcome = bench.run(scenario, broker, generator, seat);
           if (bench.children().isEnding()) {
             throw new Children.InterruptedRun();
           }
@@ -95,7 +94,7 @@ final class SideBySide {
   }
 
   /// The order of a round, of which the first is 1.
-  static List<Broker> inRound(int round, List<Broker> brokers) {
+  static <B extends Broker> List<B> inRound(int round, List<B> brokers) {
     return round % 2 == 1 ? brokers : brokers.reversed();
   }
 
@@ -113,18 +112,6 @@ final class SideBySide {
                 options.warmSeconds(),
                 options.pin() ? ", pinned" : ""));
     return text.toString();
-  }
-
-  private Outcome run(
-      Scenario scenario, Broker broker, Generator generator, Pinning pinning, Path directory)
-      throws InterruptedException {
-    Path results = directory.resolveSibling(directory.getFileName() + ".load");
-    try (RunningBroker running =
-        RunningBroker.start(broker, directory, pinning, bench.children())) {
-      return generator.run(scenario, running, results);
-    } catch (IOException | IllegalArgumentException broken) {
-      return new Outcome.Failed(String.valueOf(broken.getMessage()), Optional.empty());
-    }
   }
 
   private static void progress(Run run) {
