@@ -407,6 +407,88 @@ sealed interface Broker {
     }
   }
 
+  /// A node of RabbitMQ 4 with quorum queues. It has the name of its directory.
+  ///
+  /// @param server the script `rabbitmq-server`
+  /// @param members the names of all nodes of its cluster
+  /// @param epmdPort where Erlang's port mapper listens, through which the nodes find each other
+  record RabbitMq(Path server, List<String> members, int epmdPort) implements Launched {
+    static RabbitMq onPath() throws IOException {
+      for (String folder : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
+        Path link = Path.of(folder, "rabbitmq-server");
+        if (Files.isExecutable(link)) {
+          var found =
+              new RabbitMq(link.toRealPath().resolveSibling("rabbitmq-server"), List.of(), 0);
+          // Debian's wrapper has none. It would run as the user of the system's service.
+          if (Files.isDirectory(found.plugins())) {
+            return found;
+          }
+        }
+      }
+      throw new UsageError(
+          "rabbitmq-server 4 is not on PATH: run 'micromamba create -y -p DIR --override-channels -c conda-forge rabbitmq-server=4', and put DIR/bin first on PATH");
+    }
+
+    private Path plugins() {
+      return server.resolveSibling("../plugins");
+    }
+
+    @Override
+    public String name() {
+      return "rabbitmq";
+    }
+
+    @Override
+    public Set<Need> lacks() {
+      return EnumSet.of(Need.QOS_2, Need.SHARED_SUBSCRIPTIONS, Need.TLS, Need.WEBSOCKET);
+    }
+
+    @Override
+    public List<String> versionCommand() {
+      return List.of("ls", plugins().toString());
+    }
+
+    @Override
+    public Pattern versionLine() {
+      return Pattern.compile("^rabbit-4");
+    }
+
+    @Override
+    public Launch launch(Seat seat) throws IOException {
+      Path home = seat.directory();
+      List<String> settings = new ArrayList<>();
+      settings.add("listeners.tcp = none");
+      settings.add("mqtt.listeners.tcp.1 = 127.0.0.1:" + seat.port());
+      settings.add("mqtt.durable_queue_type = quorum");
+      settings.add("distribution.listener.interface = 127.0.0.1");
+      settings.add("cluster_formation.peer_discovery_backend = classic_config");
+      for (String member : members) {
+        settings.add(
+            "cluster_formation.classic_config.nodes.%1$s = %1$s@localhost".formatted(member));
+      }
+      Files.write(home.resolve("rabbitmq.conf"), settings);
+      Files.writeString(home.resolve("plugins"), "[rabbitmq_mqtt].\n");
+      Map<String, String> variables = new HashMap<>();
+      variables.put("HOME", String.valueOf(home.getParent())); // has the cookie of the cluster
+      variables.put("ERL_EPMD_ADDRESS", "127.0.0.1");
+      variables.put("ERL_EPMD_PORT", "" + epmdPort);
+      variables.put("ERL_AFLAGS", "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}");
+      variables.put("RABBITMQ_ALLOW_INPUT", "true"); // the node replaces the script's process
+      variables.put("RABBITMQ_NODENAME", home.getFileName() + "@localhost");
+      variables.put("RABBITMQ_DIST_PORT", "" + seat.adminPort());
+      variables.put("RABBITMQ_CONF_ENV_FILE", "/dev/null");
+      variables.put("RABBITMQ_CONFIG_FILE", home + "/rabbitmq.conf");
+      variables.put("RABBITMQ_ADVANCED_CONFIG_FILE", home + "/none.config");
+      variables.put("RABBITMQ_ENABLED_PLUGINS_FILE", home + "/plugins");
+      variables.put("RABBITMQ_MNESIA_BASE", home + "/data");
+      variables.put("RABBITMQ_LOG_BASE", home + "-logs");
+      return new Launch(
+          List.of(server.toString(), "-noinput"),
+          variables,
+          Pattern.compile("completed with \\d+ plugins"));
+    }
+  }
+
   /// The relay of `load/Floor.java`: what the work costs in Java when a broker does nothing else.
   record Floor(Path java, Path classes) implements Launched {
     @Override

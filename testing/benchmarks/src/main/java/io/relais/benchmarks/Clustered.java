@@ -2,25 +2,16 @@ package io.relais.benchmarks;
 
 import io.relais.benchmarks.Broker.Launched;
 import io.relais.benchmarks.Broker.Relais;
-import io.relais.benchmarks.RunningBroker.Stay;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /// `testing/benchmarks/cluster`: three nodes of one cluster on this machine. It measures their
 /// start, stored messages, messages between nodes, kills, and the API.
@@ -49,7 +40,6 @@ final class Clustered {
   private static final List<String> PARTS = List.of("between", "stored", "kills", "return", "api");
 
   private static final int ROUNDS = 3;
-  private static final int LOAD_SECONDS_MAX = 100;
   private static final int MOVING_CLIENTS = 10_000;
   private static final int STORED_SESSIONS = 100_000;
 
@@ -64,19 +54,10 @@ final class Clustered {
   private static final Load OFFLINE =
       new Load("offline", "offline -S 8 -n 20000 -P 8 -w 500 --acks", "enqueue_per_s");
 
-  private final Bench bench;
-  private final Path directory;
-  private final List<String> members = new ArrayList<>();
-  private final List<RunningBroker> nodes = new ArrayList<>();
+  private final Nodes nodes;
 
-  private Clustered(Bench bench) throws IOException {
-    this.bench = bench;
-    this.directory = bench.newRunDirectory();
-    for (int node = 1; node <= NODES; node++) {
-      try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        members.add("n%d=127.0.0.1:%d".formatted(node, free.getLocalPort()));
-      }
-    }
+  private Clustered(Nodes nodes) {
+    this.nodes = nodes;
   }
 
   public static void main(String[] args) throws InterruptedException {
@@ -97,17 +78,19 @@ final class Clustered {
         }
         case "--seconds" -> seconds = number(value);
         case "--kills" -> kills = number(value);
-        case "--only" -> {
-          List<String> named = List.of(value.split(",", -1));
-          if (!PARTS.containsAll(named)) {
-            throw new UsageError("--only needs some of " + PARTS);
-          }
-          parts = PARTS.stream().filter(named::contains).toList();
-        }
+        case "--only" -> parts = Options.someOf("--only", value, PARTS);
         default -> throw new UsageError("unknown option '" + words.get(at) + "'");
       }
     }
-    new Clustered(new Bench(root, children)).measure(parts, seconds, kills);
+    var bench = new Bench(root, children);
+    Machine machine = Machine.here(root, children);
+    Launched relais =
+        new Relais("relais", root.resolve("relais"), List.of(), "")
+            .administeredBy(Operator.PASSWORD);
+    try (Nodes nodes = Nodes.start(bench, relais, NODES, bench.newRunDirectory())) {
+      new Clustered(nodes).measure(parts, seconds, kills);
+    }
+    System.out.print(machine.text());
     return 0;
   }
 
@@ -120,63 +103,21 @@ final class Clustered {
 
   private void measure(List<String> parts, int seconds, int kills)
       throws IOException, InterruptedException {
-    Machine machine = Machine.here(bench.root(), bench.children());
-    try {
-      startAll();
-      System.out.println("new cluster ready after ms: " + readyMillis());
-      for (String part : parts) {
-        switch (part) {
-          case "stored" -> measureStored(seconds);
-          case "between" -> measureBetweenNodes(seconds);
-          case "kills" -> measureKills(kills);
-          case "return" -> measureReturn();
-          case "api" -> measureApi();
-          default -> throw new IllegalArgumentException(part);
-        }
-      }
-    } finally {
-      for (RunningBroker node : nodes) {
-        node.close();
+    System.out.println("new cluster ready after ms: " + readyMillis());
+    for (String part : parts) {
+      switch (part) {
+        case "stored" -> measureStored(seconds);
+        case "between" -> measureBetweenNodes(seconds);
+        case "kills" -> measureKills(kills);
+        case "return" -> measureReturn();
+        case "api" -> measureApi();
+        default -> throw new IllegalArgumentException(part);
       }
     }
-    System.out.print(machine.text());
-  }
-
-  // ---- the nodes
-
-  /// All at once, because a new cluster needs all its nodes.
-  private void startAll() throws IOException, InterruptedException {
-    try (ExecutorService starting = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Callable<RunningBroker>> starts = new ArrayList<>();
-      for (int node = 0; node < NODES; node++) {
-        int number = node;
-        starts.add(() -> start(number));
-      }
-      for (Future<RunningBroker> started : starting.invokeAll(starts)) {
-        nodes.add(started.get());
-      }
-    } catch (ExecutionException e) {
-      throw new IOException("a node did not start: " + e.getCause(), e);
-    }
-  }
-
-  private RunningBroker start(int node) throws IOException, InterruptedException {
-    String name = "n" + (node + 1);
-    List<String> settings =
-        List.of(
-            "node.id=" + name,
-            "cluster.members=" + String.join(",", members),
-            "limits.queue-messages=100000000",
-            "limits.queue-bytes=64GiB");
-    Launched relais =
-        new Relais(name, bench.root().resolve("relais"), settings, "")
-            .administeredBy(Operator.PASSWORD);
-    return RunningBroker.start(
-        relais, directory.resolve(name), Stay.KEPT, Pinning.NONE, bench.children());
   }
 
   private List<Long> readyMillis() {
-    return nodes.stream().map(node -> node.readyAfter().toMillis()).toList();
+    return nodes.all().stream().map(node -> node.readyAfter().toMillis()).toList();
   }
 
   // ---- what is measured
@@ -189,7 +130,7 @@ final class Clustered {
   }
 
   private void measureBetweenNodes(int seconds) throws IOException, InterruptedException {
-    List<RunningBroker> other = nodes.subList(1, 2);
+    List<RunningBroker> other = List.of(nodes.get(1));
     List<List<String>> rows =
         List.of(
             compare("QoS 0, messages/s", "p2p -P 10 -q 0 -E 2000", "recv_per_s", other, seconds),
@@ -203,7 +144,7 @@ final class Clustered {
                 "QoS 0 to 300, deliveries/s",
                 "fanout -P 1 -S 300 -q 0 -E 200",
                 "recv_per_s",
-                nodes,
+                nodes.all(),
                 seconds));
     System.out.print(
         new Table(
@@ -219,28 +160,14 @@ final class Clustered {
       String title, String options, String figure, List<RunningBroker> others, int seconds)
       throws IOException, InterruptedException {
     String near = options + " -V 5 -W 1 -t " + Math.max(1, seconds / ROUNDS);
-    String far =
-        near
-            + " --sub-ports "
-            + others.stream().map(node -> "" + node.port()).collect(Collectors.joining(","));
+    String far = near + Nodes.subscribersOn(others);
     List<Double> here = new ArrayList<>();
     List<Double> there = new ArrayList<>();
     for (int round = 0; round < ROUNDS; round++) {
-      here.add(load(near).number(figure));
-      there.add(load(far).number(figure));
+      here.add(nodes.load(0, near).number(figure));
+      there.add(nodes.load(0, far).number(figure));
     }
     return List.of(title, Table.spread(Spread.of(here)), Table.spread(Spread.of(there)));
-  }
-
-  private LoadReport load(String options) throws IOException, InterruptedException {
-    Outcome outcome =
-        bench
-            .generator(LOAD_SECONDS_MAX, WARM_SECONDS, Pinning.NONE)
-            .run(Scenario.words(options), nodes.getFirst(), directory.resolve("load"));
-    return switch (outcome) {
-      case Outcome.Measured(LoadReport report) -> report;
-      case Outcome.Failed failed -> throw new IOException(options + ": " + failed.reason());
-    };
   }
 
   private void measureKills(int kills) throws IOException, InterruptedException {
@@ -259,9 +186,9 @@ final class Clustered {
 
   /// The last node dies, its clients move, and it returns after it has missed many messages.
   private void measureReturn() throws IOException, InterruptedException {
-    try (var before = new Crowd(nodes.getLast())) {
+    try (var before = new Crowd(nodes.get(NODES - 1))) {
       before.connect(MOVING_CLIENTS);
-      nodes.getLast().kill();
+      nodes.get(NODES - 1).kill();
     }
     try (var after = new Crowd(nodes.get(0), nodes.get(1))) {
       long killed = System.nanoTime();
@@ -270,25 +197,25 @@ final class Clustered {
           "%,d clients of a killed node have connected and subscribed again after %,d ms%n",
           MOVING_CLIENTS, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
     }
-    LoadReport missed = load("offline -S 8 -n 125000 -P 8 -w 500 -q 1 -V 5 -k 0");
-    nodes.set(NODES - 1, start(NODES - 1));
+    LoadReport missed = nodes.load(0, "offline -S 8 -n 125000 -P 8 -w 500 -q 1 -V 5 -k 0");
+    nodes.startNode(NODES - 1);
     System.out.printf(
         "a node that missed %,.0f messages is ready after %,d ms%n",
-        missed.number("sent"), nodes.getLast().readyAfter().toMillis());
+        missed.number("sent"), nodes.get(NODES - 1).readyAfter().toMillis());
   }
 
   private void measureApi() throws IOException, InterruptedException {
-    try (var crowd = new Crowd(nodes.toArray(RunningBroker[]::new))) {
+    try (var crowd = new Crowd(nodes.all().toArray(RunningBroker[]::new))) {
       crowd.store(STORED_SESSIONS);
     }
     System.out.println(
-        new Operator(nodes.getFirst())
+        new Operator(nodes.get(0))
             .callTable("with %,d sessions stored".formatted(STORED_SESSIONS), STORED_SESSIONS));
   }
 
   private String under(Load load, int seconds) throws IOException, InterruptedException {
     String time = load == OFFLINE ? "" : " -t %d -W %d".formatted(seconds, WARM_SECONDS);
-    LoadReport report = load(load.options + " -q 1 -V 5 -k 0" + time);
+    LoadReport report = nodes.load(0, load.options + " -q 1 -V 5 -k 0" + time);
     String acks = load == OFFLINE ? "enqueue_ack_" : "ack_";
     return "%-16s %,.0f messages/s, acknowledged after %,.0f us (p50) and %,.0f us (p99)"
         .formatted(
@@ -300,7 +227,7 @@ final class Clustered {
 
   /// Kills a node while a client of another one publishes, and starts it again.
   private long pauseMillis(int node) throws IOException, InterruptedException {
-    RunningBroker other = nodes.get((node + 1) % NODES);
+    RunningBroker other = nodes.get(node + 1);
     long longest = 0;
     try (Socket socket = Crowd.open(other, 0)) {
       var out = new ByteArrayOutputStream();
@@ -317,7 +244,7 @@ final class Clustered {
         longest = Math.max(longest, System.nanoTime() - sent);
       }
     }
-    nodes.set(node, start(node));
+    nodes.startNode(node);
     return TimeUnit.NANOSECONDS.toMillis(longest);
   }
 

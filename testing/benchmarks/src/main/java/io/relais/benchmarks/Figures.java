@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 
 /// `testing/benchmarks/figures`: how long a start takes, and what a broker holds in memory when it
 /// is idle and with 10,000 idle connections.
@@ -19,8 +17,6 @@ final class Figures {
 
   /// What the generator and a broker have open beside the connections.
   private static final int OTHER_FILES = 200;
-
-  private static final long IDLE_SECONDS = 5;
 
   private static final String USAGE =
       """
@@ -143,8 +139,8 @@ final class Figures {
     Path seat = directory.resolve(broker.name() + "-idle");
     try (RunningBroker running =
         RunningBroker.start(broker, seat, Pinning.NONE, bench.children())) {
-      TimeUnit.SECONDS.sleep(IDLE_SECONDS);
-      double idleMiB = residentKiB(running.pid()) / 1024.0;
+      Thread.sleep(Footprint.UNTIL_IDLE);
+      double idleMiB = Footprint.of(running).residentMiB();
       Outcome outcome =
           generator.run(
               List.of(
@@ -173,15 +169,5 @@ final class Figures {
         }
       };
     }
-  }
-
-  private static long residentKiB(OptionalLong pid) throws IOException {
-    Path status = Path.of("/proc", Long.toString(pid.orElseThrow()), "status");
-    return Files.readAllLines(status).stream()
-        .filter(line -> line.startsWith("VmRSS:"))
-        .map(line -> line.replaceAll("[^0-9]", ""))
-        .mapToLong(Long::parseLong)
-        .findFirst()
-        .orElseThrow(() -> new IOException(status + " has no VmRSS: has the broker ended?"));
   }
 }

@@ -153,7 +153,7 @@ final class Fleet {
       throws IOException, InterruptedException {
     Children children = bench.children();
     try (var running = RunningBroker.start(broker, seat, Stay.KEPT, Pinning.NONE, children)) {
-      Duration before = cpu(running);
+      Duration before = Footprint.of(running).cpu();
       var command =
           new ProcessBuilder(
               bench.root().resolve("testing/benchmarks/target/fleet").toString(),
@@ -173,17 +173,11 @@ final class Fleet {
             Integer.parseInt(said[0]),
             Double.parseDouble(said[1]),
             Integer.parseInt(said[2]),
-            cpu(running).minus(before).toNanos() / 1e6);
+            Footprint.of(running).cpu().minus(before).toNanos() / 1e6);
       } finally {
         children.end(fleet, Duration.ofSeconds(5));
       }
     }
-  }
-
-  private static Duration cpu(RunningBroker broker) throws IOException {
-    return ProcessHandle.of(broker.pid().orElseThrow())
-        .flatMap(process -> process.info().totalCpuDuration())
-        .orElseThrow(() -> new IOException("the broker has ended"));
   }
 
   private Table table() {

@@ -114,6 +114,14 @@ record Options(
     return number;
   }
 
+  static List<String> someOf(String option, String text, List<String> known) {
+    List<String> named = list(text);
+    if (named.isEmpty() || !known.containsAll(named)) {
+      throw new UsageError(option + " needs some of " + String.join(",", known));
+    }
+    return known.stream().filter(named::contains).toList();
+  }
+
   static List<String> list(String text) {
     List<String> words = new ArrayList<>();
     for (String word : text.split(",", -1)) {

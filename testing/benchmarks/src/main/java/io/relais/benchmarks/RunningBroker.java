@@ -186,7 +186,7 @@ final class RunningBroker implements AutoCloseable {
   }
 
   /// A port of 20000 to 29999, which no client socket gets by chance as it may an ephemeral one.
-  private static int freePort() throws IOException {
+  static int freePort() throws IOException {
     int lastTaken = 0;
     for (int attempt = 0; attempt < 100; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);

@@ -1,7 +1,6 @@
 package io.relais.benchmarks;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -135,12 +134,12 @@ final class TelemetryLoad {
       throws IOException, InterruptedException {
     sensors.run(load.perSecond(), load.fields(), load.qos(), asked.warmSeconds());
     long before = sensors.sent();
-    long cpuBefore = cpuNanos(pipeline);
+    long cpuBefore = Footprint.of(pipeline.pids()).cpu().toNanos();
     long begun = System.nanoTime();
     sensors.run(load.perSecond(), load.fields(), load.qos(), asked.seconds());
     double nanos = (double) (System.nanoTime() - begun);
-    double cpu = (double) (cpuNanos(pipeline) - cpuBefore);
-    double resident = residentMib(pipeline);
+    double cpu = (double) (Footprint.of(pipeline.pids()).cpu().toNanos() - cpuBefore);
+    double resident = Footprint.of(pipeline.pids()).residentMiB();
     long messages = sensors.sent() - before;
     long behind = sensors.sent() - pipeline.count();
     long stored = awaitRows(pipeline, sensors.sent());
@@ -159,29 +158,6 @@ final class TelemetryLoad {
         behind,
         sensors.sent() - stored,
         (double) pipeline.finalBytes() / stored / load.fields());
-  }
-
-  private static long cpuNanos(Pipeline pipeline) {
-    return pipeline.pids().stream()
-        .mapToLong(
-            pid ->
-                ProcessHandle.of(pid)
-                    .orElseThrow()
-                    .info()
-                    .totalCpuDuration()
-                    .orElseThrow()
-                    .toNanos())
-        .sum();
-  }
-
-  private static double residentMib(Pipeline pipeline) throws IOException {
-    long kib = 0;
-    for (long pid : pipeline.pids()) {
-      for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
-        kib += line.startsWith("VmRSS:") ? Long.parseLong(line.replaceAll("\\D", "")) : 0;
-      }
-    }
-    return kib / 1024.0;
   }
 
   /// Gives up when no row has arrived for ten seconds.

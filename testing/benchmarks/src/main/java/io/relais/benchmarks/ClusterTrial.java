@@ -1,0 +1,166 @@
+package io.relais.benchmarks;
+
+import io.relais.benchmarks.Broker.Launched;
+import io.relais.benchmarks.Broker.RabbitMq;
+import io.relais.benchmarks.Comparison.Reading;
+import io.relais.benchmarks.Comparison.Trial;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// The loads with which two clusters of three nodes are compared. `testing/benchmarks/rabbitmq`
+/// runs them beside RabbitMQ.
+///
+/// @param messages for each offline session
+record ClusterTrial(
+    Bench bench, List<String> parts, double seconds, double warmSeconds, int messages, int devices)
+    implements Trial {
+  /// `returning` is last, because its many sessions would slow down the others.
+  static final List<String> PARTS = List.of("idle", "clean", "persistent", "stored", "returning");
+
+  private static final int NODES = 3;
+
+  private static final String USAGE =
+      """
+      testing/benchmarks/rabbitmq [OPTION]...
+      Three nodes of Relais and three of RabbitMQ 4 with quorum queues, in alternation.
+
+        --rounds N     default 3
+        --only A,B     of idle, clean, persistent, stored, returning (default: all)
+        --warm S       warm-up of each cluster (default 20)
+        --seconds S    of clean, and of persistent (default 6)
+        --messages N   stored for each of 20 offline sessions (default 5000)
+        --devices N    that return to their sessions (default 3000); RabbitMQ gets a tenth
+        --save         also writes the output to testing/benchmarks/results/rabbitmq.txt
+      """;
+
+  public static void main(String[] args) throws InterruptedException {
+    Program.run("testing/benchmarks/rabbitmq", args, ClusterTrial::besideRabbitMq);
+  }
+
+  private static int besideRabbitMq(Path root, List<String> words, Children children)
+      throws IOException, InterruptedException {
+    if (words.contains("--help") || words.contains("-h")) {
+      System.out.print(USAGE);
+      return 0;
+    }
+    int rounds = 3;
+    List<String> parts = PARTS;
+    double seconds = 6;
+    double warmSeconds = 20;
+    int messages = 5_000;
+    int devices = 3_000;
+    for (int at = 0; at < words.size(); at += 2) {
+      String option = words.get(at);
+      String value = Options.value(words, at + 1);
+      switch (option) {
+        case "--rounds" -> rounds = (int) Options.number(option, value, 1, 100);
+        case "--seconds" -> seconds = Options.number(option, value, 0.5, 300);
+        case "--warm" -> warmSeconds = Options.number(option, value, 0, 300);
+        case "--devices" -> devices = (int) Options.number(option, value, 10, 19_000);
+        case "--messages" -> messages = (int) Options.number(option, value, 1, 100_000);
+        case "--only" -> parts = Options.someOf(option, value, PARTS);
+        default -> throw new UsageError("unknown option '" + option + "'");
+      }
+    }
+    var bench = new Bench(root, children);
+    var comparison = new Comparison(bench.broker("relais"), RabbitMq.onPath());
+    var trial = new ClusterTrial(bench, parts, seconds, warmSeconds, messages, devices);
+    comparison.measure(bench, Map.of("cluster", trial), rounds);
+    if (parts.contains("returning")) {
+      System.out.printf("%,d devices return to Relais, and a tenth to RabbitMQ%n", devices);
+    }
+    return comparison.failed() ? 1 : 0;
+  }
+
+  @Override
+  public void run(Launched broker, Path seat, Consumer<Reading> readings)
+      throws IOException, InterruptedException {
+    try (Nodes nodes = Nodes.start(bench, broker, NODES, seat)) {
+      boolean cold = warmSeconds > 0;
+      for (String part : parts) {
+        if (cold && !part.equals("idle")) {
+          warmUp(nodes);
+          cold = false;
+        }
+        List<Reading> measured =
+            switch (part) {
+              case "idle" -> idle(nodes);
+              case "clean" -> oneAtATime(nodes, part, "");
+              case "persistent" -> oneAtATime(nodes, part, " --persist");
+              case "stored" -> stored(nodes);
+              // RabbitMQ makes a Raft group for each session, which takes long.
+              case "returning" ->
+                  returning(nodes, broker instanceof RabbitMq ? devices / 10 : devices);
+              default -> throw new IllegalArgumentException(part);
+            };
+        measured.forEach(readings);
+      }
+    }
+  }
+
+  private void warmUp(Nodes nodes) throws IOException, InterruptedException {
+    aroundTheNodes(nodes, "warm-clean", "", warmSeconds / 2);
+    aroundTheNodes(nodes, "warm-kept", " --persist", warmSeconds / 2);
+  }
+
+  /// From each node to the next, so that it does not matter which one leads. Each pair has its own
+  /// topic, or sessions that were left behind would get its messages.
+  private static List<LoadReport> aroundTheNodes(
+      Nodes nodes, String topic, String options, double seconds)
+      throws IOException, InterruptedException {
+    List<LoadReport> reports = new ArrayList<>();
+    for (int node = 0; node < NODES; node++) {
+      String load =
+          "p2p -P 1 -w 1 -E 1 -q 1 -k 0 -W 0.1 --idle 20 -t %s --topic %s%d"
+              .formatted(seconds / NODES, topic, node);
+      reports.add(
+          nodes.load(node, load + options + Nodes.subscribersOn(List.of(nodes.get(node + 1)))));
+    }
+    return reports;
+  }
+
+  private static List<Reading> idle(Nodes nodes) throws IOException, InterruptedException {
+    Thread.sleep(Footprint.UNTIL_IDLE);
+    Footprint idle = nodes.footprint();
+    return List.of(
+        Reading.cost("cluster idle, resident MiB", idle.residentMiB()),
+        Reading.cost("cluster idle, proportional MiB", idle.proportionalMiB()));
+  }
+
+  private List<Reading> oneAtATime(Nodes nodes, String part, String options)
+      throws IOException, InterruptedException {
+    List<LoadReport> pairs = aroundTheNodes(nodes, part, options, seconds);
+    List<Reading> readings = new ArrayList<>();
+    for (String percentile : List.of("p50", "p99")) {
+      double sum = 0;
+      for (LoadReport pair : pairs) {
+        sum +=
+            pair.figure(percentile)
+                .orElseThrow(() -> new IOException("no message arrived in the measured time"));
+      }
+      readings.add(Reading.cost("cluster %s, %s us".formatted(part, percentile), sum / NODES));
+    }
+    return readings;
+  }
+
+  private List<Reading> stored(Nodes nodes) throws IOException, InterruptedException {
+    LoadReport report =
+        nodes.load(0, "offline -S 20 -P 4 -s 200 -q 1 -k 0 --idle 20 -n " + messages);
+    return List.of(
+        Reading.rate("cluster stored, messages/s", report.number("enqueue_per_s")),
+        Reading.rate("cluster stored, drained/s", report.number("drain_per_s")));
+  }
+
+  private static List<Reading> returning(Nodes nodes, int devices)
+      throws IOException, InterruptedException {
+    String load = "resume --filters 1 -q 1 -k 0 --src 4 --idle 20 -S " + devices;
+    LoadReport report = nodes.load(0, load + Nodes.subscribersOn(nodes.all()));
+    return List.of(
+        Reading.rate("cluster returning, sessions created/s", report.number("create_per_s")),
+        Reading.rate("cluster returning, devices/s", report.number("resume_per_s")));
+  }
+}
