@@ -2,7 +2,6 @@ package io.relais.benchmarks;
 
 import io.relais.benchmarks.Broker.Launched;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,15 +102,9 @@ final class Figures {
     System.out.print(machine.text());
   }
 
-  private static void requireOpenFiles() throws IOException {
-    String limit =
-        Files.readAllLines(Path.of("/proc/self/limits")).stream()
-            .filter(line -> line.startsWith("Max open files"))
-            .findFirst()
-            .orElse("");
-    String[] words = limit.strip().split("\\s+", -1);
-    String soft = words.length > 3 ? words[3] : "unlimited";
-    if (!soft.equals("unlimited") && Long.parseLong(soft) < CONNECTIONS + OTHER_FILES) {
+  private static void requireOpenFiles() {
+    long soft = Machine.openFilesMax();
+    if (soft < CONNECTIONS + OTHER_FILES) {
       throw new UsageError(
           "%d connections need as many open files, but only %s are allowed: ulimit -n %d"
               .formatted(CONNECTIONS, soft, CONNECTIONS + OTHER_FILES));

@@ -33,18 +33,12 @@ record Generator(
 
   Outcome run(List<String> options, RunningBroker broker, Path directory)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(pinning.generator());
-    command.add(executable.toString());
-    command.addAll(options);
-    command.addAll(List.of("-h", broker.host(), "-p", Integer.toString(broker.port())));
-    broker.pid().ifPresent(pid -> command.addAll(List.of("--pid", Long.toString(pid))));
-
     Files.createDirectories(directory);
     Path output = directory.resolve("mqttload.json");
     Path errors = directory.resolve("mqttload.log");
     Process process =
         children.start(
-            new ProcessBuilder(command)
+            new ProcessBuilder(command(options, broker))
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile()));
     Duration bound = spare.plusMillis((long) ((seconds + warmSeconds) * 1000));
@@ -70,5 +64,14 @@ record Generator(
     return outcome instanceof Outcome.Measured && process.exitValue() != 0
         ? new Outcome.Failed("mqttload ended with " + process.exitValue(), Optional.of(report))
         : outcome;
+  }
+
+  List<String> command(List<String> options, RunningBroker broker) {
+    List<String> command = new ArrayList<>(pinning.generator());
+    command.add(executable.toString());
+    command.addAll(options);
+    command.addAll(List.of("-h", broker.host(), "-p", Integer.toString(broker.port())));
+    broker.pid().ifPresent(pid -> command.addAll(List.of("--pid", Long.toString(pid))));
+    return command;
   }
 }

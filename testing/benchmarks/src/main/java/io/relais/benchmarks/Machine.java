@@ -1,6 +1,8 @@
 package io.relais.benchmarks;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +44,12 @@ record Machine(
         System.getProperty("java.vm.name") + " " + Runtime.version(),
         Instant.now().truncatedTo(ChronoUnit.SECONDS),
         changed.isEmpty() ? commit : commit + " with changes");
+  }
+
+  /// For this process, and for each that it starts.
+  static long openFilesMax() {
+    var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+    return system.getMaxFileDescriptorCount();
   }
 
   private static String valueIn(String file, String key) throws IOException {

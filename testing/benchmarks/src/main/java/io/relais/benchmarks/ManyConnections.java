@@ -1,0 +1,131 @@
+package io.relais.benchmarks;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `testing/benchmarks/connections`: what one connection costs in a cluster that has very many.
+///
+/// Owner: the main thread. Limits: a generator gives up after 20 s without a new connection.
+final class ManyConnections {
+  /// What a node may have open beside its clients: libraries, the store, and links to other nodes.
+  private static final int OTHER_FILES = 1_000;
+
+  private static final int NODES_MAX = 15;
+
+  private static final String USAGE =
+      """
+      testing/benchmarks/connections [--count N] [--nodes N] [--at-once N] [--save]
+      Opens connections with one subscription each to a new cluster, with a generator for each node.
+
+        --count     default 100000
+        --nodes     at least so many (default 3); more if the limit of open files needs them
+        --at-once   connections of each generator that wait for their CONNACK (default 256)
+        --save      also writes the output to testing/benchmarks/results/connections.txt
+      """;
+
+  private ManyConnections() {}
+
+  public static void main(String[] args) throws InterruptedException {
+    Program.run("testing/benchmarks/connections", args, ManyConnections::run);
+  }
+
+  private static int run(Path root, List<String> words, Children children)
+      throws IOException, InterruptedException {
+    if (words.contains("--help") || words.contains("-h")) {
+      System.out.print(USAGE);
+      return 0;
+    }
+    int count = 100_000;
+    int least = 3;
+    int atOnce = 256;
+    for (int at = 0; at < words.size(); at += 2) {
+      String option = words.get(at);
+      String value = Options.value(words, at + 1);
+      switch (option) {
+        case "--count" -> count = (int) Options.number(option, value, 100, 1_000_000);
+        case "--nodes" -> least = (int) Options.number(option, value, 3, NODES_MAX);
+        case "--at-once" -> atOnce = (int) Options.number(option, value, 1, 10_000);
+        default -> throw new UsageError("unknown option '" + option + "'");
+      }
+    }
+    int size = Math.max(least, nodesFor(count, Machine.openFilesMax()));
+    var bench = new Bench(root, children);
+    Machine machine = Machine.here(root, children);
+    Path directory = bench.newRunDirectory();
+    System.err.println("logs in " + directory);
+    System.out.printf(
+        "%,d connections on %d nodes, each of which may open %,d files%n",
+        count, size, Machine.openFilesMax());
+    try (Nodes nodes = Nodes.start(bench, bench.broker("relais"), size, directory)) {
+      measure(bench.generator(0, 0, Pinning.NONE), nodes, count, atOnce);
+    }
+    System.out.print(machine.text());
+    return 0;
+  }
+
+  static int nodesFor(int connections, long openFilesMax) {
+    long nodes = Math.ceilDiv(connections, Math.max(1, openFilesMax - OTHER_FILES));
+    if (nodes > NODES_MAX) {
+      throw new UsageError(
+          "with %d open files each, %d nodes cannot hold %d connections: lower --count"
+              .formatted(openFilesMax, NODES_MAX, connections));
+    }
+    return (int) nodes;
+  }
+
+  private static void measure(Generator generator, Nodes nodes, int count, int atOnce)
+      throws IOException, InterruptedException {
+    Thread.sleep(Footprint.UNTIL_IDLE);
+    Footprint before = nodes.footprint();
+    long begun = System.nanoTime();
+    List<Process> generators = open(generator, nodes.all(), count, atOnce);
+    double seconds = (System.nanoTime() - begun) / 1e9;
+    double cpuSeconds = nodes.footprint().cpu().minus(before.cpu()).toNanos() / 1e9;
+    Thread.sleep(Footprint.UNTIL_IDLE);
+    Footprint after = nodes.footprint();
+    for (Process process : generators) {
+      process.getOutputStream().close();
+    }
+    for (Process process : generators) {
+      if (process.waitFor() != 0) {
+        throw new IOException("a node closed a connection, or refused a subscription");
+      }
+    }
+    System.out.printf(
+        "all subscribed after %.1f s: %,.0f a second, %,.0f us for each%n",
+        seconds, count / seconds, seconds * 1e6 / count);
+    System.out.printf("CPU: %.1f s, %,.0f us for each%n", cpuSeconds, cpuSeconds * 1e6 / count);
+    printMemory("resident", before.residentMiB(), after.residentMiB(), count);
+    printMemory("proportional", before.proportionalMiB(), after.proportionalMiB(), count);
+  }
+
+  /// The generators hold their connections until their input ends.
+  private static List<Process> open(
+      Generator generator, List<RunningBroker> nodes, int count, int atOnce) throws IOException {
+    List<Process> generators = new ArrayList<>();
+    for (int node = 0; node < nodes.size(); node++) {
+      int share = (count + node) / nodes.size();
+      String options =
+          "conn -S %d -c %d -P 1 -q 1 -k 0 --src 32 --stay --id g%d --topic g%d"
+              .formatted(share, atOnce, node, node);
+      var command = new ProcessBuilder(generator.command(Scenario.words(options), nodes.get(node)));
+      generators.add(
+          generator.children().start(command.redirectError(ProcessBuilder.Redirect.INHERIT)));
+    }
+    for (Process process : generators) {
+      if (!"open".equals(process.inputReader(StandardCharsets.UTF_8).readLine())) {
+        throw new IOException("a generator could not open all its connections");
+      }
+    }
+    return generators;
+  }
+
+  private static void printMemory(String kind, double beforeMiB, double afterMiB, int count) {
+    System.out.printf(
+        "%s memory: from %,.0f to %,.0f MiB, %.1f KiB for each%n",
+        kind, beforeMiB, afterMiB, (afterMiB - beforeMiB) * 1024 / count);
+  }
+}
