@@ -2,7 +2,8 @@ package io.relais.benchmarks;
 
 import io.relais.benchmarks.Broker.Launched;
 import io.relais.benchmarks.Broker.Mosquitto;
-import io.relais.benchmarks.Broker.Relais;
+import io.relais.benchmarks.Comparison.Reading;
+import io.relais.benchmarks.Comparison.Trial;
 import io.relais.benchmarks.RunningBroker.Stay;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,18 +26,18 @@ import java.util.stream.IntStream;
 final class Fleet {
   private static final int SECONDS_MAX = 60;
   private static final String MOSQUITTO = "mosquitto";
-  private static final List<String> LOADS = List.of("tls-passwords", "tls", "passwords", "plain");
+  private static final List<String> SESSIONS = List.of("new", "after a restart");
+  static final List<String> LOADS = List.of("tls-passwords", "tls", "passwords", "plain");
 
   private static final String USAGE =
       """
-      testing/benchmarks/fleet [--devices N] [--rounds N] [--loads A,B] [--other CLONE] [--save]
+      testing/benchmarks/fleet [--devices N] [--rounds N] [--loads A,B] [--save]
       Devices connect at once, each with a persistent session, a will and a subscription. Then the
       broker restarts, and they return.
 
         --devices   up to 19000 (default 3000)
         --rounds    default 3
         --loads     of tls-passwords, tls, passwords, plain (default: all)
-        --other     also measures the Relais in this clone, for example of an earlier commit
         --save      also writes the output to testing/benchmarks/results/fleet.txt
       """;
 
@@ -66,7 +67,6 @@ final class Fleet {
     int rounds = 3;
     List<String> loads = LOADS;
     var bench = new Bench(root, children);
-    List<Launched> brokers = new ArrayList<>(List.of(bench.broker("relais")));
     for (int at = 0; at < words.size(); at += 2) {
       String value = at + 1 < words.size() ? words.get(at + 1) : "";
       switch (words.get(at)) {
@@ -74,34 +74,31 @@ final class Fleet {
           System.out.print(USAGE);
           return 0;
         }
-        case "--devices" -> devices = number("--devices", value, 19_000);
-        case "--rounds" -> rounds = number("--rounds", value, 100);
-        case "--loads" -> loads = List.of(value.split(",", -1));
-        case "--other" -> brokers.add(other(value));
+        case "--devices" -> devices = (int) Options.number("--devices", value, 1, 19_000);
+        case "--rounds" -> rounds = (int) Options.number("--rounds", value, 1, 100);
+        case "--loads" -> loads = Options.someOf("--loads", value, LOADS);
         default -> throw new UsageError("unknown option '" + words.get(at) + "'");
       }
     }
-    if (!LOADS.containsAll(loads)) {
-      throw new UsageError("--loads needs some of " + String.join(",", LOADS));
-    }
-    brokers.add(new Mosquitto(Bench.onPath(MOSQUITTO), Mosquitto.STORING));
-    return new Fleet(bench, devices).measure(brokers, loads, rounds);
+    var mosquitto = new Mosquitto(Bench.onPath(MOSQUITTO), Mosquitto.STORING);
+    return new Fleet(bench, devices)
+        .measure(List.of(bench.broker("relais"), mosquitto), loads, rounds);
   }
 
-  private static int number(String option, String text, int most) {
-    int number = text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
-    if (number < 1 || number > most) {
-      throw new UsageError("%s needs a number from 1 to %d".formatted(option, most));
-    }
-    return number;
-  }
-
-  private static Launched other(String clone) {
-    Path launcher = Path.of(clone, "relais").toAbsolutePath();
-    if (clone.isEmpty() || !Files.isRegularFile(launcher)) {
-      throw new UsageError("--other needs a clone of Relais, but there is no " + launcher);
-    }
-    return new Relais("other", launcher, List.of(), "");
+  /// The same waves for a [Comparison].
+  static Trial trial(Bench bench, int devices, String load) throws IOException {
+    var fleet = new Fleet(bench, devices);
+    return (broker, seat, readings) -> {
+      for (String sessions : SESSIONS) {
+        Wave wave = fleet.wave(fleet.configured(broker, load), load, seat);
+        if (wave.in < devices) {
+          throw new IOException("only %d of %d devices got in".formatted(wave.in, devices));
+        }
+        String row = "fleet-" + load + " " + sessions;
+        readings.accept(Reading.cost(row + ", seconds", wave.seconds));
+        readings.accept(Reading.cost(row + ", ms CPU/device", wave.cpuMillis / devices));
+      }
+    };
   }
 
   private int measure(List<Launched> brokers, List<String> loads, int rounds)
@@ -111,13 +108,12 @@ final class Fleet {
       versions.add(broker.name() + ": " + bench.version(broker));
     }
     Machine machine = Machine.here(bench.root(), bench.children());
-    writeCredentials();
     for (int round = 1; round <= rounds; round++) {
       for (String load : loads) {
-        for (Launched broker : round % 2 == 1 ? brokers : brokers.reversed()) {
+        for (Launched broker : SideBySide.inRound(round, brokers)) {
           System.err.printf("round %d: %s, %s%n", round, load, broker.name());
           Path seat = folder.resolve(String.join("-", broker.name(), load, "" + round));
-          for (String sessions : List.of("new", "after a restart")) {
+          for (String sessions : SESSIONS) {
             waves
                 .computeIfAbsent(new Row(load, sessions, broker.name()), _ -> new ArrayList<>())
                 .add(wave(configured(broker, load), load, seat));
@@ -132,21 +128,21 @@ final class Fleet {
     return waves.values().stream().flatMap(List::stream).allMatch(one -> one.in == devices) ? 0 : 1;
   }
 
-  private void writeCredentials() throws IOException, InterruptedException {
-    Files.write(
-        folder.resolve("users"),
-        IntStream.range(0, devices).mapToObj(i -> "device-" + i + ":password-" + i).toList());
-    bench.tool(folder, "mosquitto_passwd -U users");
-  }
-
   private Launched configured(Launched broker, String load)
       throws IOException, InterruptedException {
     Launched listening = load.contains("tls") ? bench.listening(broker, Set.of(Need.TLS)) : broker;
+    if (!load.contains("passwords")) {
+      return listening;
+    }
     Path users = folder.resolve("users");
-    return load.contains("passwords")
-        ? listening.with(
-            List.of("authentication.password-file=" + users), List.of("password_file " + users))
-        : listening;
+    if (!Files.exists(users)) {
+      Files.write(
+          users,
+          IntStream.range(0, devices).mapToObj(i -> "device-" + i + ":password-" + i).toList());
+      bench.tool(folder, "mosquitto_passwd -U users");
+    }
+    return listening.with(
+        List.of("authentication.password-file=" + users), List.of("password_file " + users));
   }
 
   private Wave wave(Launched broker, String load, Path seat)

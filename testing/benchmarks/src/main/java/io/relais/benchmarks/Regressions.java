@@ -1,0 +1,171 @@
+package io.relais.benchmarks;
+
+import io.relais.benchmarks.Broker.Relais;
+import io.relais.benchmarks.Comparison.Reading;
+import io.relais.benchmarks.Comparison.Trial;
+import io.relais.benchmarks.Scenario.Phase;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `testing/benchmarks/compare`: what is slower in this working tree than in another commit.
+///
+/// Owner: the main thread.
+final class Regressions {
+  private static final String USUAL = "p2p-q1,trickle8k-q1,connect10k-cold,idle,fleet-tls,cluster";
+  private static final int STORED_MESSAGES = 1_000;
+
+  private static final String USAGE =
+      """
+      testing/benchmarks/compare COMMIT|CLONE [OPTION]...
+      Measures this working tree and another Relais in alternation, and names what got slower.
+
+        --only A,B    scenarios of testing/benchmarks/run; idle; fleet-LOAD with a load of
+                      testing/benchmarks/fleet; cluster, or cluster-PART with a part of
+                      testing/benchmarks/rabbitmq
+                      (default %s)
+        --rounds N    default 3, the least that gives a verdict
+        --seconds S   measured time of a timed load (default 2)
+        --warm S      time before it (default 3)
+        --devices N   of a fleet, and that return to a cluster (default 300)
+        --save        also writes the output to testing/benchmarks/results/compare.txt
+
+      Ends with 1 if something is worse, or a run failed.
+      """
+          .formatted(USUAL);
+
+  private Regressions() {}
+
+  public static void main(String[] args) throws InterruptedException {
+    Program.run("testing/benchmarks/compare", args, Regressions::run);
+  }
+
+  private static int run(Path root, List<String> words, Children children)
+      throws IOException, InterruptedException {
+    if (words.contains("--help") || words.contains("-h")) {
+      System.out.print(USAGE);
+      return 0;
+    }
+    if (words.isEmpty() || words.getFirst().startsWith("-")) {
+      throw new UsageError("name a commit or the folder of a clone first; --help has the options");
+    }
+    int rounds = 3;
+    String only = USUAL;
+    double seconds = 2;
+    double warmSeconds = 3;
+    int devices = 300;
+    for (int at = 1; at < words.size(); at += 2) {
+      String option = words.get(at);
+      String value = Options.value(words, at + 1);
+      switch (option) {
+        case "--rounds" -> rounds = (int) Options.number(option, value, 1, 100);
+        case "--seconds" -> seconds = Options.number(option, value, 0.5, 300);
+        case "--warm" -> warmSeconds = Options.number(option, value, 0, 300);
+        case "--devices" -> devices = (int) Options.number(option, value, 10, 19_000);
+        case "--only" -> only = value;
+        default -> throw new UsageError("unknown option '" + option + "'");
+      }
+    }
+    var bench = new Bench(root, children);
+    Generator generator = bench.generator(seconds, warmSeconds, Pinning.NONE);
+    Map<String, Trial> trials = trials(bench, List.of(only.split(",", -1)), generator, devices);
+    var other = new Relais("other", launcherOf(words.getFirst(), bench), List.of(), "");
+    var comparison = new Comparison(bench.broker("relais"), other);
+    comparison.measure(bench, trials, rounds);
+    List<String> worse = comparison.figures(Verdict.WORSE);
+    System.out.printf(
+        "%nAgainst %s: %d unclear, %d worse beyond the noise%s%n",
+        words.getFirst(),
+        comparison.figures(Verdict.UNCLEAR).size(),
+        worse.size(),
+        comparison.failed() ? ", and runs FAILED" : "");
+    worse.forEach(figure -> System.out.println("  worse: " + figure));
+    return worse.isEmpty() && !comparison.failed() ? 0 : 1;
+  }
+
+  private static Map<String, Trial> trials(
+      Bench bench, List<String> names, Generator generator, int devices) throws IOException {
+    Map<String, Trial> trials = new LinkedHashMap<>();
+    List<String> ofCluster = new ArrayList<>();
+    for (String name : names) {
+      String rest = name.substring(name.indexOf('-') + 1);
+      if (name.equals("idle")) {
+        trials.put(name, idle(bench));
+      } else if (name.startsWith("fleet-")) {
+        trials.put(
+            name,
+            Fleet.trial(bench, devices, Options.someOf("fleet-", rest, Fleet.LOADS).getFirst()));
+      } else if (name.equals("cluster")) {
+        ofCluster.addAll(ClusterTrial.PARTS);
+      } else if (name.startsWith("cluster-")) {
+        ofCluster.add(rest);
+      } else {
+        for (Scenario scenario : Scenario.choose(List.of(name))) {
+          trials.put(scenario.name(), under(scenario, bench, generator));
+        }
+      }
+    }
+    if (!ofCluster.isEmpty()) {
+      List<String> parts =
+          Options.someOf("cluster-", String.join(",", ofCluster), ClusterTrial.PARTS);
+      trials.put(
+          "cluster",
+          new ClusterTrial(
+              bench,
+              parts,
+              generator.seconds(),
+              generator.warmSeconds(),
+              STORED_MESSAGES,
+              devices));
+    }
+    return trials;
+  }
+
+  private static Trial idle(Bench bench) {
+    return (broker, seat, readings) -> {
+      try (var running = RunningBroker.start(broker, seat, Pinning.NONE, bench.children())) {
+        Thread.sleep(Footprint.UNTIL_IDLE);
+        readings.accept(Reading.cost("idle, ready after ms", running.readyAfter().toNanos() / 1e6));
+        readings.accept(Reading.cost("idle, resident MiB", Footprint.of(running).residentMiB()));
+      }
+    };
+  }
+
+  private static Trial under(Scenario scenario, Bench bench, Generator generator) {
+    return (broker, seat, readings) -> {
+      LoadReport report = bench.run(scenario, broker, generator, seat).orThrow();
+      for (Phase phase : scenario.phases()) {
+        String row = (scenario.name() + " " + phase.label()).strip();
+        readings.accept(Reading.rate(row + ", each/s", report.number(phase.rate())));
+        readings.accept(Reading.cost(row + ", us CPU each", report.number(phase.cpu())));
+        // Without a fixed rate, latency is only the wait in full windows.
+        if (scenario.options().contains("-r")) {
+          report
+              .figure("p99")
+              .ifPresent(p99 -> readings.accept(Reading.cost(row + ", p99 us", p99)));
+        }
+      }
+    };
+  }
+
+  private static Path launcherOf(String other, Bench bench)
+      throws IOException, InterruptedException {
+    Path ofClone = Path.of(other, "relais").toAbsolutePath();
+    if (Files.isRegularFile(ofClone)) {
+      return ofClone;
+    }
+    Path script = bench.root().resolve("testing/system-tests/build-commit");
+    var command = new ProcessBuilder(script.toString(), other);
+    Process build = bench.children().start(command.redirectError(ProcessBuilder.Redirect.INHERIT));
+    String folder = build.inputReader(StandardCharsets.UTF_8).readLine();
+    if (build.waitFor() != 0 || folder == null) {
+      throw new UsageError("'" + other + "' is neither a clone of Relais nor a commit that builds");
+    }
+    return Path.of(folder, "relais");
+  }
+}
