@@ -112,6 +112,7 @@ sealed interface Broker {
       List<String> all = new ArrayList<>();
       if (settings.stream().anyMatch(setting -> setting.startsWith("listeners.0."))) {
         all.add("listeners.0.bind=127.0.0.1:" + seat.port()); // --listen would replace them
+        all.add("listeners.1.bind=127.0.0.1:0"); // its usual port may be taken
       } else {
         command.addAll(List.of("--listen", "tcp://127.0.0.1:" + seat.port()));
       }
