@@ -157,7 +157,7 @@ record ClusterTrial(
 
   private static List<Reading> returning(Nodes nodes, int devices)
       throws IOException, InterruptedException {
-    String load = "resume --filters 1 -q 1 -k 0 --src 4 --idle 20 -S " + devices;
+    String load = "resume --filters 1 -q 1 -k 0 --src 4 --idle 60 -S " + devices;
     LoadReport report = nodes.load(0, load + Nodes.subscribersOn(nodes.all()));
     return List.of(
         Reading.rate("cluster returning, sessions created/s", report.number("create_per_s")),

@@ -8,7 +8,7 @@ import java.util.List;
 
 /// `testing/benchmarks/connections`: what one connection costs in a cluster that has very many.
 ///
-/// Owner: the main thread. Limits: a generator gives up after 20 s without a new connection.
+/// Owner: the main thread. Limits: a generator gives up after 60 s without a new connection.
 final class ManyConnections {
   /// What a node may have open beside its clients: libraries, the store, and links to other nodes.
   private static final int OTHER_FILES = 1_000;
@@ -22,7 +22,7 @@ final class ManyConnections {
 
         --count     default 100000
         --nodes     at least so many (default 3); more if the limit of open files needs them
-        --at-once   connections of each generator that wait for their CONNACK (default 256)
+        --at-once   connections of each generator that wait for their SUBACK (default 256)
         --save      also writes the output to testing/benchmarks/results/connections.txt
       """;
 
@@ -91,7 +91,7 @@ final class ManyConnections {
     }
     for (Process process : generators) {
       if (process.waitFor() != 0) {
-        throw new IOException("a node closed a connection, or refused a subscription");
+        throw new IOException("a node closed a connection");
       }
     }
     System.out.printf(
@@ -109,17 +109,21 @@ final class ManyConnections {
     for (int node = 0; node < nodes.size(); node++) {
       int share = (count + node) / nodes.size();
       String options =
-          "conn -S %d -c %d -P 1 -q 1 -k 0 --src 32 --stay --id g%d --topic g%d"
+          "conn -S %d -c %d -P 1 -q 1 -k 0 --src 32 --idle 60 --stay --id g%d --topic g%d"
               .formatted(share, atOnce, node, node);
       var command = new ProcessBuilder(generator.command(Scenario.words(options), nodes.get(node)));
       generators.add(
           generator.children().start(command.redirectError(ProcessBuilder.Redirect.INHERIT)));
     }
+    long retries = 0;
     for (Process process : generators) {
-      if (!"open".equals(process.inputReader(StandardCharsets.UTF_8).readLine())) {
+      String line = process.inputReader(StandardCharsets.UTF_8).readLine();
+      if (line == null) {
         throw new IOException("a generator could not open all its connections");
       }
+      retries += Long.parseLong(line);
     }
+    System.out.printf("%,d attempts failed and were repeated%n", retries);
     return generators;
   }
 
