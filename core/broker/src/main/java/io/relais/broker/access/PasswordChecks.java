@@ -10,16 +10,14 @@ import org.jspecify.annotations.Nullable;
 /// quick step accepts a password that is remembered or has a quick hash. All others go on to the
 /// slow step, which takes the same time for a wrong password and for an unknown user.
 ///
-/// Owner: any thread. Limits: those of [Guesses], and [#REMEMBERED_MAX] users.
+/// Owner: any thread. Limits: those of [Guesses] and [RememberedPasswords].
 final class PasswordChecks {
-  private static final int REMEMBERED_MAX = 200_000;
-
   private static final Answer STOPPING =
       new Answer.Refuse(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping");
 
   private final Passwords passwords;
   private final Guesses guesses = new Guesses();
-  private final RememberedPasswords remembered = new RememberedPasswords(REMEMBERED_MAX);
+  private final RememberedPasswords remembered = new RememberedPasswords();
   private volatile int wrongPasswordsMax; // 0: any number
 
   PasswordChecks(Passwords passwords) {

@@ -8,11 +8,17 @@ import java.util.Map;
 /// hash of the password together with the stored hash. So an entry is void as soon as its user is
 /// changed or removed.
 ///
-/// Owner: the monitor of `byUser`. Limits: it forgets the user who has not logged in for the
-/// longest time.
-final class RememberedPasswords {
+/// Owner: the monitor of `byUser`. Limits: beyond [#USERS_MAX], it forgets the user who has not
+/// logged in for the longest time.
+public final class RememberedPasswords {
+  private static final int USERS_MAX = 200_000;
+
   private final KeyedHash keyed = new KeyedHash();
   private final Map<Long, byte[]> byUser;
+
+  public RememberedPasswords() {
+    this(USERS_MAX);
+  }
 
   RememberedPasswords(int usersMax) {
     byUser =
@@ -24,7 +30,7 @@ final class RememberedPasswords {
         };
   }
 
-  void add(String username, String hash, String password) {
+  public void add(String username, String hash, String password) {
     long user = keyed.shortOf(username);
     byte[] proof = keyed.of(hash, password);
     synchronized (byUser) {
@@ -32,7 +38,7 @@ final class RememberedPasswords {
     }
   }
 
-  boolean has(String username, String hash, String password) {
+  public boolean has(String username, String hash, String password) {
     long user = keyed.shortOf(username);
     byte[] proof = keyed.of(hash, password);
     synchronized (byUser) {

@@ -10,6 +10,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.access.FairBudget;
 import io.relais.broker.access.Guesses;
 import io.relais.broker.access.Passwords;
+import io.relais.broker.access.RememberedPasswords;
 import io.relais.broker.access.Reply;
 import io.relais.broker.access.Workers;
 import io.relais.connectors.Remote;
@@ -57,6 +58,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   private final Thread prober;
   private final FairBudget waiting = new FairBudget(WAITING_MAX);
   private final Guesses guesses = new Guesses();
+  private final RememberedPasswords remembered = new RememberedPasswords();
   private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_AGAIN_NANOS);
   private final AtomicBoolean isInDoubt = new AtomicBoolean(true);
   private volatile @Nullable String problem;
@@ -309,9 +311,9 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
 
     private Answer compare(Finding.Stored stored) {
       try {
-        boolean matches = matches(stored);
+        boolean isRight = isRight(stored);
         decoy = stored;
-        return matches && !password.isEmpty()
+        return isRight
             ? new Answer.Accept(username)
             : new Answer.Refuse(BAD_USER_NAME_OR_PASSWORD, "wrong password");
       } catch (IllegalArgumentException e) {
@@ -322,6 +324,21 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       }
     }
 
+    /// A remembered password waits for its turn like any other. If it were answered sooner, a
+    /// guesser could leave when no answer comes, before the guess counts.
+    private boolean isRight(Finding.Stored stored) {
+      String saltAndHash = stored.salt().length() + ":" + stored.salt() + stored.hash();
+      if (remembered.has(username, saltAndHash, password)) {
+        return true;
+      }
+      boolean isRight = matches(stored) && !password.isEmpty();
+      if (isRight) {
+        remembered.add(username, saltAndHash, password);
+      }
+      return isRight;
+    }
+
+    /// Always hashes, because a quick refusal would show that the user does not exist.
     Answer afterDecoy(Answer refusal) {
       Finding.Stored other = decoy;
       if (other != null) {

@@ -19,10 +19,13 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +153,39 @@ class DirectorySourceTest {
       assertThat(reason(login(source, "192.0.2.1", "ann", "d")))
           .isEqualTo(ReasonCode.CONNECTION_RATE_EXCEEDED);
       assertThat(reason(login(source, "192.0.2.3", "ann", "d")))
+          .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+    }
+  }
+
+  @Test
+  void a_right_password_is_hashed_once_and_a_wrong_one_each_time() {
+    var ann = new Finding.Stored(AUTO, Passwords.hash("secret"), "");
+    try (var source = source(_ -> ann)) {
+      List<Boolean> accepted =
+          Stream.of("secret", "secret", "wrong", "wrong", "secret")
+              .map(given -> reason(login(source, "192.0.2.1", "ann", given)) == ReasonCode.SUCCESS)
+              .toList();
+
+      assertThat(accepted).containsExactly(true, true, false, false, true);
+      assertThat(passwords.checks()).isEqualTo(3);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"hash", "salt", "user"})
+  void a_remembered_password_is_void_when_the_directory_changes(String changed) {
+    var ann = new AtomicReference<Finding>(new Finding.Stored(PLAIN, "secret1", "1"));
+    try (var source = source(_ -> Objects.requireNonNull(ann.get()))) {
+      assertThat(reason(login(source, "192.0.2.1", "ann", "secret"))).isEqualTo(ReasonCode.SUCCESS);
+
+      ann.set(
+          switch (changed) {
+            case "hash" -> new Finding.Stored(PLAIN, "other1", "1");
+            case "salt" -> new Finding.Stored(PLAIN, "secret1", "2");
+            default -> new Finding.Unknown();
+          });
+
+      assertThat(reason(login(source, "192.0.2.1", "ann", "secret")))
           .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
   }
