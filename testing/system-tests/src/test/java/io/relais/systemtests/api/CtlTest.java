@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +50,11 @@ class CtlTest {
   }
 
   private Ran ctl(Map<String, String> environment, String... arguments) throws IOException {
+    return run(environment, "ctl", arguments);
+  }
+
+  private Ran run(Map<String, String> environment, String command, String... arguments)
+      throws IOException {
     Path err = Files.writeString(folder.resolve("err"), "");
     WarmProgram program = programs.get(environment);
     if (program == null) {
@@ -57,7 +63,7 @@ class CtlTest {
       program = relais.closing(new WarmProgram(folder, all, err));
       programs.put(environment, program);
     }
-    List<String> words = Stream.concat(Stream.of("ctl"), Stream.of(arguments)).toList();
+    List<String> words = Stream.concat(Stream.of(command), Stream.of(arguments)).toList();
     WarmProgram.Ended ended = program.run(words, Duration.ofMinutes(1));
     return new Ran(ended.code(), ended.output(), Files.readString(err));
   }
@@ -143,6 +149,21 @@ class CtlTest {
     assertThat(partly.err()).contains("pump-0001: already exists");
     assertThat(ctl(key, "users", "login-time").done().out())
         .contains("Users: 3001, with a slow hash: 0");
+
+    String url = "--url=http://127.0.0.1:" + relais.api().getPort();
+    assertThat(run(key, "doctor", url).out())
+        .containsPattern("ok +after a restart.*users: 3001, with a slow hash: 0")
+        .doesNotContain("port 1883");
+    Path slow =
+        Files.write(
+            folder.resolve("slow"),
+            IntStream.range(0, 2_000)
+                .mapToObj(i -> "old-" + i + ":$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA")
+                .toList());
+    ctl(key, "users", "import", slow.toString()).done();
+    assertThat(run(key, "doctor", url).out())
+        .containsPattern("warning +after a restart.*with a slow hash: 2000")
+        .contains("relais ctl users generate");
   }
 
   @Test

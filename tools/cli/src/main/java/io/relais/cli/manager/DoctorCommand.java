@@ -1,5 +1,7 @@
 package io.relais.cli.manager;
 
+import io.relais.api.LoginTime;
+import io.relais.cli.ctl.RunningNode;
 import io.relais.manager.Doctor;
 import io.relais.manager.WrongInput;
 import java.io.IOException;
@@ -8,24 +10,31 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `relais doctor`: the checks that the manager runs before an installation.
+/// `relais doctor`: the checks that the manager runs before an installation. If a node runs
+/// already, it can also say how long its fleet needs to return.
 @Command(
     name = "doctor",
     mixinStandardHelpOptions = true,
     description = "Checks whether this machine is fit for a node, and says how to fix what is not.")
 public final class DoctorCommand implements Callable<Integer> {
+  private static final List<Integer> USUAL_PORTS = List.of(1883, 8083, 18083);
+
+  /// Most clients wait this long for CONNACK.
+  private static final int PATIENCE_SECONDS = 10;
+
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = {"-p", "--port"},
       split = ",",
       paramLabel = "PORT",
-      description = "Ports that must be free (default: 1883,8083,18083).")
-  List<Integer> ports = List.of(1883, 8083, 18083);
+      description = "Ports that must be free (default: 1883,8083,18083; with --url: none).")
+  List<Integer> ports = List.of();
 
   @Option(
       names = "--data",
@@ -33,19 +42,37 @@ public final class DoctorCommand implements Callable<Integer> {
       description = "The data directory (default: ./data).")
   Path data = Path.of("data");
 
+  @Mixin RunningNode node = new RunningNode();
+
   @Override
   public Integer call() throws IOException {
     if (ports.stream().anyMatch(port -> port < 1 || port > 65_535)) {
       throw new WrongInput("--port must be 1 to 65535");
     }
-    PrintWriter out = spec.commandLine().getOut();
-    List<Doctor.Finding> findings = Doctor.checkThisMachine(ports, data);
-    for (Doctor.Finding finding : findings) {
-      out.printf("%-8s %s%n", finding.level(), finding.text());
-      if (!finding.fix().isEmpty()) {
-        out.printf("%-8s fix: %s%n", "", finding.fix());
-      }
+    List<Doctor.Finding> findings =
+        Doctor.checkThisMachine(ports.isEmpty() && !node.isGiven() ? USUAL_PORTS : ports, data);
+    findings.forEach(this::print);
+    if (node.isGiven()) {
+      node.askLoginTime(spec, time -> print(judge(time)));
     }
     return findings.stream().anyMatch(Doctor.Finding::isProblem) ? 1 : 0;
+  }
+
+  private static Doctor.Finding judge(LoginTime time) {
+    String text =
+        "after a restart, the node needs about %d s to check all passwords (users: %d, with a slow hash: %d)"
+            .formatted(time.seconds(), time.users(), time.slowUsers());
+    return time.seconds() < PATIENCE_SECONDS || time.slowUsers() == 0
+        ? new Doctor.Finding("ok", text, "")
+        : new Doctor.Finding(
+            "warning", text, "give devices generated passwords: relais ctl users generate");
+  }
+
+  private void print(Doctor.Finding finding) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.printf("%-8s %s%n", finding.level(), finding.text());
+    if (!finding.fix().isEmpty()) {
+      out.printf("%-8s fix: %s%n", "", finding.fix());
+    }
   }
 }

@@ -1,0 +1,47 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.LoginTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/// The node that `relais doctor` asks. It signs in as `relais ctl` does.
+public final class RunningNode {
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description =
+          "Also ask the node with this API how long its users need to log in after a restart."
+              + " Uses RELAIS_KEY or RELAIS_PASSWORD, or you enter the password.")
+  @Nullable String url;
+
+  @Option(
+      names = {"-u", "--user"},
+      paramLabel = "ACCOUNT",
+      description = "With --url: the account to sign in with (default: admin).")
+  @Nullable String user;
+
+  @Option(
+      names = "--cafile",
+      paramLabel = "FILE",
+      description = "With --url: trust the authorities in this PEM file, for https.")
+  @Nullable Path cafile;
+
+  public boolean isGiven() {
+    return url != null;
+  }
+
+  public void askLoginTime(CommandSpec command, Consumer<LoginTime> told) throws IOException {
+    var asked = new ApiOptions();
+    asked.command = command;
+    asked.url = Objects.requireNonNull(url);
+    asked.user = user;
+    asked.cafile = cafile;
+    asked.run(
+        api -> told.accept(api.call("GET", "/api/v1/users/login-time", null, LoginTime.class)));
+  }
+}
