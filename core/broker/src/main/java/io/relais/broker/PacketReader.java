@@ -72,6 +72,9 @@ final class PacketReader {
   void read(ByteBuf in) {
     int n = in.readableBytes();
     connection.deadlines().onInput(n);
+    if (pauses != 0) {
+      stopSocket();
+    }
     byte[] array = buffers.input();
     int kept = unfinished.length();
     int all = kept + n;
@@ -133,6 +136,9 @@ final class PacketReader {
     if (at > 0) {
       connection.deadlines().onSignOfLife();
     }
+    if (pauses != 0 && at < end) {
+      stopSocket();
+    }
     readOn();
     return at;
   }
@@ -175,6 +181,14 @@ final class PacketReader {
   void pause(PauseReason reason) {
     assert loop.inEventLoop();
     pauses |= reason.bit;
+    // Most clients are silent until they have their answer, and to stop and start the socket takes
+    // two system calls. So it stops only if more arrives.
+    if (reason != PauseReason.ANSWER) {
+      stopSocket();
+    }
+  }
+
+  private void stopSocket() {
     if (!stopped) {
       stopped = true;
       channel.config().setAutoRead(false);

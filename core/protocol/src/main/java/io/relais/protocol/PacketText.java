@@ -14,6 +14,7 @@ public final class PacketText {
   private static final int SHOWN_MAX = 200; // of one word
   private static final int USERNAME_SHOWN_MAX = 64;
   private static final String HIDDEN = "...";
+  private static final HexFormat UPPER_HEX = HexFormat.of().withUpperCase();
 
   private final StringBuilder text = new StringBuilder(128);
   private final ProtocolVersion version;
@@ -221,12 +222,16 @@ public final class PacketText {
   }
 
   private static String hex(int code) {
-    return "0x%02X".formatted(code);
+    return "0x" + UPPER_HEX.toHexDigits((byte) code);
   }
 
   /// Puts a name in quotes if it contains a space or a quote.
   private static String word(String text) {
-    boolean bare = !text.isEmpty() && text.chars().noneMatch(c -> c <= ' ' || c == '"');
+    boolean bare = !text.isEmpty();
+    for (int i = 0; bare && i < text.length(); i++) {
+      char c = text.charAt(i);
+      bare = c > ' ' && c != '"';
+    }
     String shown = text.length() <= SHOWN_MAX ? text : shortened(text);
     return bare ? shown : quoted(shown);
   }
