@@ -159,7 +159,8 @@ public final class RelaisProcess implements BrokerUnderTest {
   private static List<String> launcherOptions() {
     try {
       return Files.readAllLines(Commands.inRepository("dist/packaging/jvm.options")).stream()
-          .filter(line -> line.startsWith("-") && !line.startsWith("-Dio.netty."))
+          .filter(line -> line.startsWith("-"))
+          .filter(line -> !line.matches("-Dio\\.netty\\.(buffer|leakDetection)\\..*"))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -7,9 +7,8 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -27,9 +26,6 @@ final class Training {
   private static final int FIRST_PORT = 10_000;
   private static final int LAST_PORT = 18_000;
   private static final int ATTEMPTS_MAX = 100;
-  private static final String CONNECT = "100e00044d5154540502003c00000163";
-  private static final String PUBLISH = "320700017400010078";
-  private static final String DISCONNECT = "e000";
 
   private Training() {}
 
@@ -54,10 +50,11 @@ final class Training {
 
   private static void runNode() throws IOException, ExecutionException, InterruptedException {
     Main.commandLine("start").parseArgs("start", "--set=store=disk");
-    try (Relais single = start("data=single").get()) {
+    Files.writeString(Path.of("users"), TrainingFleet.PASSWORD_FILE);
+    try (Relais single = start("data=single", "authentication.password-file=users").get()) {
       int port = ((InetSocketAddress) single.serving().getFirst().address()).getPort();
-      publish(port);
-      run("ctl clients --url http://127.0.0.1:" + single.api().getPort());
+      TrainingFleet.visit(port);
+      run("ctl clients -n 1 --url http://127.0.0.1:" + single.api().getPort());
     }
   }
 
@@ -70,14 +67,6 @@ final class Training {
     Relais leader = a.get();
     b.close();
     leader.close();
-  }
-
-  /// Without `relais pub`, whose library would make the cache much larger.
-  private static void publish(int port) throws IOException {
-    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.getOutputStream().write(HexFormat.of().parseHex(CONNECT + PUBLISH + DISCONNECT));
-      socket.getInputStream().readAllBytes();
-    }
   }
 
   private static Future<Relais> startMember(String name, String members) {

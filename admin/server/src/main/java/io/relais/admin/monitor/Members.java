@@ -20,7 +20,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.ObjectReader;
 
 /// The nodes of the cluster, for operators. Each node answers questions about itself. How far it is
 /// behind follows from the answers of all nodes.
@@ -45,9 +44,6 @@ public final class Members implements MetricsSampler.Watcher {
       @Nullable String log) {
     static final Told STARTING = new Told("starting", "", 0, 0, 0, 0, null, null);
   }
-
-  /// A newer node may send more fields.
-  private static final ObjectReader READER = NodeRpc.READER.forType(Told.class);
 
   private final Administration broker;
   private final String version;
@@ -136,7 +132,7 @@ public final class Members implements MetricsSampler.Watcher {
   private @Nullable Told about(String other) {
     try {
       String text = broker.store().about(other);
-      return text.isEmpty() ? Told.STARTING : READER.readValue(text);
+      return text.isEmpty() ? Told.STARTING : NodeRpc.READER.forType(Told.class).readValue(text);
     } catch (IOException | JacksonException _) { // `gone` tells the operator
       return null;
     }

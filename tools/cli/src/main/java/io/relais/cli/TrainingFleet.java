@@ -1,0 +1,90 @@
+package io.relais.cli;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+/// The devices of [Training]. They write bytes, because the library of `relais pub` would make the
+/// cache much larger.
+///
+/// There are enough of them for the JVM's quick compiler to take up the path of a CONNECT, and too
+/// few for the optimizing one. The cache records that. A node then compiles this path early and
+/// without the counters that make it slow.
+final class TrainingFleet {
+  /// The user `u` with the password `p`.
+  static final String PASSWORD_FILE =
+      "u:$7$2$dHJhaW5pbmdzYWx0$"
+          + "P95mKp2rRSDoGt6lb9EeScsuCG6pqy2aawo46Q4EgyHKNj2nV12Abd7XQTTj+s6waBb4Bc51EyMwXCeOPGLeTQ==";
+
+  private static final int DEVICES = 800;
+  private static final int AT_ONCE = 10;
+
+  /// A packet in hexadecimal, where NAME stands for the device's name of four characters.
+  ///
+  /// @param answer the first byte of the answer
+  private record Step(String v3, String v5, int answer) {}
+
+  private static final List<Step> STEPS =
+      List.of(
+          new Step( // CONNECT with a persistent session, a will and a password
+              "101c 00044d515454 04 cc 0000 0004NAME 000177 000178 000175 000170",
+              "1023 00044d515454 05 cc 0000 051100000e10 0004NAME 00 000177 000178 000175 000170",
+              0x20),
+          new Step("8209 0001 0004NAME 01", "820a 0001 00 0004NAME 01", 0x90), // SUBSCRIBE
+          new Step("e000", "e000", -1)); // DISCONNECT
+
+  private static final Step PUBLISH =
+      new Step("3206 000174 0002 78", "3207 000174 0002 00 78", 0x40);
+
+  private TrainingFleet() {}
+
+  static void visit(int port) throws IOException {
+    visit(port, 0, List.of(STEPS.getFirst(), PUBLISH, STEPS.getLast()));
+    for (int first = 0; first < DEVICES; first += AT_ONCE) {
+      visit(port, first, STEPS);
+    }
+  }
+
+  private static void visit(int port, int first, List<Step> steps) throws IOException {
+    List<Socket> sockets = new ArrayList<>();
+    try {
+      while (sockets.size() < AT_ONCE) {
+        sockets.add(new Socket(InetAddress.getLoopbackAddress(), port));
+      }
+      for (Step step : steps) {
+        for (int i = 0; i < AT_ONCE; i++) {
+          sockets.get(i).getOutputStream().write(packet(step, first + i));
+        }
+        for (Socket socket : sockets) {
+          readAnswer(step, socket);
+        }
+      }
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  private static byte[] packet(Step step, int device) {
+    HexFormat hex = HexFormat.of();
+    String name = hex.formatHex(hex.toHexDigits((short) device).getBytes(US_ASCII));
+    String text = device % 2 == 0 ? step.v3 : step.v5;
+    return hex.parseHex(text.replace("NAME", name).replace(" ", ""));
+  }
+
+  /// All answers have less than 128 bytes, so their length is one byte.
+  private static void readAnswer(Step step, Socket socket) throws IOException {
+    var in = socket.getInputStream();
+    int header = in.read();
+    if (header != step.answer) {
+      throw new IOException("the node answered " + header + " to " + step);
+    }
+    in.skipNBytes(in.read());
+  }
+}
