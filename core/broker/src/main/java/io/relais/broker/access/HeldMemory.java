@@ -49,6 +49,10 @@ public final class HeldMemory {
     return budget.taken();
   }
 
+  public boolean isHalfFull() {
+    return bytes() > max / 2;
+  }
+
   /// Sets how much memory a holder uses in total.
   ///
   /// @return false if there is no room. Then the holder must end

@@ -1,62 +1,92 @@
 package io.relais.broker.listener;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
 import org.jspecify.annotations.Nullable;
 
-/// Receives the first bytes of a TLS client, and keeps them until it is the client's turn. Until
-/// then, nothing more is read.
+/// Collects the first record of a TLS client, and waits for its turn and for the [ServerHello].
+/// Meanwhile it goes on reading, to notice a client that gives up.
 ///
-/// Owner: the channel's loop.
+/// Owner: the channel's loop. Limits: [#BYTES_MAX].
 final class ClientHello extends ChannelInboundHandlerAdapter {
-  private final Handshake handshake;
-  private final TlsQueue queue;
-  private final Runnable answer = this::answer;
-  private @Nullable ChannelHandlerContext context;
-  private @Nullable ByteBuf bytes;
+  /// The JDK takes a ClientHello of 32 KiB.
+  private static final int BYTES_MAX = 40 * 1024;
 
-  ClientHello(Handshake handshake, TlsQueue queue) {
+  private final Handshake handshake;
+  private final TlsIdentity identity;
+  private final TlsQueue queue;
+  private final ByteBuf bytes = Unpooled.buffer(0, BYTES_MAX);
+  private @Nullable Runnable turn; // once the record is whole
+  private boolean hadTurn;
+
+  ClientHello(Handshake handshake, TlsIdentity identity, TlsQueue queue) {
     this.handshake = handshake;
+    this.identity = identity;
     this.queue = queue;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf come = (ByteBuf) message;
-    if (bytes != null) { // read all the same, since the client has closed
+    if (come.readableBytes() > bytes.maxWritableBytes()) {
       come.release();
+      handshake.refuse(Refusal.TLS, "it sent more than a ClientHello");
       return;
     }
-    context = ctx;
-    bytes = come;
-    ctx.channel().config().setAutoRead(false);
-    if (handshake.awaitTls(come.capacity())) {
-      queue.add(answer);
+    bytes.writeBytes(come);
+    come.release();
+    if (hadTurn || !handshake.hold(bytes.capacity())) {
+      return;
+    }
+    if (turn == null && bytes.readableBytes() >= HelloRecord.length(bytes)) {
+      handshake.awaitTls();
+      turn = () -> onTurn(ctx);
+      queue.add(turn);
     }
   }
 
-  private void answer() {
-    ChannelHandlerContext ctx = context;
-    ByteBuf first = bytes;
-    if (ctx == null || first == null || !handshake.beginTls()) {
+  private void onTurn(ChannelHandlerContext ctx) {
+    hadTurn = true;
+    if (ctx.channel().isActive() && handshake.beginTls()) {
+      byte[] hello = ByteBufUtil.getBytes(bytes, 0, HelloRecord.length(bytes));
+      queue.compute(
+          () -> ServerHello.to(hello, identity, ctx.alloc()), answer -> onAnswer(ctx, answer));
+    }
+  }
+
+  /// @param answer null: the JDK reads all from the start, and tells the client what is wrong
+  private void onAnswer(ChannelHandlerContext ctx, @Nullable ServerHello answer) {
+    if (!ctx.channel().isActive()) {
+      if (answer != null) {
+        answer.discard();
+      }
       return;
     }
-    bytes = null;
-    ctx.fireChannelRead(first);
-    ctx.fireChannelReadComplete();
+    SslHandler tls = answer == null ? identity.context().newHandler(ctx.alloc()) : answer.tls();
+    tls.setHandshakeTimeoutMillis(0); // the deadline holds for all steps
+    ctx.pipeline().addLast(tls, new TlsGate(handshake, identity));
+    if (answer != null) {
+      bytes.skipBytes(HelloRecord.length(bytes));
+      var _ = ctx.writeAndFlush(answer.records());
+    }
+    if (bytes.isReadable()) {
+      ctx.fireChannelRead(bytes.copy());
+      ctx.fireChannelReadComplete();
+    }
     ctx.pipeline().remove(this);
-    ctx.channel().config().setAutoRead(true);
   }
 
   /// Also called when the channel closes.
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
-    queue.remove(answer);
-    if (bytes != null) {
-      bytes.release();
-      bytes = null;
+    if (turn != null) {
+      queue.remove(turn);
     }
+    bytes.release();
   }
 
   @Override

@@ -1,13 +1,14 @@
 package io.relais.broker.listener;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AttributeKey;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -16,10 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Handles accepted connections of a listener. It counts them, refuses those above the limits, and
-/// pauses if the system cannot accept more. Refused connections are closed properly, see
-/// [Farewell]. If there are more than [#FAREWELLS_MAX] of these, further ones are closed at once.
+/// pauses if the system cannot accept more, or while [#WAITING_MAX] clients wait for their TLS
+/// handshake. Refused connections are closed properly, see [Farewell]. If there are more than
+/// [#FAREWELLS_MAX] of these, further ones are closed at once.
 ///
-/// Owner: the acceptor's loop. All loops decrease the number of open connections.
+/// Owner: the acceptor's loop. All loops change the numbers of open and waiting connections.
 @ChannelHandler.Sharable // by the sockets of one listener
 final class Entrance extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Entrance.class);
@@ -27,6 +29,7 @@ final class Entrance extends ChannelInboundHandlerAdapter {
   /// Marks a connection that is refused.
   static final AttributeKey<Refusal> REFUSED = AttributeKey.valueOf(Entrance.class, "refused");
 
+  static final int WAITING_MAX = 1_024;
   static final long PAUSE_MILLIS = 500;
   private static final int FAREWELLS_MAX = 256;
   private static final long BETWEEN_LOGS_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -39,6 +42,8 @@ final class Entrance extends ChannelInboundHandlerAdapter {
   private final LongSupplier nanoTime;
   private final AtomicInteger open = new AtomicInteger();
   private final AtomicInteger farewells = new AtomicInteger();
+  private final AtomicInteger waiting = new AtomicInteger();
+  private final List<ChannelHandlerContext> sockets = new CopyOnWriteArrayList<>();
   private final Set<ChannelHandlerContext> pausing = new HashSet<>();
   private boolean everLogged;
   private long loggedNanos;
@@ -61,6 +66,28 @@ final class Entrance extends ChannelInboundHandlerAdapter {
 
   int open() {
     return open.get();
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    sockets.add(ctx);
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext ctx) {
+    sockets.remove(ctx);
+  }
+
+  /// Counts the clients that wait in a [TlsQueue]. Any thread.
+  void addWaiting(int change) {
+    int before = waiting.getAndAdd(change);
+    if ((before < WAITING_MAX) != (before + change < WAITING_MAX)) {
+      sockets.forEach(socket -> socket.executor().execute(() -> acceptOrPause(socket)));
+    }
+  }
+
+  private void acceptOrPause(ChannelHandlerContext socket) {
+    socket.channel().config().setAutoRead(waiting.get() < WAITING_MAX && !pausing.contains(socket));
   }
 
   @Override
@@ -116,15 +143,14 @@ final class Entrance extends ChannelInboundHandlerAdapter {
         LOG.error("listener {}: cannot accept connections: {}", terms.settings.name(), cause);
       }
     }
-    ChannelConfig config = ctx.channel().config();
-    config.setAutoRead(false);
     if (pausing.add(ctx)) {
+      acceptOrPause(ctx);
       var _ =
           ctx.executor()
               .schedule(
                   () -> {
                     pausing.remove(ctx);
-                    config.setAutoRead(true);
+                    acceptOrPause(ctx);
                   },
                   PAUSE_MILLIS,
                   TimeUnit.MILLISECONDS);

@@ -2,7 +2,6 @@ package io.relais.broker.listener;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.relais.broker.access.HeldMemory;
 import java.io.IOException;
@@ -84,7 +83,7 @@ final class Handshake implements HeldMemory.Holder {
   }
 
   void begin() {
-    if (listener.tls() == null && !memory.hold(this, settings().transport().strangerBytes())) {
+    if (listener.tls() == null && !hold(settings().transport().strangerBytes())) {
       return;
     }
     if (!settings().proxyProtocol()) {
@@ -100,38 +99,36 @@ final class Handshake implements HeldMemory.Holder {
   void proxied(SocketAddress client, boolean encrypted) {
     address = client;
     secure = encrypted;
-    if (listener.tls() == null) {
+    TlsIdentity identity = listener.tls();
+    if (identity == null) {
       secured(null);
       return;
     }
     secure = true;
-    channel.pipeline().addLast(new ClientHello(this, listener.tlsQueue(channel.eventLoop())));
+    channel
+        .pipeline()
+        .addLast(new ClientHello(this, identity, listener.tlsQueue(channel.eventLoop())));
+  }
+
+  /// @param bytes all the memory that the client needs now
+  /// @return false if the client was refused
+  boolean hold(int bytes) {
+    return !ended && memory.hold(this, bytes);
   }
 
   /// A TLS client waits for its turn.
-  ///
-  /// @param bytes the memory that it needs
-  /// @return false if there is not enough
-  boolean awaitTls(int bytes) {
+  void awaitTls() {
     deadline.cancel(false);
-    return memory.hold(this, bytes);
   }
 
   /// @return false if the client was refused
   boolean beginTls() {
-    TlsIdentity identity = listener.tls();
-    if (ended || identity == null) {
+    if (ended) {
       return false;
     }
     deadline = startDeadline();
     memory.beginAnew(this);
-    if (!memory.hold(this, settings().transport().strangerBytes())) {
-      return false;
-    }
-    SslHandler tls = identity.context().newHandler(channel.alloc());
-    tls.setHandshakeTimeoutMillis(0); // the deadline holds for all steps
-    channel.pipeline().addLast(tls, new TlsGate(this));
-    return true;
+    return hold(settings().transport().strangerBytes());
   }
 
   void secured(@Nullable X509Certificate shown) {

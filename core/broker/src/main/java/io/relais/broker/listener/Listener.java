@@ -14,6 +14,7 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.NetUtil;
 import io.relais.broker.access.HeldMemory;
+import io.relais.broker.access.Workers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -44,7 +45,7 @@ public final class Listener implements AutoCloseable {
 
   /// How many connections the system keeps until they are accepted. The system may have a lower
   /// limit (`somaxconn`).
-  static final int BACKLOG = 4096;
+  static final int BACKLOG = 65_535;
 
   /// If more is unsent, the channel is not writable until it is back at the lower value.
   static final int WRITE_HIGH_BYTES = 64 * 1024;
@@ -60,6 +61,7 @@ public final class Listener implements AutoCloseable {
   private final OriginRule origins;
   private final @Nullable TlsIdentity tls;
   private final Map<EventLoop, TlsQueue> tlsQueues = new ConcurrentHashMap<>();
+  private final Workers tlsThreads;
   private final @Nullable UnixPath unixPath;
   private final Entrance entrance;
   private final Channel channel;
@@ -124,6 +126,11 @@ public final class Listener implements AutoCloseable {
     boolean unix = settings.transport() == Transport.UNIX;
     this.unixPath = unix ? new UnixPath(Path.of(settings.bind())) : null;
     this.tls = identity(settings);
+    if (tls != null) {
+      tls.addBoringSsl();
+    }
+    this.tlsThreads =
+        new Workers("relais-tls-", Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(acceptor, loops)
@@ -297,7 +304,14 @@ public final class Listener implements AutoCloseable {
   }
 
   TlsQueue tlsQueue(EventLoop loop) {
-    return tlsQueues.computeIfAbsent(loop, TlsQueue::new);
+    return tlsQueues.computeIfAbsent(
+        loop, _ -> new TlsQueue(loop, this::computeTls, strangers(loop), entrance::addWaiting));
+  }
+
+  private void computeTls(Runnable work) {
+    if (!tlsThreads.execute("", work)) {
+      work.run(); // the listener has closed
+    }
   }
 
   ChannelHandler connectionHandler(Channel accepted) {
@@ -319,6 +333,7 @@ public final class Listener implements AutoCloseable {
   @Override
   public void close() {
     stopAccepting();
+    tlsThreads.close();
     if (tls != null) {
       tls.close();
     }

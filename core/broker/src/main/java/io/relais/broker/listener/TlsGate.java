@@ -6,19 +6,19 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.channels.ClosedChannelException;
-import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLPeerUnverifiedException;
+import java.security.cert.CertificateException;
 import javax.net.ssl.SSLSession;
-import org.jspecify.annotations.Nullable;
 
 /// Waits for the end of the TLS handshake.
 ///
 /// Owner: the channel's loop.
 final class TlsGate extends ChannelInboundHandlerAdapter {
   private final Handshake handshake;
+  private final TlsIdentity identity;
 
-  TlsGate(Handshake handshake) {
+  TlsGate(Handshake handshake, TlsIdentity identity) {
     this.handshake = handshake;
+    this.identity = identity;
   }
 
   @Override
@@ -35,16 +35,14 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
       return;
     }
     SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
-    handshake.secured(shown(session));
-    ctx.pipeline().remove(this);
-  }
-
-  private static @Nullable X509Certificate shown(SSLSession session) {
     try {
-      return (X509Certificate) session.getPeerCertificates()[0];
-    } catch (SSLPeerUnverifiedException _) { // it need not, or the handshake had failed
-      return null;
+      handshake.secured(identity.trustedClient(session));
+    } catch (CertificateException e) {
+      session.invalidate();
+      handshake.fail(Refusal.TLS, e);
+      return;
     }
+    ctx.pipeline().remove(this);
   }
 
   @Override

@@ -8,15 +8,22 @@ import io.relais.formats.tls.CipherSuites;
 import io.relais.formats.tls.Identity;
 import io.relais.formats.tls.Pem;
 import io.relais.formats.tls.TlsFile;
+import io.relais.formats.tls.Trust;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /// If new files do not work, the old ones stay in use. This is different for lists of revoked
 /// certificates: without them, no client certificate is trusted.
 ///
-/// Owner: a virtual thread writes `context`, all loops read it. Limits: those of [TlsFile], and
-/// [#CRL_BYTES_MAX] for the lists.
+/// Owner: a virtual thread writes the volatile fields, any thread reads them. Limits: those of
+/// [TlsFile], and [#CRL_BYTES_MAX] for the lists.
 final class TlsIdentity implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
@@ -90,6 +97,8 @@ final class TlsIdentity implements AutoCloseable {
   private final String listener;
   private final TlsSettings settings;
   private volatile SslContext context;
+  private volatile @Nullable X509TrustManager trust; // null: no client certificates
+  private volatile @Nullable BoringSsl boringSsl;
   private Look served;
   private volatile Material material;
   private Look listed;
@@ -108,14 +117,45 @@ final class TlsIdentity implements AutoCloseable {
     this.lists = lists(settings, served);
     Instant now = Instant.now();
     this.problems = lists.problems(now);
-    this.context = context(settings, material, lists, now);
+    use(material, lists, now);
     warn(problems);
     warnOfDates();
   }
 
-  /// Returns the context for a new connection.
+  /// Loads the native library, if it can serve these settings. Call it before [#watch].
+  void addBoringSsl() {
+    boringSsl = new BoringSsl(listener, settings, material.identity, Instant.now());
+  }
+
+  /// The engines to try before [#context()].
+  List<ServerHello.Engine> nativeEngines() {
+    BoringSsl now = boringSsl;
+    return now == null ? List.of() : now.engines();
+  }
+
+  /// The JDK's context for a new connection.
   SslContext context() {
     return context;
+  }
+
+  /// Checks the certificate of a client, because the JDK does not when it resumes a session.
+  ///
+  /// @return null if the client has none
+  @Nullable X509Certificate trustedClient(SSLSession session) throws CertificateException {
+    X509TrustManager now = trust;
+    if (now == null) {
+      return null;
+    }
+    try {
+      X509Certificate[] chain =
+          Stream.of(session.getPeerCertificates())
+              .map(X509Certificate.class::cast)
+              .toArray(X509Certificate[]::new);
+      now.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+      return chain[0];
+    } catch (SSLPeerUnverifiedException _) { // it is optional, or the handshake would have failed
+      return null;
+    }
   }
 
   List<X509Certificate> chain() {
@@ -135,6 +175,7 @@ final class TlsIdentity implements AutoCloseable {
       } catch (InterruptedException _) { // closed
         return;
       }
+      rotateTicketKeys(Instant.now());
       Look now = Look.at(settings);
       lookAtLists(now);
       if (now.sameAs(served)) {
@@ -154,8 +195,11 @@ final class TlsIdentity implements AutoCloseable {
           throw new IOException(
               settings.certificate() + ": expired on " + next.own().getNotAfter().toInstant());
         }
-        context = context(settings, next, lists, Instant.now());
+        use(next, lists, Instant.now());
         material = next;
+        if (boringSsl != null) {
+          addBoringSsl();
+        }
         served = now;
         failed = now;
         logged = true;
@@ -179,6 +223,12 @@ final class TlsIdentity implements AutoCloseable {
     }
   }
 
+  void rotateTicketKeys(Instant now) {
+    if (boringSsl != null) {
+      boringSsl.rotateTicketKeys(now);
+    }
+  }
+
   /// Applies lists that have changed or expired. If they cannot be read twice in a row, no client
   /// certificate is trusted. Once is not enough, because a file may just be changing.
   private void lookAtLists(Look now) {
@@ -197,7 +247,7 @@ final class TlsIdentity implements AutoCloseable {
       if (next == lists && wrong.equals(problems)) {
         return;
       }
-      context = context(settings, material, next, time);
+      use(material, next, time);
       lists = next;
       problems = wrong;
       warn(wrong);
@@ -292,11 +342,9 @@ final class TlsIdentity implements AutoCloseable {
     return new Material(identity.completedFrom(authorities), authorities);
   }
 
-  private static SslContext context(
-      TlsSettings settings, Material material, RevocationLists lists, Instant now)
-      throws IOException {
+  private void use(Material files, RevocationLists revoked, Instant now) throws IOException {
     SslContextBuilder builder =
-        SslContextBuilder.forServer(material.identity.key(), material.identity.chain())
+        SslContextBuilder.forServer(files.identity.key(), files.identity.chain())
             .ciphers(CipherSuites.chosen(settings.ciphers()))
             .sslProvider(SslProvider.JDK)
             .protocols(settings.versions())
@@ -306,13 +354,15 @@ final class TlsIdentity implements AutoCloseable {
                   case OPTIONAL -> ClientAuth.OPTIONAL;
                   case REQUIRED -> ClientAuth.REQUIRE;
                 });
+    TrustManagerFactory clients = null;
     if (!settings.crl().isEmpty()) {
-      builder.trustManager(lists.trust(material.authorities, now));
+      clients = revoked.trust(files.authorities, now);
     } else if (settings.clientCertificate() != ClientCertificate.NONE) {
-      builder.trustManager(material.authorities);
+      clients = Trust.factory(files.authorities);
     }
     try {
-      return builder.build();
+      context = builder.trustManager(clients).build();
+      trust = clients == null ? null : (X509TrustManager) clients.getTrustManagers()[0];
     } catch (SSLException e) {
       throw new IOException(settings.certificate() + ": " + e.getMessage(), e);
     }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -74,8 +75,12 @@ class RevocationListsTest {
   }
 
   private boolean letsIn(Trial trial, Issued shown, String... versions) {
+    return letsIn(trial, authority.client(shown), versions);
+  }
+
+  private boolean letsIn(Trial trial, SSLContext withSessions, String... versions) {
     try (Wire plain = trial.connect();
-        Wire client = plain.secured(authority.client(shown), versions)) {
+        Wire client = plain.secured(withSessions, versions)) {
       return client.send("a").readText(1).equals("a"); // with 1.3 the client hears of it here
     } catch (IOException _) {
       return false;
@@ -109,10 +114,12 @@ class RevocationListsTest {
     Files.write(crl(), authority.revoked(tomorrow).getEncoded());
 
     try (Trial trial = serve(ClientCertificate.OPTIONAL)) {
-      assertThat(letsIn(trial, stolen)).isTrue();
+      SSLContext resuming = authority.client(stolen);
+      assertThat(letsIn(trial, resuming)).isTrue();
       Files.write(crl(), authority.revoked(tomorrow, stolen).getEncoded());
 
       await().atMost(10, SECONDS).until(() -> !letsIn(trial, stolen));
+      assertThat(letsIn(trial, resuming)).isFalse();
       assertThat(letsIn(trial, good)).isTrue();
     }
   }

@@ -215,7 +215,7 @@ class TlsListenerTest {
     try (Trial trial = serve(ClientCertificate.NONE)) {
       trial.whileTheLoopRests(
           () -> {
-            for (int i = 0; i < 5 * TlsQueue.ANSWERS_A_TURN; i++) {
+            for (int i = 0; i < 2 * TlsQueue.COMPUTING_MAX; i++) {
               clients.add(trial.connect().send(hello));
             }
             clients.removeLast().close();
@@ -227,6 +227,31 @@ class TlsListenerTest {
       await().until(() -> trial.counters().get(Refusal.ABANDONED) == 1);
     } finally {
       for (Wire client : clients) {
+        client.close();
+      }
+    }
+  }
+
+  @Test
+  void silent_and_slow_clients_keep_nobody_waiting() throws IOException {
+    authority.issue("localhost", "EC").write(certificate(), key());
+    byte[] hello = clientHello();
+    List<Wire> slow = new ArrayList<>();
+
+    try (Trial trial = serve(ClientCertificate.NONE)) {
+      for (int i = 0; i < 2 * TlsQueue.COMPUTING_MAX; i++) {
+        slow.add(trial.connect());
+        slow.add(trial.connect().send(hello));
+        slow.add(trial.connect().send(Arrays.copyOf(hello, 3)));
+      }
+
+      try (Wire client = trial.connect().secured(authority.client(null))) {
+        assertThat(client.send("a").readText(1)).isEqualTo("a");
+      }
+      byte[] rest = Arrays.copyOfRange(hello, 3, hello.length);
+      assertThat(slow.getLast().send(rest).read(1)).containsExactly(0x16);
+    } finally {
+      for (Wire client : slow) {
         client.close();
       }
     }

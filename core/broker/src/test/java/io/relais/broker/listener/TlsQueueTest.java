@@ -3,50 +3,71 @@ package io.relais.broker.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.relais.broker.access.HeldMemory;
+import io.relais.broker.listener.Trial.Options;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class TlsQueueTest {
-  private static final int A_TURN = TlsQueue.ANSWERS_A_TURN;
-  private final EmbeddedChannel channel = new EmbeddedChannel();
-  private final TlsQueue queue = new TlsQueue(channel.eventLoop());
+  private final Entrance entrance =
+      new Entrance(Options.of(Transport.TCP).settings(), new ListenerCounters(), () -> 0);
+  private final EmbeddedChannel socket = new EmbeddedChannel(entrance);
+  private final HeldMemory memory = new HeldMemory(100, () -> 0);
+  private final List<Runnable> computing = new ArrayList<>();
   private final List<Integer> answered = new ArrayList<>();
+  private final TlsQueue queue =
+      new TlsQueue(socket.eventLoop(), computing::add, memory, entrance::addWaiting);
 
-  private List<Runnable> come(int count) {
-    List<Runnable> clients = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      int number = i;
-      clients.add(() -> answered.add(number));
+  @Test
+  void a_few_are_served_at_once_and_nobody_is_accepted_while_many_wait() {
+    for (int i = 0; i < TlsQueue.COMPUTING_MAX + Entrance.WAITING_MAX; i++) {
+      queue.add(client(i));
     }
-    clients.forEach(queue::add);
-    return clients;
-  }
+    runLoop();
+    assertThat(socket.config().isAutoRead()).isFalse();
 
-  private void turn() {
-    channel.advanceTimeBy(1, TimeUnit.MICROSECONDS);
-    channel.runScheduledPendingTasks();
-  }
+    computing.removeFirst().run();
+    runLoop();
 
-  @Test
-  void a_few_clients_are_answered_in_each_turn_in_the_order_in_which_they_came() {
-    come(2 * A_TURN + 1);
-
-    assertThat(answered).hasSize(A_TURN);
-    turn();
-    assertThat(answered).hasSize(2 * A_TURN);
-    turn();
-    assertThat(answered).hasSize(2 * A_TURN + 1).isSorted();
+    assertThat(answered).containsExactly(0);
+    assertThat(computing).hasSize(TlsQueue.COMPUTING_MAX);
+    assertThat(socket.config().isAutoRead()).isTrue();
   }
 
   @Test
-  void who_leaves_while_waiting_takes_no_turn() {
-    List<Runnable> clients = come(A_TURN + 2);
+  void no_work_goes_to_a_client_that_has_left() {
+    Runnable client = client(0);
+    queue.add(client);
 
-    queue.remove(clients.get(A_TURN));
-    turn();
+    queue.remove(client);
+    runLoop();
 
-    assertThat(answered).hasSize(A_TURN + 1).endsWith(A_TURN + 1);
+    assertThat(computing).isEmpty();
+  }
+
+  @Test
+  void clients_that_never_finish_slow_the_others_down_but_do_not_stop_them() {
+    socket.freezeTime();
+    memory.hold(() -> {}, 30);
+    memory.hold(() -> {}, 30);
+    queue.add(client(0));
+    queue.add(client(1));
+
+    socket.advanceTimeBy(TlsQueue.CROWDED_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    runLoop();
+
+    assertThat(computing).hasSize(1);
+  }
+
+  private Runnable client(int number) {
+    return () -> queue.compute(() -> null, _ -> answered.add(number));
+  }
+
+  /// Twice, because scheduled tasks run last and can add others.
+  private void runLoop() {
+    socket.runPendingTasks();
+    socket.runPendingTasks();
   }
 }

@@ -390,7 +390,7 @@ class HostileInputTest {
 
     assertThatThrownBy(() -> client.getInputStream().transferTo(OutputStream.nullOutputStream()))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("handshake_failure");
+        .hasMessageFindingMatch("no_renegotiation|handshake_failure");
     assertThat(broker.output()).doesNotContain("ERROR");
   }
 

@@ -1,0 +1,140 @@
+package io.relais.broker.listener;
+
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.OpenSslSessionTicketKey;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.relais.formats.tls.CipherSuites;
+import io.relais.formats.tls.Identity;
+import io.relais.formats.tls.Trust;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The native TLS of a listener, which is cheaper than that of the JDK but knows less.
+///
+/// The keys of TLS 1.3 tickets follow from the private key, the certificate and the day. So all
+/// nodes with that key resume each other's sessions. TLS 1.2 has a context of its own with random
+/// keys: its tickets contain the secret of the connection, so a stolen private key would open all
+/// recorded traffic.
+///
+/// Owner: the thread of [TlsIdentity]. Any thread may use the engines.
+final class BoringSsl {
+  private static final Logger LOG = LoggerFactory.getLogger(BoringSsl.class);
+  private static final String TLS_13 = "TLSv1.3";
+  private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
+
+  /// BoringSSL always offers these.
+  private static final List<String> SUITES_OF_TLS_13 =
+      List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
+  private final Identity identity;
+  private final List<ServerHello.Engine> engines = new ArrayList<>();
+  private @Nullable OpenSslSessionContext sharedSessions;
+  private long day = Long.MIN_VALUE;
+
+  BoringSsl(String listener, TlsSettings settings, Identity identity, Instant now) {
+    this.identity = identity;
+    List<String> suites = CipherSuites.chosen(settings.ciphers());
+    String obstacle = obstacle(settings, suites);
+    if (obstacle != null) {
+      LOG.debug("listener {}: only the JDK serves TLS, because {}", listener, obstacle);
+      return;
+    }
+    List<String> known = suites.stream().filter(OpenSsl::isCipherSuiteAvailable).toList();
+    try {
+      if (settings.versions().contains(TLS_13)) {
+        SslContext shared = context(known, List.of(TLS_13));
+        engines.add(buffers -> withClientsOrder(shared.newHandler(buffers)));
+        sharedSessions = (OpenSslSessionContext) shared.sessionContext();
+        rotateTicketKeys(now);
+      }
+      // Without a suite of TLS 1.2, BoringSSL would offer its own choice.
+      if (settings.versions().contains("TLSv1.2") && !SUITES_OF_TLS_13.containsAll(known)) {
+        // With all versions, so that no client is talked down to TLS 1.2.
+        SslContext own = context(known, settings.versions());
+        engines.add(own::newHandler);
+        ((OpenSslSessionContext) own.sessionContext()).setTicketKeys();
+      }
+    } catch (IOException e) {
+      LOG.info("listener {}: the JDK serves what BoringSSL cannot: {}", listener, e.getMessage());
+    }
+  }
+
+  private @Nullable String obstacle(TlsSettings settings, List<String> suites) {
+    if (settings.clientCertificate() != ClientCertificate.NONE) {
+      return "BoringSSL refuses some client certificates";
+    }
+    if (!suites.containsAll(SUITES_OF_TLS_13)) {
+      return "BoringSSL cannot leave out suites of TLS 1.3";
+    }
+    if (!List.of("RSA", "EC").contains(identity.key().getAlgorithm())) {
+      return "the key is neither RSA nor EC";
+    }
+    return OpenSsl.isAvailable() ? null : "BoringSSL is missing: " + OpenSsl.unavailabilityCause();
+  }
+
+  private SslContext context(List<String> suites, List<String> versions) throws IOException {
+    return SslContextBuilder.forServer(identity.key(), identity.chain())
+        .sslProvider(SslProvider.OPENSSL)
+        .trustManager(Trust.factory(List.of())) // the default would read all authorities
+        .option(OpenSslContextOption.USE_TASKS, false)
+        .ciphers(suites)
+        .protocols(versions)
+        .sessionTimeout(DAY_SECONDS)
+        .build();
+  }
+
+  /// A client sends a key for the curve that it prefers. Another curve would cost a round trip.
+  private static SslHandler withClientsOrder(SslHandler tls) {
+    var parameters = new SSLParameters();
+    parameters.setUseCipherSuitesOrder(false);
+    tls.engine().setSSLParameters(parameters);
+    return tls;
+  }
+
+  /// In the order in which to try them. Empty if BoringSSL cannot serve this listener.
+  List<ServerHello.Engine> engines() {
+    return engines;
+  }
+
+  /// The first key makes new tickets. They last two days, and another node's clock may be ahead.
+  void rotateTicketKeys(Instant now) {
+    long today = now.getEpochSecond() / DAY_SECONDS;
+    if (sharedSessions != null && today != day) {
+      day = today;
+      sharedSessions.setTicketKeys(key(day), key(day - 1), key(day - 2), key(day + 1));
+    }
+  }
+
+  private OpenSslSessionTicketKey key(long ofDay) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA384");
+      mac.init(new SecretKeySpec(identity.key().getEncoded(), mac.getAlgorithm()));
+      mac.update(identity.chain().getFirst().getEncoded());
+      String purpose = "relais tickets " + ofDay;
+      byte[] bits = mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8));
+      return new OpenSslSessionTicketKey(
+          Arrays.copyOfRange(bits, 0, 16),
+          Arrays.copyOfRange(bits, 16, 32),
+          Arrays.copyOfRange(bits, 32, 48));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has HMAC", e);
+    }
+  }
+}

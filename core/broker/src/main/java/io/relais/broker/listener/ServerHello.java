@@ -1,0 +1,89 @@
+package io.relais.broker.listener;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import java.nio.ByteBuffer;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The first answer to a TLS client. With key exchange and signature, it is the costly part of a
+/// handshake. Nothing has been sent yet, so if one engine cannot serve the client, the next may
+/// try.
+///
+/// Owner: the thread of a [TlsQueue], then the channel's loop.
+///
+/// @param tls goes on with the handshake
+/// @param records to be sent
+record ServerHello(SslHandler tls, ByteBuf records) {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerHello.class);
+
+  interface Engine {
+    SslHandler newHandler(ByteBufAllocator buffers);
+  }
+
+  /// @param hello the client's first record
+  /// @return null if no engine accepts it
+  static @Nullable ServerHello to(byte[] hello, TlsIdentity identity, ByteBufAllocator buffers) {
+    if (HelloRecord.allowsLargeRecords(hello)) { // BoringSSL would ignore the wish for small ones
+      for (Engine engine : identity.nativeEngines()) {
+        ServerHello answer = attempt(hello, engine.newHandler(buffers));
+        if (answer != null) {
+          return answer;
+        }
+      }
+    }
+    return attempt(hello, identity.context().newHandler(buffers));
+  }
+
+  private static @Nullable ServerHello attempt(byte[] hello, SslHandler tls) {
+    var answer = new ServerHello(tls, Unpooled.buffer());
+    try {
+      answer.compute(ByteBuffer.wrap(hello));
+      return answer;
+    } catch (SSLException | RuntimeException e) { // the JDK throws both for bad input
+      LOG.trace("{} does not answer a client: {}", tls.engine().getClass(), e.toString());
+      answer.discard();
+      return null;
+    }
+  }
+
+  private void compute(ByteBuffer hello) throws SSLException {
+    SSLEngine engine = tls.engine();
+    ByteBuffer room = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    check(engine.unwrap(hello, room));
+    for (Runnable task; (task = engine.getDelegatedTask()) != null; ) {
+      task.run();
+    }
+    while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
+      check(engine.wrap(ByteBuffer.allocate(0), room.clear()));
+      if (room.position() == 0) {
+        break;
+      }
+      records.writeBytes(room.flip());
+    }
+    if (hello.hasRemaining()
+        || !records.isReadable()
+        || records.getByte(0) != HelloRecord.HANDSHAKE) {
+      throw new SSLException("there is no ServerHello");
+    }
+  }
+
+  private static void check(SSLEngineResult result) throws SSLException {
+    if (result.getStatus() != SSLEngineResult.Status.OK) {
+      throw new SSLException(result.toString());
+    }
+  }
+
+  void discard() {
+    records.release();
+    ReferenceCountUtil.release(tls.engine());
+  }
+}
