@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
@@ -99,6 +100,15 @@ final class Lifecycle {
   /// The same from any thread.
   void whileOpening(Consumer<Opening> then) {
     loop.eventLoop().execute(() -> goOn(then));
+  }
+
+  /// The same after some time. A connection that closes frees what the task holds at once.
+  void goOnAfter(long millis, Runnable then) {
+    var timer =
+        loop.eventLoop().schedule(() -> goOn(_ -> then.run()), millis, TimeUnit.MILLISECONDS);
+    ChannelFutureListener cancel = _ -> timer.cancel(false);
+    channel.closeFuture().addListener(cancel);
+    timer.addListener(_ -> channel.closeFuture().removeListener(cancel));
   }
 
   void onOpen() {

@@ -14,6 +14,7 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out who the client is: by user name and password, by its certificate, or with an exchange
@@ -21,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the connection's loop. The answers of authentication sources arrive there too.
 final class Login {
+  private static final long RETRY_MILLIS_MAX = 1_000;
+
+  /// No budget counts the data of an AUTH packet while it waits for room.
+  private static final int RETRIED_BYTES_MAX = 1_024;
+
   private final Authentication authentication;
   private final Loop loop;
   private final Connection connection;
@@ -58,6 +64,10 @@ final class Login {
       admission().onLoggedIn(asking.withUsername(certificateName));
       return;
     }
+    ask(asking, said);
+  }
+
+  private void ask(Client asking, Packet.Connect said) {
     // Many tools send empty fields where the user has entered nothing.
     String username = "".equals(said.username()) ? null : said.username();
     byte[] password = said.password();
@@ -69,7 +79,7 @@ final class Login {
         new Reply() {
           @Override
           public void accept(Answer answer) {
-            onLoop(() -> onAnswer(asking, answer));
+            onLoop(() -> onAnswer(asking, said, answer));
           }
 
           @Override
@@ -91,7 +101,7 @@ final class Login {
     }
   }
 
-  private void onAnswer(Client asking, Answer answer) {
+  private void onAnswer(Client asking, Packet.Connect said, Answer answer) {
     if (!connection.life().isOpening()) {
       loop.counters().increment(Counter.LOGINS_ABANDONED);
       return;
@@ -99,15 +109,42 @@ final class Login {
     switch (answer) {
       case Answer.Accept(String username, Grant grant) ->
           admission().onLoggedIn(asking.with(username, grant));
+      case Answer.Refuse refuse when mayWait(refuse.reason()) -> retry(() -> ask(asking, said));
       case Answer.Refuse(ReasonCode reason, String why) -> admission().refuseLogin(reason, why);
       case Answer.Abstain() ->
           throw new IllegalStateException("The chain of authentication always decides");
     }
   }
 
+  /// Whether there was only no room among the waiting logins, and the client has time left. If it
+  /// were refused, it would come back with another handshake.
+  private boolean mayWait(ReasonCode refusal) {
+    loop.updateTime();
+    return refusal == ReasonCode.SERVER_BUSY
+        && connection.life().isOpening()
+        && loop.nowMillis() + 2 * RETRY_MILLIS_MAX < connection.deadlines().deadlineMillis();
+  }
+
+  /// After a random time, so that those who came together do not ask together again.
+  private void retry(Runnable question) {
+    long millis = ThreadLocalRandom.current().nextLong(RETRY_MILLIS_MAX / 10, RETRY_MILLIS_MAX);
+    connection.life().goOnAfter(millis, question);
+  }
+
   private void step(Exchange with, byte @Nullable [] data) {
     thinking = true;
-    with.step(data, next -> onLoop(() -> onStep(next)));
+    with.step(
+        data,
+        next ->
+            onLoop(
+                () -> {
+                  boolean isSmall = data == null || data.length <= RETRIED_BYTES_MAX;
+                  if (isSmall && next instanceof Step.Refuse refuse && mayWait(refuse.reason())) {
+                    retry(() -> step(with, data));
+                  } else {
+                    onStep(next);
+                  }
+                }));
   }
 
   private void onStep(Step next) {

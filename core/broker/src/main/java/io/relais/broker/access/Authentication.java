@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread. Answers can come from any thread. Limits: the credentials of all waiting
 /// clients may use [#WAITING_BYTES_MAX], which is divided fairly between addresses. Further clients
-/// are refused.
+/// get the answer that the server is busy.
 public final class Authentication {
   public static final long WAITING_BYTES_MAX = 16 << 20;
 
@@ -44,6 +44,7 @@ public final class Authentication {
       switch (said) {
         case Answer.Accept _ -> accepted.increment();
         case Answer.Refuse refuse when refuse == Answer.LEFT -> {}
+        case Answer.Refuse refuse when refuse.reason() == ReasonCode.SERVER_BUSY -> {}
         case Answer.Refuse _ -> refused.increment();
         case Answer.Abstain _ -> {}
       }

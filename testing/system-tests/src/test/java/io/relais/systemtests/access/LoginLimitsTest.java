@@ -78,6 +78,22 @@ class LoginLimitsTest {
     }
   }
 
+  @Test
+  void a_login_for_which_there_is_no_room_waits_for_it() throws Exception {
+    var source = new Thinking();
+    try (var relais = EmbeddedRelais.start(List.of(source), Policy.OPEN);
+        var clients = new Clients(relais)) {
+      MqttSocket client = connecting(clients, MQTT_5, "thought-about", "x");
+
+      for (Answer answer :
+          List.of(new Answer.Refuse(ReasonCode.SERVER_BUSY, "full"), new Answer.Accept("ann"))) {
+        Objects.requireNonNull(source.asked.poll(20, TimeUnit.SECONDS), "not asked").accept(answer);
+      }
+
+      assertThat(client.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
+    }
+  }
+
   private static ReasonCode answer(Clients clients, ProtocolVersion version, String password) {
     return connecting(clients, version, "ann", password).expect(Packet.Connack.class).reason();
   }
