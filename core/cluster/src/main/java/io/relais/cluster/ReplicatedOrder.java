@@ -52,13 +52,14 @@ final class ReplicatedOrder implements Order {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration LEADER_SILENCE_MAX = Duration.ofSeconds(2);
 
-  /// While an entry of this node is on its way, which may have to be sent again.
+  /// While commands of this node wait, or are on their way and may have to be sent again.
   private static final long SENT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// How long a command may wait for others if no client is waiting for it.
-  private static final long COMPANY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  /// How long a command may wait for others if no client is waiting for it. An entry costs far more
+  /// than the commands in it.
+  private static final long COMPANY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// How long the node tries to send its last entries when it stops. Without a majority, this
   /// cannot succeed.
@@ -279,8 +280,7 @@ final class ReplicatedOrder implements Order {
         if (isClosing && (sent == null || isLeftAlone())) {
           break;
         }
-        requests.await(
-            !gathered.isEmpty() ? COMPANY_NANOS : sent != null ? SENT_NANOS : IDLE_NANOS);
+        requests.await(sent != null || !gathered.isEmpty() ? SENT_NANOS : IDLE_NANOS);
       }
     }
   }
@@ -381,20 +381,20 @@ final class ReplicatedOrder implements Order {
   private boolean sendGathered(boolean now) {
     boolean wasEmpty = gathered.isEmpty();
     boolean hasRead = gather();
+    if (wasEmpty) {
+      gatheredNanos = System.nanoTime();
+    }
     if (sent != null) {
       return hasRead;
     }
     if (gathered.isEmpty()) {
       return hasRead || sendBecauseOfTime() || sendOwedReport();
     }
-    if (wasEmpty) {
-      gatheredNanos = System.nanoTime();
-    }
     boolean isAwaited = now || System.nanoTime() - gatheredNanos >= COMPANY_NANOS;
     boolean needsEntry = false;
     for (Request request : gathered) {
       needsEntry |= request instanceof Submission || request.isAwaited();
-      isAwaited |= request.isAwaited();
+      isAwaited |= request.isAwaited() || request instanceof Read<?>;
     }
     if (!needsEntry) { // questions only
       List<Request> questions = new ArrayList<>(gathered);

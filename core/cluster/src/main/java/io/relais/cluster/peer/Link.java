@@ -9,6 +9,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,34 @@ final class Link {
   boolean isStuck() {
     long since = writesSinceNanos;
     return since != 0 && System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+  }
+
+  interface Reading {
+    void run() throws IOException;
+  }
+
+  /// Reads on a platform thread, and waits until that ends. For what clients wait for: a virtual
+  /// thread learns of each input through a poller, which costs one more switch of threads.
+  static void readPromptly(String name, Reading reading) throws IOException {
+    var ended = new CompletableFuture<@Nullable Throwable>();
+    Thread.ofPlatform()
+        .daemon()
+        .name(name)
+        .start(
+            () -> {
+              try {
+                reading.run();
+                ended.complete(null);
+              } catch (IOException | RuntimeException | Error e) {
+                ended.complete(e);
+              }
+            });
+    switch (ended.join()) {
+      case null -> {}
+      case IOException e -> throw e;
+      case RuntimeException e -> throw e;
+      case Throwable e -> throw new IllegalStateException(name + " has failed", e);
+    }
   }
 
   /// Reads a length, and as many bytes. They take memory only as they arrive.

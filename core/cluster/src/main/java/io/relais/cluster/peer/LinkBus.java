@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// The [Bus] over TCP. Of each two nodes, the one whose name comes first opens the connection.
 ///
-/// Owner: any thread. Each link has two virtual threads: one reads, one writes. Limits:
+/// Owner: any thread. Each link has two threads: one reads, one writes. Limits:
 /// [#WAITING_BYTES_MAX] wait for a slow node. Frames that must not be dropped can exceed that. If
 /// [#BEHIND_BYTES_MAX] of them wait, the link is closed, and both nodes start again.
 final class LinkBus implements Bus {
@@ -154,13 +154,14 @@ final class LinkBus implements Bus {
         other.open = null;
         return;
       }
-      Thread writer = Thread.ofVirtual().name("relais-bus-to-" + node).start(() -> write(waiting));
+      Thread writer =
+          Thread.ofPlatform().daemon().name("relais-bus-to-" + node).start(() -> write(waiting));
       LOG.debug("The link to {} is open", node);
       try {
         to.opened(node);
         waiting.frames.add(SIGN_OF_LIFE); // the first one ends the greeting
         waiting.bytesMax = waiting.bytes.get() + BEHIND_BYTES_MAX;
-        read(node, waiting, to);
+        Link.readPromptly("relais-bus-from-" + node, () -> read(node, waiting, to));
       } catch (IOException e) {
         LOG.debug("The link to {} has broken: {}", node, e.toString());
       } catch (RuntimeException e) { // must not keep the nodes apart for good

@@ -674,7 +674,9 @@ public final class Peers implements AutoCloseable {
       }
       case ENTRY, ANSWERED_ENTRY -> {
         try {
-          EntryLinks.receive(link, request == Request.ANSWERED_ENTRY, duties::onEntry);
+          Link.readPromptly(
+              "relais-entries-" + other,
+              () -> EntryLinks.receive(link, request == Request.ANSWERED_ENTRY, duties::onEntry));
         } catch (StoreFailure e) {
           warn("An entry of the node '{}' is refused: {}", other, e.getMessage());
         }

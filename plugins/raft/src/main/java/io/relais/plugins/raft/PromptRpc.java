@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -128,7 +129,11 @@ public final class PromptRpc implements RpcType {
 
     private static final long AWAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /// Ratis offers its checkpoint again after each answer, for as long as the follower copies it.
+    private static final long OFFERS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final GrpcServicesImpl transport;
+    private final KeptSignal signal = new KeptSignal();
     private volatile long inconsistentNanos = System.nanoTime() - AWAY_NANOS;
     private long unconfirmedBytes; // sent since the follower last had everything
     private long told; // the last commit that was sent
@@ -159,6 +164,11 @@ public final class PromptRpc implements RpcType {
       }
     }
 
+    @Override
+    public KeptSignal getEventAwaitForSignal() {
+      return signal;
+    }
+
     /// Ratis needs its own class here, not the wrapper.
     @Override
     public GrpcServicesImpl getServerRpc() {
@@ -174,7 +184,11 @@ public final class PromptRpc implements RpcType {
           getFollower().hasAttemptedToInstallSnapshot()
               && next == getFollower().getSnapshotIndex() + 1
               && next == getRaftLog().getStartIndex();
-      return !joins && super.shouldInstallSnapshot(hasSnapshot);
+      boolean offers = !joins && super.shouldInstallSnapshot(hasSnapshot);
+      if (offers) {
+        LockSupport.parkNanos(OFFERS_EACH_NANOS);
+      }
+      return offers;
     }
 
     /// The first answer of a follower that was away says where its log ends. Ratis counts that as
@@ -203,13 +217,15 @@ public final class PromptRpc implements RpcType {
         long callId, boolean isHeartbeat) throws RaftLogIOException {
       if (!hasPendingDataRequests()) {
         unconfirmedBytes = 0;
-      } else if (isNetworkBusy()) {
+      } else if (isHeartbeat || isNetworkBusy()) {
+        // Ratis would answer each reply of a slow follower with another heartbeat.
         return getHeartbeatWaitTimeMs() > 0 ? null : super.newAppendEntriesRequest(callId, true);
       }
-      // The follower can only use what it has on disk.
+      // The follower can only use what it has on disk, and a heartbeat only while no entry is on
+      // its way.
       long useful = Math.min(getRaftLog().getLastCommittedIndex(), getFollower().getMatchIndex());
       AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, isHeartbeat);
-      if (request == null && useful > told) {
+      if (request == null && useful > told && !hasPendingDataRequests()) {
         request = super.newAppendEntriesRequest(callId, true);
       }
       if (request != null) {

@@ -29,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -255,7 +256,11 @@ public final class RaftLog implements Consensus.Log {
             .build();
     try {
       // It returns when the entry is appended. Only a refusal is known by then.
-      RaftClientReply early = server.submitClientRequestAsync(request).getNow(null);
+      // The server would pass it to the division on another thread, and wait for that.
+      RaftClientReply early =
+          ((RaftClientAsynchronousProtocol) division)
+              .submitClientRequestAsync(request)
+              .getNow(null);
       if (early == null || early.isSuccess()) {
         return true;
       }

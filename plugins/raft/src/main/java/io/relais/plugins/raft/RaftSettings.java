@@ -28,6 +28,8 @@ final class RaftSettings {
     elections(all, settings.election());
     checkpoints(all);
     sizes(all);
+    // By default, a leader waits 1 ms between two sends, and each entry needs two.
+    RaftServerConfigKeys.Log.Appender.setWaitTimeMin(all, TimeDuration.ZERO);
     return all;
   }
 
