@@ -47,6 +47,9 @@ final class Checker {
 
   private final Map<String, Integer> connacks = new HashMap<>();
 
+  /// For each subscriber with a clean session, its last message.
+  private final Map<String, Integer> followed = new HashMap<>();
+
   /// For each reader, the last message that was acknowledged before it subscribed.
   private final Map<String, Integer> oldestAllowed = new HashMap<>();
 
@@ -100,6 +103,7 @@ final class Checker {
         }
       }
       case RECEIVED -> onReceived(who, text, number);
+      case FOLLOWED -> onFollowed(who, text, number);
       case READING -> oldestAllowed.put(who, topic(text).lastOwed());
       case READ -> {
         topic(text).isReadAwaited = false;
@@ -153,6 +157,15 @@ final class Checker {
           "%s got #%d of %s after #%d".formatted(who, number, name, received.length() - 1));
     }
     received.set(number);
+  }
+
+  /// MQTT allows going back, if all later messages follow again.
+  private void onFollowed(String who, String name, int number) {
+    int last = followed.getOrDefault(who, 0);
+    if (number > last + 1) {
+      violate(Rule.ORDER, 1, "%s got #%d of %s right after #%d".formatted(who, number, name, last));
+    }
+    followed.put(who, number);
   }
 
   /// @param number 0: it got no message

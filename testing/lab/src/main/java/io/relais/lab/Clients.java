@@ -83,26 +83,30 @@ final class Clients {
     start("reader", options.nodes, one -> () -> readRetained(one));
     start("rival", 2, one -> new Rival(one)::visit);
     start("mortal", 6, one -> () -> liveAndDie(one));
+    start(new Client("pair", 2, options, history), one -> new Pair(one)::visit);
   }
 
   private void start(String prefix, int count, Function<Client, Threads.Step> role) {
     for (int i = 1; i <= count; i++) {
-      var client = new Client(prefix, i, options, history);
-      Threads.Step visit = role.apply(client);
-      threads.repeat(
-          client.name(),
-          RECONNECT,
-          () -> {
-            try {
-              visit.run();
-            } catch (Garbled e) {
-              client.record(Kind.GARBLED, 0, String.valueOf(e.getMessage()));
-            } catch (IOException e) {
-              client.record(Kind.NOTE, 0, e.toString());
-              lastFailure = client.name() + ": " + e.getMessage();
-            }
-          });
+      start(new Client(prefix, i, options, history), role);
     }
+  }
+
+  private void start(Client client, Function<Client, Threads.Step> role) {
+    Threads.Step visit = role.apply(client);
+    threads.repeat(
+        client.name(),
+        RECONNECT,
+        () -> {
+          try {
+            visit.run();
+          } catch (Garbled e) {
+            client.record(Kind.GARBLED, 0, String.valueOf(e.getMessage()));
+          } catch (IOException e) {
+            client.record(Kind.NOTE, 0, e.toString());
+            lastFailure = client.name() + ": " + e.getMessage();
+          }
+        });
   }
 
   private void retainOnce(Client client) throws IOException {

@@ -43,6 +43,8 @@ record Event(long millis, String who, Kind kind, int number, String text) {
     /// A subscriber has a message: its number, its topic. A QoS 2 message with a packet ID that has
     /// not been released does not count again.
     RECEIVED,
+    /// A subscriber with a clean session has a message: its number, or 0 for the SUBACK, its topic.
+    FOLLOWED,
     /// A client is about to subscribe, to read a retained message: its topic.
     READING,
     /// It got the retained message: its number, its topic.

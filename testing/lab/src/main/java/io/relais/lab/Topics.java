@@ -20,6 +20,9 @@ final class Topics {
   /// Each will has its own number. All subscribers must get it once, in any order.
   static final String WILLS = "lab/wills/q2";
 
+  /// Below it is a topic for each visit of the [Pair].
+  static final String PAIRS = "lab/pairs/";
+
   /// Nobody subscribes to it.
   static final String LARGE = "lab/large";
 

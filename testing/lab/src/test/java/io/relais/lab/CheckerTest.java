@@ -52,6 +52,15 @@ class CheckerTest {
   }
 
   @Test
+  void a_clean_session_may_get_messages_again_but_none_may_be_left_out() {
+    String got = "pair2 followed ";
+
+    assertThat(broken(got + 0, got + 1, got + 2, got + 1, got + 2, got + 3)).isEmpty();
+    assertThat(broken(got + 0, got + 1, got + 3)).containsExactly(Rule.ORDER);
+    assertThat(broken(got + 0, got + 1, got + 2, got + 1, got + 3)).containsExactly(Rule.ORDER);
+  }
+
+  @Test
   void one_member_of_a_group_is_enough_and_their_order_is_free() {
     Checker checker =
         after(
