@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each answer is also a *lease*: the answering node promises that for half a second it confirms no
 /// subscription that the asking node does not know. While a node has leases from all others, it
-/// [#knowsAllSubscribers], and messages for its own transient subscribers need no log. A node that
-/// does not answer has lost its lease after a second, so nobody has to wait longer for it.
+/// [#knowsAllSubscribers], and messages for transient subscribers need no log. A node that does not
+/// answer has lost its lease after a second, so nobody has to wait longer for it.
 ///
 /// Owner: its lock. Any thread may call it. The message path only calls [#knowsAllSubscribers] and
 /// [#applied], which take no lock. Limits: a request is kept for a few seconds, and a connection
@@ -38,9 +38,9 @@ final class Barrier {
 
   /// The same lease, counted by the node that gave it. It is longer, because clocks differ in
   /// speed.
-  private static final long PROMISE_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
+  static final long PROMISE_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
 
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// An old connection first handles what its client has sent. That can take longer, although its
   /// node answers.
@@ -124,6 +124,12 @@ final class Barrier {
   /// Whether this node knows every subscription that any node has confirmed to its client.
   boolean knowsAllSubscribers() {
     return now() < knowsAllUntilNanos;
+  }
+
+  /// Whether a request of this node is younger than a lease. What follows its answer on a link
+  /// cannot be older. Takes no lock.
+  boolean isRecent(long stamp) {
+    return now() - stamp < LEASE_NANOS;
   }
 
   private long now() {

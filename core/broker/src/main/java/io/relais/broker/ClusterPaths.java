@@ -6,13 +6,15 @@ import io.relais.cluster.Store;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the messages of one publisher in order in a cluster. They have two paths: through the log,
 /// or directly to subscribers. Either can be faster. So while messages are in the log, later ones
-/// of the same QoS follow them there. And a retained QoS 0 message enters the log only after
-/// earlier ones have crossed the links.
+/// of the same QoS follow them there. And a message enters the log only after earlier ones have
+/// crossed the links. With QoS 1, these are [Crossings].
 ///
 /// Owner: the publisher's loop.
 final class ClusterPaths implements PublishPaths {
@@ -22,6 +24,8 @@ final class ClusterPaths implements PublishPaths {
 
   /// Nobody waits for a link longer than this, see [Barrier].
   private static final long CROSSING_MILLIS = 1_000;
+
+  private static final Outcome CROSSED = new Outcome.Appended(0, false, List.of());
 
   private final ConnectionControl connection;
   private final Distributor distributor;
@@ -33,7 +37,10 @@ final class ClusterPaths implements PublishPaths {
   private final int[] followers = new int[3];
   private long crossesUntilMillis;
   private long stored; // a position at or after the publisher's last message in the log
-
+  private int crossing; // QoS 1 messages that other nodes have not confirmed yet
+  private boolean crosses; // the message at hand
+  private boolean resends; // one of them has taken the log after all, so the rest must follow
+  private List<Runnable> afterCrossings = List.of();
   private boolean paused;
 
   ClusterPaths(
@@ -50,22 +57,78 @@ final class ClusterPaths implements PublishPaths {
     this.applied = applied;
   }
 
+  /// Messages of the client's earlier connections may be in the log.
   @Override
-  public boolean wouldOvertake(Delivery message) {
-    return message.retain() && message.qos() == 0 && loop.nowMillis() < crossesUntilMillis;
+  public void open() {
+    stored = remote.applied();
   }
 
   @Override
-  public void afterCrossing(Runnable then) {
-    crossesUntilMillis = 0;
-    distributor.flush();
+  public void end(Runnable then) {
+    afterCrossings(then);
+  }
+
+  @Override
+  public boolean wouldOvertake(Delivery message, Route route, boolean isComplete) {
+    if (message.qos() == 0) {
+      return message.retain() && loop.nowMillis() < crossesUntilMillis;
+    }
+    // Decided only here, because other threads change what it depends on.
+    boolean isDirect =
+        message.qos() == 1
+            && isComplete
+            && !message.retain()
+            && !route.isDurable(1)
+            && inLog[1] == 0;
+    crosses = isDirect && !resends && canCross(route) && haveApplied(route.nodes());
+    return message.qos() == 1 && crossing > 0 && !crosses && (!isDirect || route.hasOtherNodes());
+  }
+
+  /// Whether the links can carry the loop's current message at QoS 1.
+  private boolean canCross(Route route) {
+    for (RemoteNode node : route.nodes()) {
+      if (!node.confirms()) {
+        return false;
+      }
+    }
+    return route.hasOtherNodes()
+        && route.isPlain()
+        && distributor.crossings().hasRoomFor(distributor.delivery());
+  }
+
+  private boolean haveApplied(RemoteNode[] nodes) {
+    for (RemoteNode node : nodes) {
+      if (!node.hasApplied(stored)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public void afterCrossing(int qos, Runnable then) {
     connection.pause(PauseReason.ORDER);
-    remote.afterCatchingUp(
-        loop,
+    Runnable goOn =
         () -> {
           then.run();
           connection.resume(PauseReason.ORDER);
-        });
+        };
+    if (qos == 1) {
+      afterCrossings(goOn);
+      return;
+    }
+    crossesUntilMillis = 0;
+    distributor.flush();
+    remote.afterCatchingUp(loop, goOn);
+  }
+
+  private void afterCrossings(Runnable then) {
+    if (crossing == 0) {
+      then.run();
+    } else {
+      afterCrossings = new ArrayList<>(afterCrossings);
+      afterCrossings.add(then);
+    }
   }
 
   @Override
@@ -74,11 +137,16 @@ final class ClusterPaths implements PublishPaths {
   }
 
   @Override
-  public boolean takesStore(int qos, Route route, boolean mustStore, boolean isComplete) {
-    // Only the log reaches other nodes reliably.
-    if (mustStore || qos > 0 && route.hasOtherNodes() || !isComplete) {
+  public boolean needsAnswer(int qos, Route route, boolean mustStore, boolean isComplete) {
+    if (qos == 1 && crosses) {
       followers[qos] = 0;
-    } else if (inLog[qos] == 0 || qos == 0 && store.silentMillis() >= Store.SILENCE_MILLIS_MAX) {
+      return true;
+    }
+    boolean isFar = qos > 0 && route.hasOtherNodes();
+    if (mustStore || !isComplete || isFar && (qos == 2 || !canCross(route))) {
+      followers[qos] = 0;
+    } else if (!isFar && inLog[qos] == 0
+        || qos == 0 && store.silentMillis() >= Store.SILENCE_MILLIS_MAX) {
       // Without a majority, QoS 0 keeps flowing.
       if (route.hasOtherNodes()) {
         crossesUntilMillis = loop.nowMillis() + CROSSING_MILLIS;
@@ -104,25 +172,56 @@ final class ClusterPaths implements PublishPaths {
       @Nullable MessageTrace trace,
       Consumer<Outcome> answered) {
     Message message = append.message();
-    int qos = message.qos();
+    if (message.qos() != 1 || !crosses) {
+      log(append, series, to -> to.distributeStored(message, route, members, trace), answered);
+      return;
+    }
+    crossing++;
+    distributor
+        .crossings()
+        .add(
+            distributor.delivery(),
+            route.nodes(),
+            isConfirmed -> onSettled(isConfirmed, append, series, answered));
+    distributor.distribute(route, members, true);
+  }
+
+  /// @param send delivers it on this node
+  private void log(
+      Command.Append append,
+      Lane.@Nullable Series series,
+      Consumer<Distributor> send,
+      Consumer<Outcome> answered) {
     applied.append(
         loop,
         append,
         series,
-        to -> to.distributeStored(message, route, members, trace),
-        answered,
-        () -> onPassed(qos));
+        send,
+        outcome -> {
+          stored = remote.applied(); // on other nodes, later messages must not overtake this one
+          answered.accept(outcome);
+        },
+        () -> onPassed(append.message().qos()));
   }
 
-  /// On other nodes, later messages must not overtake this one.
-  @Override
-  public void onStored(
-      Message message,
-      boolean isNew,
-      Route route,
-      ChosenMembers members,
-      @Nullable MessageTrace trace) {
-    stored = remote.applied();
+  private void onSettled(
+      boolean isConfirmed,
+      Command.Append append,
+      Lane.@Nullable Series series,
+      Consumer<Outcome> answered) {
+    if (isConfirmed && !resends) {
+      answered.accept(CROSSED);
+    } else {
+      resends = true;
+      inLog[1]++;
+      log(append, series, _ -> {}, answered); // subscribers on this node have it
+    }
+    if (--crossing == 0) {
+      resends = false;
+      List<Runnable> waiting = afterCrossings;
+      afterCrossings = List.of();
+      waiting.forEach(Runnable::run);
+    }
   }
 
   @Override
@@ -137,11 +236,13 @@ final class ClusterPaths implements PublishPaths {
 
   /// A message has come out of the log, and has been delivered on this node.
   private void onPassed(int qos) {
-    if (--inLog[qos] > 0) {
+    if (--inLog[qos] > 0 || followers[qos] < FOLLOWERS_MAX) {
       return;
     }
-
-    if (followers[qos] >= FOLLOWERS_MAX) {
+    followers[qos] = 0;
+    if (qos == 1) {
+      remote.afterCatchingUp(loop, this::stopWaiting); // the answers say what they have applied
+    } else {
       stopWaiting();
     }
   }

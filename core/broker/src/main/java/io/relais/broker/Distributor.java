@@ -36,6 +36,7 @@ final class Distributor implements Loop.HandOffs {
   private final PublishView handed = new PublishView();
   private final ArrayList<Outbound> touched = new ArrayList<>();
   private final ArrayDeque<RemoteNode> sentTo = new ArrayDeque<>();
+  private final Crossings crossings;
   private HandOff[] handOffs = {};
   private long behind;
   private long stamp; // tells messages apart
@@ -46,6 +47,7 @@ final class Distributor implements Loop.HandOffs {
     this.tracing = tracing;
     this.routes = new RouteCache(router);
     this.delivery = new Delivery(loop.counters(), loop.index());
+    this.crossings = new Crossings(loop);
   }
 
   /// Called once, before there are connections.
@@ -64,6 +66,10 @@ final class Distributor implements Loop.HandOffs {
 
   RouteCache routes() {
     return routes;
+  }
+
+  Crossings crossings() {
+    return crossings;
   }
 
   /// The message that the loop is handling.
@@ -93,6 +99,7 @@ final class Distributor implements Loop.HandOffs {
     for (RemoteNode node; (node = sentTo.poll()) != null; ) {
       node.flush(loop, behind);
     }
+    crossings.flush();
   }
 
   /// Whether another loop cannot keep up with this one.
@@ -152,10 +159,12 @@ final class Distributor implements Loop.HandOffs {
   }
 
   /// Sends a message of another node to the subscribers on this one.
-  void distributeFromNode(Route route) {
+  ///
+  /// @param stored persistent sessions get such a message only from their queues
+  void distributeFromNode(Route route, boolean stored) {
     delivery.follow(tracing.resume(delivery, route));
     tap(route, false);
-    sendToLoops(route, false);
+    sendToLoops(route, stored);
   }
 
   /// Sends the message to a member of a shared group on this node. If there is none any more,

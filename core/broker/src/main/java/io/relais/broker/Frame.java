@@ -29,7 +29,13 @@ enum Frame {
   /// The answer to one of the three requests above.
   ANSWER,
   /// How much of their rate limits users and addresses have used on the sender.
-  RATES;
+  RATES,
+  /// The sender knows the next two kinds.
+  CONFIRMS,
+  /// The QoS 1 messages of one turn of one loop, see [Crossings].
+  CROSSING,
+  /// The sender has passed them to its subscribers.
+  CROSSED;
 
   private static final Frame[] ALL = values();
 

@@ -79,11 +79,15 @@ final class Inbound {
 
   void open(Outcome.Claimed claimed) {
     acks.open(claimed);
+    paths.open();
   }
 
   /// The connection has ended.
-  void end() {
+  ///
+  /// @param then see [PublishPaths#end]
+  void end(Runnable then) {
     topics.end();
+    paths.end(then);
   }
 
   /// The access rules may have changed.
@@ -343,9 +347,10 @@ final class Inbound {
   // ---- sending
 
   private void publish(Delivery delivery, Route route, int packetId) {
-    if (paths.wouldOvertake(delivery)) {
+    boolean isComplete = paths.isComplete(delivery.qos(), route);
+    if (paths.wouldOvertake(delivery, route, isComplete)) {
       Message waiting = delivery.message();
-      paths.afterCrossing(() -> onCrossed(waiting, route));
+      paths.afterCrossing(waiting.qos(), () -> onCrossed(waiting, route, packetId));
       return;
     }
     delivery.follow(tracing.begin(session, delivery, route, packetId));
@@ -362,7 +367,7 @@ final class Inbound {
     if (route.delayed() != null) {
       delay(delivery, route, route.delayed(), packetId);
     } else {
-      send(delivery, route, packetId);
+      send(delivery, route, isComplete, packetId);
     }
   }
 
@@ -376,33 +381,32 @@ final class Inbound {
         message.payloadBytes());
   }
 
-  private void onCrossed(Message waited, Route route) {
+  private void onCrossed(Message waited, Route route, int packetId) {
     assert loop.inEventLoop();
     if (!session.isOpen()) {
-      loop.dropped(DropReason.SESSION_ENDED, null, waited, 0);
+      loop.dropped(DropReason.SESSION_ENDED, null, waited, waited.qos());
       return;
     }
     Delivery delivery = distributor.delivery();
     delivery.begin(waited, loop.nowMillis());
-    publish(delivery, distributor.router().renewed(route), 0);
+    publish(delivery, distributor.router().renewed(route), packetId);
     delivery.end();
   }
 
   /// Sends the message to connected subscribers. If it must be stored, also sends it to the store.
-  private void send(Delivery delivery, Route route, int packetId) {
+  private void send(Delivery delivery, Route route, boolean isComplete, int packetId) {
     int qos = delivery.qos();
     ChosenMembers members = distributor.choose(route);
     boolean survives = delivery.retain() || route.isDurable(qos);
     boolean mustStore = survives || qos == 2 && persistent; // the store remembers the packet ID
-    boolean isComplete = paths.isComplete(qos, route);
-    boolean toStore = paths.takesStore(qos, route, mustStore, isComplete);
+    boolean waits = paths.needsAnswer(qos, route, mustStore, isComplete);
     if (route.isEmpty()) {
       loop.counters().increment(Counter.PUBLISH_UNMATCHED);
     }
     if (qos == 2) {
       acks.begin(packetId);
     }
-    if (toStore) {
+    if (waits) {
       Owed owed = owe(delivery, route, packetId, survives);
       store(delivery, route, members, isComplete && route.isEmpty(), owed);
       return;
@@ -435,10 +439,7 @@ final class Inbound {
     Consumer<Outcome> stored =
         outcome -> {
           if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
-            paths.onStored(message, true, route, members, owed.trace());
             distributor.chooseWhereQueueEnded(message, members, appended);
-          } else {
-            paths.onStored(message, false, route, members, owed.trace());
           }
           onStored(outcome, message, unmatched, owed);
         };

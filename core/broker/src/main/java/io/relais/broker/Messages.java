@@ -181,8 +181,8 @@ public final class Messages {
   public CompletableFuture<Boolean> afterAllKnow() {
     var known = new CompletableFuture<Boolean>();
     Loop loop = distributors.getFirst().loop();
-    remote.afterAllKnow(
-        false, loop, () -> remote.afterCatchingUp(loop, () -> known.complete(true)));
+    Runnable catchUp = () -> remote.afterCatchingUp(loop, () -> known.complete(true));
+    loop.eventLoop().execute(() -> remote.afterAllKnow(false, loop, catchUp));
     return known;
   }
 

@@ -3,7 +3,6 @@ package io.relais.broker;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.cluster.Lane;
 import io.relais.storage.Command;
-import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,25 +13,36 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the publisher's loop.
 interface PublishPaths {
-  /// Whether a message must wait for [#afterCrossing].
-  boolean wouldOvertake(Delivery message);
+  /// The store has given the session to this connection.
+  void open();
 
-  /// Runs a task when other nodes have delivered the publisher's earlier messages. Until then, the
-  /// publisher is paused.
-  void afterCrossing(Runnable then);
+  /// The connection has ended.
+  ///
+  /// @param then runs when none of its messages can need the store any more
+  void end(Runnable then);
+
+  /// Whether a message must wait for [#afterCrossing].
+  ///
+  /// @param isComplete the result of [#isComplete]
+  boolean wouldOvertake(Delivery message, Route route, boolean isComplete);
+
+  /// Runs a task when other nodes have delivered the publisher's earlier messages of this QoS.
+  /// Until then, the publisher is paused.
+  void afterCrossing(int qos, Runnable then);
 
   /// Whether the route has all subscribers that a message of this QoS must reach.
   boolean isComplete(int qos, Route route);
 
-  /// Chooses the path of a message. If it takes the store, call [#append] next.
+  /// Chooses the path of the loop's current message. If that must wait for the store or for other
+  /// nodes, call [#append] next.
   ///
   /// @param mustStore whether the store has to keep something of it
   /// @param isComplete the result of [#isComplete]
-  boolean takesStore(int qos, Route route, boolean mustStore, boolean isComplete);
+  boolean needsAnswer(int qos, Route route, boolean mustStore, boolean isComplete);
 
   /// Submits the loop's current message, and sees that connected subscribers get it.
   ///
-  /// @param answered gets the outcome, and must call [#onStored] first
+  /// @param answered gets the outcome
   void append(
       Command.Append append,
       Lane.@Nullable Series series,
@@ -40,16 +50,6 @@ interface PublishPaths {
       ChosenMembers members,
       @Nullable MessageTrace trace,
       Consumer<Outcome> answered);
-
-  /// The store has answered [#append].
-  ///
-  /// @param isNew false if it refused the message, or had it already
-  void onStored(
-      Message message,
-      boolean isNew,
-      Route route,
-      ChosenMembers members,
-      @Nullable MessageTrace trace);
 
   /// The cluster has had no majority for some seconds.
   void onSilentStore();

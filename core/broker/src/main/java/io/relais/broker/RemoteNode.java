@@ -5,13 +5,17 @@ import io.relais.cluster.peer.Bus;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.DropReason;
 import io.relais.storage.table.ByteWriter;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Another node of the cluster, as a receiver of messages that the log does not carry. Each loop
 /// collects the messages of its turn and sends them as one frame.
 ///
-/// Owner: each loop has its own batch. Limits: if the node does not keep up, messages for it are
-/// dropped.
+/// It stands for one link to that node.
+///
+/// Owner: each loop has its own batch, and the link writes what the node has said. Limits: if the
+/// node does not keep up, messages for it are dropped.
 final class RemoteNode {
   private static final int BATCH_BYTES = 256 * 1024;
   private static final int KEPT_BYTES = 1 << 20;
@@ -31,7 +35,11 @@ final class RemoteNode {
   final String name;
   final Entrusted entrusted = new Entrusted();
   long awaited; // the last position of a Frame.AFTER; only the link uses it
+  long answeredStamp = Long.MIN_VALUE / 2; // the newest of the barrier; only the link uses it
 
+  private volatile long applied; // the position in its last answer
+  private volatile boolean confirms;
+  private final Map<Integer, Long> taken = new HashMap<>(); // by its loop; the first loop uses it
   private final Bus bus;
   private final Batch[] batches;
 
@@ -42,6 +50,44 @@ final class RemoteNode {
     for (int i = 0; i < loops; i++) {
       batches[i] = new Batch();
     }
+  }
+
+  /// It has answered a request of the [Barrier].
+  void onAnswer(long stamp, long position) {
+    answeredStamp = Math.max(answeredStamp, stamp);
+    applied = position;
+  }
+
+  /// Whether its first loop is known to have the messages of the log up to a position.
+  boolean hasApplied(long position) {
+    return applied >= position;
+  }
+
+  /// Whether the link is open, and the node has a version that confirms [Crossings].
+  boolean confirms() {
+    return confirms;
+  }
+
+  void setConfirms(boolean does) {
+    confirms = does;
+  }
+
+  /// Whether to deliver a [Frame#CROSSING] of that node. Otherwise its messages come through the
+  /// log. They must arrive neither after that, nor before those of a frame that was left out.
+  ///
+  /// @param previous the turn that must have been delivered before; 0: none
+  /// @param isRecent whether the node cannot have given up on it yet
+  boolean takes(int loop, long turn, long previous, boolean isRecent) {
+    boolean takes = isRecent && (previous == 0 || previous == taken.getOrDefault(loop, 0L));
+    if (takes) {
+      taken.put(loop, turn);
+    }
+    return takes;
+  }
+
+  /// Sends a frame that may get lost. Any thread.
+  void send(byte[] frame) {
+    bus.send(name, frame, true);
   }
 
   /// Called on the loop, with its current message.

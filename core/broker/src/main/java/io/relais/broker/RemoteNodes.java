@@ -5,36 +5,30 @@ import static java.util.Objects.requireNonNull;
 import io.relais.broker.rate.Rates;
 import io.relais.cluster.Store;
 import io.relais.cluster.peer.Bus;
-import io.relais.protocol.MalformedPacket;
-import io.relais.protocol.PublishView;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The other nodes of a cluster, as the broker sees them. Each node tells the others which filters
 /// its clients subscribe to, and gets only the QoS 0 messages that match. Messages of QoS 1 and 2
-/// reach other nodes through the log. If a node was chosen for a member of a shared group, and dies
-/// before it has the message, another one is chosen.
+/// reach other nodes through the log, or as [Crossings]. If a node was chosen for a member of a
+/// shared group, and dies before it has the message, another one is chosen.
 ///
 /// Owner: the links of the [Bus], each for its own node. Other threads may call the methods under
-/// *any thread*. Limits: while the [Inflow] is full, the links are not read.
+/// *any thread*.
 final class RemoteNodes implements Bus.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteNodes.class);
 
@@ -57,7 +51,8 @@ final class RemoteNodes implements Bus.Receiver {
   private final Map<String, RemoteNode> nodes =
       new ConcurrentHashMap<>(); // of the last link to each
   private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
-  private final Inflow inflow = new Inflow();
+  private final Arrivals arrivals;
+  private final List<TurnRequests> requests; // by loop
 
   /// The nodes whose subscriptions this one knows.
   private final Set<String> known = ConcurrentHashMap.newKeySet();
@@ -77,6 +72,9 @@ final class RemoteNodes implements Bus.Receiver {
     this.distributors = distributors;
     this.rates = rates;
     this.barrier = new Barrier(bus, local, System::nanoTime);
+    this.arrivals = new Arrivals(distributors, barrier, bus);
+    this.requests =
+        distributors.stream().map(one -> new TurnRequests(one.loop(), barrier)).toList();
   }
 
   void start() {
@@ -179,6 +177,7 @@ final class RemoteNodes implements Bus.Receiver {
     var follower = new Subscribed(name);
     subscribed.put(name, follower);
     tree.follow(follower);
+    bus.send(name, Frame.CONFIRMS.begin().copy(), false);
     barrier.opened(name);
   }
 
@@ -186,6 +185,7 @@ final class RemoteNodes implements Bus.Receiver {
   public void closed(String name) {
     RemoteNode node = node(name);
     barrier.closed(name);
+    node.setConfirms(false);
     known.remove(name);
     tree.unfollow(requireNonNull(subscribed.remove(name)));
     tree.removeMembers(node);
@@ -218,7 +218,7 @@ final class RemoteNodes implements Bus.Receiver {
         }
       }
       case MEMBERS -> {
-        SubscriptionFilter group = group(reader.string());
+        SubscriptionFilter group = Arrivals.group(reader.string());
         tree.set(new RemoteMembers(group, node(node), reader.variableInt()));
         dispatchers.onMembers(group);
       }
@@ -226,20 +226,19 @@ final class RemoteNodes implements Bus.Receiver {
         known.add(node);
         dispatchers.onNodeKnown();
       }
-      case ANNOUNCE, CATCH_UP, TAKE_OVER, ANSWER -> barrier.received(node, kind, reader);
+      case ANNOUNCE, CATCH_UP, TAKE_OVER -> barrier.received(node, kind, reader);
+      case ANSWER -> {
+        node(node).onAnswer(reader.u8(), reader.u8());
+        barrier.received(node, kind, new ByteReader(frame, 1));
+      }
+      case CONFIRMS -> node(node).setConfirms(true);
+      case CROSSING -> arrivals.onCrossing(node(node), frame);
+      case CROSSED -> arrivals.onCrossed(node(node), reader.variableInt(), reader.u8());
       case RATES -> rates.readUse(reader, store.logTimeMillis());
       case REACHED -> node(node).entrusted.onReached(reader.u8());
-      case AFTER -> awaitLog(node(node), reader.u8());
-      case MESSAGES -> deliver(frame);
+      case AFTER -> arrivals.awaitLog(node(node), reader.u8());
+      case MESSAGES -> arrivals.onMessages(frame);
       case null -> {} // within a format, a later version adds only frames that are safe to ignore
-    }
-  }
-
-  private static SubscriptionFilter group(String text) {
-    try {
-      return SubscriptionFilter.parse(text);
-    } catch (MalformedPacket e) {
-      throw new IllegalArgumentException("Another node sent the filter '" + text + "'", e);
     }
   }
 
@@ -262,7 +261,7 @@ final class RemoteNodes implements Bus.Receiver {
     return known.containsAll(bus.nodes()) && tree.elsewhere(group).isEmpty();
   }
 
-  // ---- the barrier, any thread. A single node runs each task at once.
+  // ---- the barrier: any thread, or the loop that is given. A single node runs each task at once.
 
   /// Whether a route contains every subscriber in the cluster.
   boolean isComplete(Route route, Router router) {
@@ -281,7 +280,7 @@ final class RemoteNodes implements Bus.Receiver {
   /// @param durable whether a subscription has changed in the state
   void afterAllKnow(boolean durable, Loop loop, Runnable then) {
     if (shared) {
-      barrier.announce(durable, () -> loop.eventLoop().execute(then));
+      requests.get(loop.index()).announce(durable, then);
     } else {
       then.run();
     }
@@ -291,7 +290,7 @@ final class RemoteNodes implements Bus.Receiver {
   /// here.
   void afterCatchingUp(Loop loop, Runnable then) {
     if (shared) {
-      barrier.catchUp(() -> loop.afterAllTurns(then));
+      requests.get(loop.index()).catchUp(then);
     } else {
       then.run();
     }
@@ -300,7 +299,7 @@ final class RemoteNodes implements Bus.Receiver {
   /// Runs a task on the loop when the client has no session on another node any more.
   void afterRelease(String clientId, Loop loop, Runnable then) {
     if (shared) {
-      barrier.takeOver(clientId, () -> loop.eventLoop().execute(then));
+      requests.get(loop.index()).takeOver(clientId, then);
     } else {
       then.run();
     }
@@ -353,58 +352,5 @@ final class RemoteNodes implements Bus.Receiver {
                 loop.dropped(DropReason.NO_MEMBER, null, message, message.qos());
               }
             });
-  }
-
-  // ---- messages of QoS 0
-
-  /// Holds up a link until the messages of the log up to a position are delivered, for a second at
-  /// most. A node that is further behind does not wait again until it has caught up.
-  private void awaitLog(RemoteNode from, long position) {
-    if (position > from.awaited && barrier.applied() >= from.awaited) {
-      from.awaited = position;
-      var delivered = new CompletableFuture<Boolean>();
-      barrier.afterApplying(
-          position, () -> distributors.getFirst().loop().afterTurn(() -> delivered.complete(true)));
-      delivered.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
-    }
-  }
-
-  /// Messages from one loop of another node go to one loop here, so they stay in order.
-  private void deliver(byte[] frame) {
-    Distributor to = distributors.get((frame[1] & 0xFF) % distributors.size());
-    inflow.execute(to.loop(), frame.length, () -> deliver(frame, to));
-  }
-
-  private static void deliver(byte[] frame, Distributor to) {
-    to.loop().updateTime();
-    var reader = new ByteReader(frame, 2);
-    while (!reader.isAtEnd()) {
-      String group = reader.string();
-      String publisher = reader.string();
-      int length = reader.variableInt();
-      int start = frame.length - reader.left();
-      reader.skip(length);
-      deliver(to, to.frame(frame, start, start + length, true), publisher, group);
-    }
-  }
-
-  private static void deliver(Distributor to, PublishView view, String publisher, String group) {
-    Loop loop = to.loop();
-    byte[] array = view.array();
-    Route route = to.routes().find(array, view.topicStart(), view.topicEnd());
-    if (route == null) {
-      byte[] topic = Arrays.copyOfRange(array, view.topicStart(), view.topicEnd());
-      route = to.routes().of(new String(topic, StandardCharsets.UTF_8), topic);
-    }
-    long seconds = view.messageExpirySeconds();
-    long expiresAt = seconds < 0 ? 0 : loop.nowMillis() + seconds * 1000;
-    @Nullable String from = publisher.isEmpty() ? null : publisher;
-    to.delivery().begin(view, true, route, from, expiresAt, loop.nowMillis());
-    if (group.isEmpty()) {
-      to.distributeFromNode(route);
-    } else {
-      to.distributeToMember(group(group), route);
-    }
-    to.delivery().end();
   }
 }

@@ -87,7 +87,12 @@ record Route(
     return nodes.length > 0 || remoteGroups.length > 0;
   }
 
-  /// The names of these nodes.
+  /// Whether all subscribers are transient sessions outside of shared groups.
+  boolean isPlain() {
+    return durableQosMax < 0 && groups.length == 0 && remoteGroups.length == 0;
+  }
+
+  /// The names of the other nodes with subscribers.
   Set<String> otherNodes() {
     Set<String> names = new TreeSet<>();
     for (RemoteNode node : nodes) {

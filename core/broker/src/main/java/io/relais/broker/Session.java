@@ -280,9 +280,14 @@ final class Session {
     status.end();
     Map<SubscriptionFilter, List<Message>> unsent = outbound.end();
     subscriptions.end();
-    inbound.end();
     // Only now, so that the group cannot choose this session again.
     unsent.forEach((filter, messages) -> distributor.passOn(messages, filter));
+    Command.Parting how = withoutWill ? Command.Parting.GOODBYE : parting;
+    inbound.end(() -> release(claimed, how, newExpirySeconds, ended));
+  }
+
+  private void release(
+      boolean claimed, Command.Parting how, long newExpirySeconds, Runnable ended) {
     // The store applies these commands after everything else that the session submitted.
     boolean holdsExclusives = subscriptions.dropExclusives(claimed ? () -> {} : ended);
     if (claimed) {
@@ -291,11 +296,7 @@ final class Session {
           .lane()
           .submit(
               new Command.LeaveSession(
-                  status.clientId(),
-                  status.epoch(),
-                  withoutWill ? Command.Parting.GOODBYE : parting,
-                  newExpirySeconds,
-                  outbound.sentBelow()),
+                  status.clientId(), status.epoch(), how, newExpirySeconds, outbound.sentBelow()),
               outcome -> ended.run());
     } else if (!holdsExclusives) {
       ended.run();

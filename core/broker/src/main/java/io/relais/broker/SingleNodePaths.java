@@ -3,7 +3,6 @@ package io.relais.broker;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.cluster.Lane;
 import io.relais.storage.Command;
-import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +22,20 @@ final class SingleNodePaths implements PublishPaths {
   }
 
   @Override
-  public boolean wouldOvertake(Delivery message) {
+  public void open() {}
+
+  @Override
+  public void end(Runnable then) {
+    then.run();
+  }
+
+  @Override
+  public boolean wouldOvertake(Delivery message, Route route, boolean isComplete) {
     return false;
   }
 
   @Override
-  public void afterCrossing(Runnable then) {
+  public void afterCrossing(int qos, Runnable then) {
     then.run();
   }
 
@@ -38,7 +45,7 @@ final class SingleNodePaths implements PublishPaths {
   }
 
   @Override
-  public boolean takesStore(int qos, Route route, boolean mustStore, boolean isComplete) {
+  public boolean needsAnswer(int qos, Route route, boolean mustStore, boolean isComplete) {
     // If earlier messages wait for the store, later ones must not overtake them.
     return mustStore || onTheWay[qos] > 0 && (qos == 2 || route.durableQosMax() >= 0);
   }
@@ -56,20 +63,15 @@ final class SingleNodePaths implements PublishPaths {
       distributor.distribute(route, members, true);
     }
     onTheWay[qos]++;
-    distributor.loop().lane().submit(append, series, _ -> {}, answered);
-  }
-
-  @Override
-  public void onStored(
-      Message message,
-      boolean isNew,
-      Route route,
-      ChosenMembers members,
-      @Nullable MessageTrace trace) {
-    onTheWay[message.qos()]--;
-    if (isNew && message.qos() == 2) {
-      distributor.distributeStored(message, route, members, trace);
-    }
+    Consumer<Outcome> stored =
+        outcome -> {
+          onTheWay[qos]--;
+          if (qos == 2 && outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
+            distributor.distributeStored(append.message(), route, members, trace);
+          }
+          answered.accept(outcome);
+        };
+    distributor.loop().lane().submit(append, series, _ -> {}, stored);
   }
 
   @Override

@@ -23,7 +23,10 @@ class FrameTest {
             "CATCH_UP",
             "TAKE_OVER",
             "ANSWER",
-            "RATES");
+            "RATES",
+            "CONFIRMS",
+            "CROSSING",
+            "CROSSED");
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -61,6 +62,13 @@ public final class MemoryBus {
       there.open(back);
       back.open(there);
     }
+  }
+
+  /// Holds up the frames from one node to another, until the result is completed.
+  synchronized CompletableFuture<Boolean> stall(String from, String to) {
+    var ended = new CompletableFuture<Boolean>();
+    requireNonNull(requireNonNull(started.get(from)).ways.get(to)).tell(_ -> ended.join());
+    return ended;
   }
 
   /// Breaks all links of a node.

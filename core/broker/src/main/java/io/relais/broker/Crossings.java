@@ -1,0 +1,165 @@
+package io.relais.broker;
+
+import io.relais.storage.table.ByteWriter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The QoS 1 messages of one loop that cross the direct links, because only transient sessions want
+/// them. Each node gets one frame for a turn, and confirms it. What is not confirmed in time must
+/// take the log. By then the node would ignore the frame, see [RemoteNode#takes].
+///
+/// Owner: the loop. Limits: [#BYTES_MAX] in [#TURNS_MAX] wait for their confirmation.
+final class Crossings {
+  private static final long BYTES_MAX = 8 << 20;
+  private static final int TURNS_MAX = 1_024;
+
+  /// On a slow network, a larger message would not arrive in time.
+  private static final int PAYLOAD_BYTES_MAX = 64 * 1024;
+
+  private static final long LOOKS_EACH_MILLIS = 50;
+
+  /// Learns what became of a message. The calls have the order of the messages.
+  interface Sender {
+    /// @param isConfirmed whether all of its nodes have passed it to their subscribers
+    void onSettled(boolean isConfirmed);
+  }
+
+  private record Crossing(RemoteNode[] nodes, Sender sender) {}
+
+  /// The messages of one turn.
+  private static final class Turn {
+    final long number;
+    final List<Crossing> messages = new ArrayList<>();
+    final Map<String, RemoteNode> missing = new HashMap<>(); // they have not confirmed it
+    long bytes;
+    long sentNanos;
+
+    Turn(long number) {
+      this.number = number;
+    }
+
+    boolean isOverdue() {
+      boolean mayAnswer = missing.values().stream().anyMatch(RemoteNode::confirms);
+      return System.nanoTime() - sentNanos
+          > (mayAnswer ? Barrier.PATIENCE_NANOS : Barrier.PROMISE_NANOS);
+    }
+
+    boolean isConfirmedBy(RemoteNode[] nodes) {
+      for (RemoteNode node : nodes) {
+        if (missing.containsKey(node.name)) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  private final Loop loop;
+  private final ArrayDeque<Turn> sent = new ArrayDeque<>(0);
+  private final Map<RemoteNode, ByteWriter> frames = new HashMap<>(); // of this turn
+  private @Nullable Turn current;
+  private long number = System.nanoTime(); // an answer to an earlier process must not fit
+  private long bytes;
+  private boolean hasFailed; // a node then ignores all frames that are still on their way
+  private boolean looks;
+
+  Crossings(Loop loop) {
+    this.loop = loop;
+  }
+
+  boolean hasRoomFor(Delivery message) {
+    return !hasFailed
+        && bytes < BYTES_MAX
+        && sent.size() < TURNS_MAX
+        && message.payloadBytes() <= PAYLOAD_BYTES_MAX;
+  }
+
+  /// Sends the loop's current message at the end of the turn.
+  void add(Delivery message, RemoteNode[] nodes, Sender sender) {
+    Turn turn = current;
+    if (turn == null) {
+      turn = new Turn(++number);
+      current = turn;
+      loop.arm();
+    }
+    for (RemoteNode node : nodes) {
+      ByteWriter frame = frames.get(node);
+      if (frame == null) {
+        frame = Frame.CROSSING.begin().variable(loop.index()).u8(number).u8(unconfirmedBy(node));
+        frames.put(node, frame);
+        turn.missing.put(node.name, node);
+      }
+      message.writeForNode(frame);
+    }
+    turn.messages.add(new Crossing(nodes, sender));
+    int size = message.message().bytes();
+    turn.bytes += size;
+    bytes += size;
+  }
+
+  /// The last turn that a node has not confirmed; 0: none.
+  private long unconfirmedBy(RemoteNode node) {
+    if (current != null && current.missing.containsKey(node.name)) {
+      return number; // on a link that has broken within this turn
+    }
+    for (Turn turn : sent.reversed()) {
+      if (turn.missing.containsKey(node.name)) {
+        return turn.number;
+      }
+    }
+    return 0;
+  }
+
+  /// Called at the end of a turn.
+  void flush() {
+    Turn turn = current;
+    if (turn == null) {
+      return;
+    }
+    current = null;
+    frames.forEach((node, frame) -> node.send(frame.copy()));
+    frames.clear();
+    turn.sentNanos = System.nanoTime();
+    sent.add(turn);
+    lookLater();
+  }
+
+  void onConfirmed(RemoteNode node, long confirmed) {
+    for (Turn turn : sent) {
+      if (turn.number == confirmed) {
+        turn.missing.remove(node.name, node);
+        break;
+      }
+    }
+    settle();
+  }
+
+  private void settle() {
+    loop.updateTime();
+    while (!sent.isEmpty() && (sent.element().missing.isEmpty() || sent.element().isOverdue())) {
+      Turn turn = sent.remove();
+      bytes -= turn.bytes;
+      hasFailed |= !turn.missing.isEmpty();
+      turn.messages.forEach(one -> one.sender.onSettled(turn.isConfirmedBy(one.nodes)));
+    }
+    hasFailed &= bytes > 0;
+  }
+
+  private void lookLater() {
+    if (!looks && !sent.isEmpty()) {
+      looks = true;
+      var _ = loop.eventLoop().schedule(this::look, LOOKS_EACH_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void look() {
+    looks = false;
+    lookLater();
+    settle();
+  }
+}

@@ -1,0 +1,80 @@
+package io.relais.broker;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What the clients of one loop ask of the [Barrier] in a turn. They share one request of each
+/// kind, so a fleet that returns costs a few frames, and not a few for each device.
+///
+/// Owner: the loop, which also runs the tasks. Limits: a connection waits for few at a time.
+final class TurnRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(TurnRequests.class);
+
+  private final Loop loop;
+  private final Barrier barrier;
+  private final List<Runnable> announcing = new ArrayList<>();
+  private final List<Runnable> catchingUp = new ArrayList<>();
+  private final List<Runnable> takeOvers = new ArrayList<>();
+  private boolean isDurable;
+
+  TurnRequests(Loop loop, Barrier barrier) {
+    this.loop = loop;
+    this.barrier = barrier;
+  }
+
+  /// See [Barrier#announce].
+  void announce(boolean durable, Runnable then) {
+    isDurable |= durable;
+    add(announcing, then);
+  }
+
+  /// See [Barrier#catchUp].
+  void catchUp(Runnable then) {
+    add(catchingUp, then);
+  }
+
+  /// See [Barrier#takeOver]. Each is a request of its own, because one old connection can take
+  /// seconds to end. But they leave together.
+  void takeOver(String clientId, Runnable then) {
+    add(takeOvers, () -> barrier.takeOver(clientId, () -> loop.eventLoop().execute(then)));
+  }
+
+  private void add(List<Runnable> to, Runnable task) {
+    assert loop.inEventLoop();
+    if (announcing.isEmpty() && catchingUp.isEmpty() && takeOvers.isEmpty()) {
+      loop.eventLoop().execute(this::ask);
+    }
+    to.add(task);
+  }
+
+  private void ask() {
+    taken(takeOvers).run();
+    ask(announcing, all -> barrier.announce(isDurable, () -> loop.eventLoop().execute(all)));
+    ask(catchingUp, all -> barrier.catchUp(() -> loop.afterAllTurns(all)));
+    isDurable = false;
+  }
+
+  private static void ask(List<Runnable> waiting, Consumer<Runnable> request) {
+    if (!waiting.isEmpty()) {
+      request.accept(taken(waiting));
+    }
+  }
+
+  /// Empties a list, and returns one task for all that it had.
+  private static Runnable taken(List<Runnable> waiting) {
+    List<Runnable> all = List.copyOf(waiting);
+    waiting.clear();
+    return () -> {
+      for (Runnable one : all) {
+        try {
+          one.run();
+        } catch (RuntimeException e) { // must not hold up the clients behind it
+          LOG.error("A client gets no answer because of an internal error", e);
+        }
+      }
+    };
+  }
+}
