@@ -32,7 +32,11 @@ import org.junit.jupiter.api.Test;
 class ConventionsTest {
   /// What scripts start, and what libraries find as services.
   private static final List<String> ENTRY_POINTS =
-      List.of("io.relais.cli.Main", "io.relais.cli.Training", "io.relais.server.log.StderrLog");
+      List.of(
+          "io.relais.cli.Main",
+          "io.relais.cli.Training",
+          "io.relais.plugins.raft.NoMetrics",
+          "io.relais.server.log.StderrLog");
 
   private static final Pattern CLASS_NAME = Pattern.compile("io/relais/[\\w/$]+");
 
