@@ -24,6 +24,7 @@ mkdir -p "$target/floor"
 newer() { [ ! -e "$2" ] || [ -n "$(find "$1" -newer "$2" -print 2>/dev/null | head -n 1)" ]; }
 for generator in mqttload fleet; do
   newer "$root/testing/benchmarks/load/$generator.c" "$target/$generator" || continue
+  echo "benchmarks: compiling $generator.c" >&2
   cc -O2 -o "$target/$generator.new" "$root/testing/benchmarks/load/$generator.c" -lpthread -lssl -lcrypto || {
     echo "benchmarks: $generator.c needs the headers of OpenSSL (Debian: apt-get install libssl-dev)" >&2
     exit 2

@@ -1,8 +1,10 @@
 package io.relais.benchmarks;
 
 import java.nio.file.Path;
+import java.text.NumberFormat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -107,9 +109,10 @@ record Options(
       throw new UsageError("%s needs a number, not '%s'".formatted(option, text));
     }
     if (!(number >= min && number <= max)) {
+      NumberFormat plain = NumberFormat.getInstance(Locale.ROOT);
       throw new UsageError(
           "%s must be between %s and %s, not %s"
-              .formatted(option, Table.figure(min), Table.figure(max), text));
+              .formatted(option, plain.format(min), plain.format(max), text));
     }
     return number;
   }

@@ -384,7 +384,7 @@ public final class UserCalls {
         report.refuse(
             line, "is in the password file; change the user there, or copy that file to the store");
       } else if (!isNew && !replace) {
-        report.refuse(line, "already exists; to replace it, use the option for that");
+        report.refuse(line, "already exists; to replace it, use the option 'replace'");
       } else if (!allowsVerifiers()
           && (user.passwordHash() == null ? scram : Passwords.isScram(user.passwordHash()))) {
         report.refuse(line, NO_VERIFIERS);

@@ -78,7 +78,7 @@ final class BoringSsl {
 
   private @Nullable String obstacle(TlsSettings settings, List<String> suites) {
     if (settings.clientCertificate() != ClientCertificate.NONE) {
-      return "BoringSSL refuses some client certificates";
+      return "BoringSSL may refuse some client certificates";
     }
     if (!suites.containsAll(SUITES_OF_TLS_13)) {
       return "BoringSSL cannot leave out suites of TLS 1.3";

@@ -1,6 +1,7 @@
 package io.relais.broker.listener;
 
 import io.netty.buffer.ByteBuf;
+import java.util.BitSet;
 
 /// The little that a listener must know of a TLS client's first record before an engine reads it
 /// (RFC 8446, 4.1.2 and 5.1).
@@ -11,6 +12,9 @@ final class HelloRecord {
   private static final int MESSAGE_HEADER_BYTES = 4;
   private static final int VERSION_AND_RANDOM_BYTES = 34;
   private static final int MAX_FRAGMENT_LENGTH = 1;
+  private static final int SIGNATURE_ALGORITHMS = 13;
+  private static final int SHA_1 = 2;
+  private static final int SHA_256 = 4;
 
   private HelloRecord() {}
 
@@ -20,19 +24,37 @@ final class HelloRecord {
     return HEADER_BYTES + (isHandshake ? first.getUnsignedShort(3) : 0);
   }
 
-  /// Whether this is a whole ClientHello that does not ask for small records.
-  static boolean allowsLargeRecords(byte[] hello) {
+  /// Whether this is a whole ClientHello that BoringSSL would not answer wrongly. It ignores the
+  /// wish for small records, and signs with SHA-1 even if the JDK's security settings forbid that.
+  static boolean suitsBoringSsl(byte[] hello) {
     int at = HEADER_BYTES + MESSAGE_HEADER_BYTES + VERSION_AND_RANDOM_BYTES;
     at += 1 + byteAt(hello, at); // session ID
     at += 2 + shortAt(hello, at); // cipher suites
     at += 1 + byteAt(hello, at); // compression
     int end = at + 2 + shortAt(hello, at);
+    boolean avoidsSha1 = false; // the default of TLS 1.2
     for (at += 2; at < hello.length; at += 4 + shortAt(hello, at + 2)) {
       if (shortAt(hello, at) == MAX_FRAGMENT_LENGTH) {
         return false;
       }
+      if (shortAt(hello, at) == SIGNATURE_ALGORITHMS) {
+        avoidsSha1 = avoidsSha1(hello, at + 6, at + 4 + shortAt(hello, at + 2));
+      }
     }
-    return end == hello.length;
+    return avoidsSha1 && end == hello.length;
+  }
+
+  /// Whether each kind of key that a list offers with SHA-1 also comes with SHA-256.
+  private static boolean avoidsSha1(byte[] hello, int start, int end) {
+    var weak = new BitSet();
+    var strong = new BitSet();
+    for (int at = start; at < Math.min(end, hello.length); at += 2) {
+      if (hello[at] == SHA_1 || hello[at] == SHA_256) {
+        (hello[at] == SHA_1 ? weak : strong).set(byteAt(hello, at + 1));
+      }
+    }
+    weak.andNot(strong);
+    return weak.isEmpty();
   }
 
   private static int shortAt(byte[] bytes, int at) {

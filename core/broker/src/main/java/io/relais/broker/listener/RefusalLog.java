@@ -76,7 +76,7 @@ public final class RefusalLog {
               name,
               null,
               "the TLS handshake failed",
-              "Check that it uses TLS, and check the certificates on both sides.");
+              "Check that it uses TLS 1.2 or 1.3 and a cipher suite of this listener, and check the certificates on both sides.");
       case HTTP ->
           log(
               from,
@@ -104,7 +104,7 @@ public final class RefusalLog {
               name,
               null,
               "the handshake took too long",
-              "Check that it uses the transport of this listener.");
+              "Check that it uses the transport of this listener. If it is slow, raise connect-timeout.");
       case LIMIT -> log(from, name, null, "the listener is full", "Raise its max-connections.");
       case RATE ->
           log(

@@ -20,6 +20,6 @@ class HelloFuzzTest implements FuzzTarget {
   @Override
   public void parse(byte[] input) {
     var _ = HelloRecord.length(Unpooled.wrappedBuffer(input));
-    var _ = HelloRecord.allowsLargeRecords(input);
+    var _ = HelloRecord.suitsBoringSsl(input);
   }
 }

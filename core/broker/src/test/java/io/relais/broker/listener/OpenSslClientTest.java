@@ -53,6 +53,19 @@ class OpenSslClientTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"RSA+SHA1", "ECDSA+SHA256:RSA+SHA1"})
+  void a_client_that_needs_sha_1_gets_what_the_jdk_allows(String signatures) throws IOException {
+    String options = "-tls1_2 -cipher ALL:@SECLEVEL=0 -sigalgs " + signatures;
+
+    try (Trial both = serve("RSA", ClientCertificate.NONE);
+        Trial onlyJdk = serve("RSA", ClientCertificate.OPTIONAL)) {
+      assertThat(talk(both, options).contains(ECHO))
+          .isEqualTo(talk(onlyJdk, options).contains(ECHO));
+      assertThat(talk(both, options + ":RSA+SHA256")).contains("digest: SHA256", ECHO);
+    }
+  }
+
   @Test
   void a_hello_may_come_in_several_records() throws IOException {
     String options = "-max_send_frag 512 -alpn " + "mqtt,".repeat(100) + "mqtt";
@@ -122,7 +135,7 @@ class OpenSslClientTest {
   void a_session_is_of_no_use_once_its_client_certificate_has_expired() throws IOException {
     try (Trial trial = serve("EC", ClientCertificate.REQUIRED)) {
       talk(trial, "-cert EC -key EC.key -sess_out lasting");
-      Instant end = Instant.now().plusSeconds(4);
+      Instant end = Instant.now().plusSeconds(6);
       AUTHORITY.issue("a", "EC", end).write(folder.resolve("a"), folder.resolve("a.key"));
       assertThat(talk(trial, "-cert a -key a.key -sess_out session")).contains(ECHO);
 

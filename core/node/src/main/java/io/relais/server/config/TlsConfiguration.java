@@ -67,7 +67,7 @@ public record TlsConfiguration(
       violations.require(
           known.contains(name),
           "ciphers",
-          "contains '%s'; name suites with forward secrecy, like ECDHE-RSA-AES128-GCM-SHA256 or TLS_AES_128_GCM_SHA256"
+          "contains '%s'; name suites with forward secrecy that this JDK allows, like ECDHE-RSA-AES128-GCM-SHA256 or TLS_AES_128_GCM_SHA256"
               .formatted(name));
     }
     violations.require(
