@@ -168,6 +168,7 @@ final class LinkBus implements Bus {
         LOG.error("The link to {} is opened again because of an internal error", node, e);
       } finally {
         other.open = null;
+        close(link); // an interrupt ends no blocked write, and closing TLS would wait for that
         writer.interrupt();
         dialer.onBroken(node);
         to.closed(node);

@@ -265,7 +265,7 @@ public final class RaftLog implements Consensus.Log {
         return true;
       }
       LOG.debug("An entry was not taken", early.getException());
-    } catch (IOException | CompletionException e) {
+    } catch (IOException | RuntimeException e) {
       LOG.debug("An entry was not taken", e);
     }
     return false;
