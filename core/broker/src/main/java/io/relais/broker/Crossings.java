@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The QoS 1 messages of one loop that cross the direct links, because only transient sessions want
 /// them. Each node gets one frame for a turn, and confirms it. What is not confirmed in time must
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the loop. Limits: [#BYTES_MAX] in [#TURNS_MAX] wait for their confirmation.
 final class Crossings {
+  private static final Logger LOG = LoggerFactory.getLogger(Crossings.class);
+
   private static final long BYTES_MAX = 8 << 20;
   private static final int TURNS_MAX = 1_024;
 
@@ -145,7 +149,13 @@ final class Crossings {
       Turn turn = sent.remove();
       bytes -= turn.bytes;
       hasFailed |= !turn.missing.isEmpty();
-      turn.messages.forEach(one -> one.sender.onSettled(turn.isConfirmedBy(one.nodes)));
+      for (var one : turn.messages) {
+        try {
+          one.sender.onSettled(turn.isConfirmedBy(one.nodes));
+        } catch (RuntimeException e) { // must not hold up the other publishers
+          LOG.error("A message is not acknowledged because of an internal error", e);
+        }
+      }
     }
     hasFailed &= bytes > 0;
   }

@@ -109,19 +109,19 @@ final class Login {
     switch (answer) {
       case Answer.Accept(String username, Grant grant) ->
           admission().onLoggedIn(asking.with(username, grant));
-      case Answer.Refuse refuse when mayWait(refuse.reason()) -> retry(() -> ask(asking, said));
+      case Answer.Refuse refuse when refuse.equals(Answer.NO_ROOM) && mayWait() ->
+          retry(() -> ask(asking, said));
       case Answer.Refuse(ReasonCode reason, String why) -> admission().refuseLogin(reason, why);
       case Answer.Abstain() ->
           throw new IllegalStateException("The chain of authentication always decides");
     }
   }
 
-  /// Whether there was only no room among the waiting logins, and the client has time left. If it
-  /// were refused, it would come back with another handshake.
-  private boolean mayWait(ReasonCode refusal) {
+  /// Whether the client has time left to wait for room. If it were refused, it would come back with
+  /// another handshake.
+  private boolean mayWait() {
     loop.updateTime();
-    return refusal == ReasonCode.SERVER_BUSY
-        && connection.life().isOpening()
+    return connection.life().isOpening()
         && loop.nowMillis() + 2 * RETRY_MILLIS_MAX < connection.deadlines().deadlineMillis();
   }
 
@@ -139,7 +139,7 @@ final class Login {
             onLoop(
                 () -> {
                   boolean isSmall = data == null || data.length <= RETRIED_BYTES_MAX;
-                  if (isSmall && next instanceof Step.Refuse refuse && mayWait(refuse.reason())) {
+                  if (isSmall && next.equals(Step.NO_ROOM) && mayWait()) {
                     retry(() -> step(with, data));
                   } else {
                     onStep(next);

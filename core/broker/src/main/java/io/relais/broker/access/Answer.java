@@ -11,6 +11,10 @@ public sealed interface Answer {
   /// The client has disconnected before it was checked.
   Answer LEFT = new Refuse(ReasonCode.UNSPECIFIED_ERROR, "the client has left");
 
+  /// The login was not looked at. The node asks again while the client has time left, which it does
+  /// after no other refusal.
+  Refuse NO_ROOM = new Refuse(ReasonCode.SERVER_BUSY, "too many logins are waiting");
+
   /// @param username the client's user name from now on; null: none
   record Accept(@Nullable String username, Grant grant) implements Answer {
     public Accept(@Nullable String username) {

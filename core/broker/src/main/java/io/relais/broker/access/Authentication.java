@@ -26,9 +26,6 @@ public final class Authentication {
   /// Credentials are in memory several times: as bytes, as text, and in the objects of a source.
   private static final int COPIES = 4;
 
-  private static final Answer.Refuse BUSY =
-      new Answer.Refuse(ReasonCode.SERVER_BUSY, "too many logins are waiting");
-
   private static final Answer.Refuse NO_USERS =
       new Answer.Refuse(
           ReasonCode.NOT_AUTHORIZED,
@@ -130,7 +127,7 @@ public final class Authentication {
     int given = client.clientId().length() + (username == null ? 0 : username.length());
     long bytes = bytes(given + length(password));
     if (!waiting.take(address, bytes)) {
-      reply.accept(BUSY);
+      reply.accept(Answer.NO_ROOM);
       return;
     }
     ask(
@@ -225,7 +222,7 @@ public final class Authentication {
     return (data, next) -> {
       long bytes = bytes(client.clientId().length() + length(data));
       if (!waiting.take(address, bytes)) {
-        next.accept(new AuthenticationSource.Step.Refuse(BUSY.reason(), BUSY.why()));
+        next.accept(AuthenticationSource.Step.NO_ROOM);
         return;
       }
       exchange.step(

@@ -60,6 +60,9 @@ public interface AuthenticationSource {
 
   /// The result of a step.
   sealed interface Step {
+    /// As [Answer#NO_ROOM].
+    Step NO_ROOM = new Refuse(Answer.NO_ROOM.reason(), Answer.NO_ROOM.why());
+
     /// The client must send more. It gets AUTH 0x18.
     record Continue(byte[] data) implements Step {}
 

@@ -91,8 +91,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
     }
     String address = client.network();
     if (!questions.take(address, 1)) {
-      reply.accept(
-          new Answer.Refuse(ReasonCode.SERVER_BUSY, "too many logins are waiting for the service"));
+      reply.accept(Answer.NO_ROOM);
       return;
     }
     if (url.getHost() != null) {

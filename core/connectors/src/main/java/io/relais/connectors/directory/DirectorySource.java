@@ -130,8 +130,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     }
     var login = new Login(client, username, password, reply);
     if (!waiting.take(login.address, 1)) {
-      reply.accept(
-          new Answer.Refuse(ReasonCode.SERVER_BUSY, "too many logins are waiting for " + name()));
+      reply.accept(Answer.NO_ROOM);
       return;
     }
     login.await(); // first, so that the next step never runs on the loop

@@ -79,18 +79,25 @@ class LoginLimitsTest {
   }
 
   @Test
-  void a_login_for_which_there_is_no_room_waits_for_it() throws Exception {
+  void a_login_for_which_there_is_no_room_waits_but_a_busy_source_refuses_at_once()
+      throws Exception {
     var source = new Thinking();
     try (var relais = EmbeddedRelais.start(List.of(source), Policy.OPEN);
         var clients = new Clients(relais)) {
       MqttSocket client = connecting(clients, MQTT_5, "thought-about", "x");
 
-      for (Answer answer :
-          List.of(new Answer.Refuse(ReasonCode.SERVER_BUSY, "full"), new Answer.Accept("ann"))) {
+      for (Answer answer : List.of(Answer.NO_ROOM, new Answer.Accept("ann"))) {
         Objects.requireNonNull(source.asked.poll(20, TimeUnit.SECONDS), "not asked").accept(answer);
       }
 
       assertThat(client.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
+
+      MqttSocket refused = connecting(clients, MQTT_5, "thought-about", "x");
+      Objects.requireNonNull(source.asked.poll(20, TimeUnit.SECONDS), "not asked")
+          .accept(new Answer.Refuse(ReasonCode.SERVER_BUSY, "not now"));
+
+      assertThat(refused.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SERVER_BUSY);
+      assertThat(source.asked).isEmpty();
     }
   }
 

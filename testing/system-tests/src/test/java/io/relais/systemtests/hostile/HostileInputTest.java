@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.handler.ssl.OpenSsl;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketDecoder;
@@ -390,7 +391,7 @@ class HostileInputTest {
 
     assertThatThrownBy(() -> client.getInputStream().transferTo(OutputStream.nullOutputStream()))
         .isInstanceOf(IOException.class)
-        .hasMessageFindingMatch("no_renegotiation|handshake_failure");
+        .hasMessageContaining(OpenSsl.isAvailable() ? "no_renegotiation" : "handshake_failure");
     assertThat(broker.output()).doesNotContain("ERROR");
   }
 
