@@ -16,7 +16,8 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <scope>test</scope>
+      <!-- Only for Argon2id hashes of other programs, and too large for an embedded broker. -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>

@@ -11,6 +11,10 @@
   <description>Kafka as a sink, a source, or the keeper of a cluster's log</description>
   <dependencies>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-node</artifactId>
       <scope>provided</scope>

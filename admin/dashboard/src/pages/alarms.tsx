@@ -96,6 +96,7 @@ function isMeasured(of: Alarm): boolean {
     "sink-failing",
     "bridge-failing",
     "source-failing",
+    "webhook-failing",
     "messages-rejected",
     "points-rejected",
     "history-damaged",

@@ -1,5 +1,6 @@
 import type { IconNode } from "lucide";
 import { useState } from "preact/hooks";
+import { call } from "../api/call";
 import { ownNode } from "../api/cluster";
 import { may } from "../api/session";
 import type { ConnectorState } from "../api/types";
@@ -7,6 +8,7 @@ import type { Paged } from "../api/use";
 import { t } from "../text";
 import { num } from "../text/format";
 import { Badge, Button, Card, Empty, Facts, Name, Notice, Page, SelectField, State, Time, Unanswered, visible } from "../ui";
+import { FailureActions } from "./failures";
 import { Snippet } from "./snippet";
 import "./connector.css";
 
@@ -113,6 +115,7 @@ function Connector({ of }: { of: ConnectorState }) {
     : of.connected
       ? (["good", words.connected] as const)
       : ([undefined, words.connecting] as const);
+  const failures = of.type === "mqtt" ? "GET /bridges/{name}/failures" : "GET /sources/{name}/failures";
   const ofBridge = [
     [t().system.sent, num(of.sent)],
     [t().telemetry.backlog, num(of.backlog)],
@@ -144,6 +147,10 @@ function Connector({ of }: { of: ConnectorState }) {
           />
         </div>
         <LastError of={of} />
+        <FailureActions
+          ask={of.rejected > 0 && ((signal) => call(failures, { path: { name: of.name }, signal }))}
+          skip={of.failing && of.backlog > 0 && (() => call("POST /bridges/{name}/skip", { path: { name: of.name } }))}
+        />
       </div>
     </Card>
   );

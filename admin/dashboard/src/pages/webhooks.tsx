@@ -8,6 +8,7 @@ import { query, setQuery } from "../route";
 import { t } from "../text";
 import { num } from "../text/format";
 import { A, Ago, Badge, Button, Card, Dialog, Empty, Facts, List, Name, Notice, Page, State, Time, visible } from "../ui";
+import { FailureActions } from "./failures";
 import { here } from "./here";
 import { Snippet } from "./snippet";
 
@@ -126,10 +127,21 @@ export default function Webhooks() {
                 [words.droppedRefused, <span class="num">{num(open.droppedRefused)}</span>],
               ]}
             />
+            <Actions of={open} />
           </div>
         </Dialog>
       )}
     </Page>
+  );
+}
+
+function Actions({ of }: { of: Webhook }) {
+  const which = { path: { name: of.name }, query: { node: of.node } };
+  return (
+    <FailureActions
+      ask={dropped(of) > 0 && ((signal) => call("GET /webhooks/{name}/failures", { ...which, signal }))}
+      skip={failing(of) && of.queuedEvents > 0 && (() => call("POST /webhooks/{name}/skip", which))}
+    />
   );
 }
 

@@ -19,12 +19,12 @@ import {
   Name,
   Notice,
   Page,
-  Payload,
   Stat,
   Time,
   Unanswered,
   visible,
 } from "../../ui";
+import { FailedMessages, reasonName } from "../failures";
 import { RuleEditor } from "./editor";
 import {
   allRules,
@@ -186,26 +186,7 @@ function Payloads({ name }: { name: string }) {
   return (
     <>
       <Unanswered of={asked} known={!!asked.data} />
-      {asked.data?.items.map((one) => (
-        <div class="stack-s telemetry-failure">
-          <div class="row">
-            <Name of={one.topic} mono />
-            <Badge>{reasonName(one.reason)}</Badge>
-            <span class="quiet small row-end">
-              <Time of={one.time} />
-            </span>
-          </div>
-          <p class="quiet" lang="en">
-            {visible(one.detail)}
-          </p>
-          <Payload payload={one.payload} encoding={one.encoding} />
-        </div>
-      ))}
+      <FailedMessages of={asked.data?.items ?? []} />
     </>
   );
-}
-
-function reasonName(reason: string): string {
-  const names: Record<string, string> = t().telemetry.reasons;
-  return names[reason] ?? reason;
 }

@@ -25,6 +25,7 @@ import {
   visible,
 } from "../../ui";
 import { Figures, LastError, TYPES } from "../connector";
+import { FailureActions } from "../failures";
 import { allSinks, HISTORY, REFRESH_MILLIS, useRates } from "./shared";
 import { type SavedSink, savedSink, SinkDialog } from "./sink-form";
 
@@ -156,6 +157,12 @@ function Sink({ of, rate, isNew, onChanged }: { of: TelemetrySink; rate: string;
           <Figures of={figures} />
         </div>
         <LastError of={of} />
+        {isOutside && (
+          <FailureActions
+            ask={of.failed > 0 && ((signal) => call("GET /sinks/{name}/failures", { path: { name }, signal }))}
+            skip={of.failing && (() => call("POST /sinks/{name}/skip", { path: { name } }).then(onChanged))}
+          />
+        )}
         {edit.failure && <Problem of={edit.failure} />}
         {test.failure && <Problem of={test.failure} />}
         {check && (

@@ -5,6 +5,12 @@ export const connectors = {
   received: "Received",
   once: "A key can occur only once. If the file already has one of these sections, add the new lines to it.",
   addTo: (section: string) => `Add lines like these to the section ${section} of the configuration file:`,
+  skip: "Skip the waiting message",
+  skipText: "Relais tries the message once more. If that fails, it drops the message and goes on with the next.",
+  skipVerb: "Skip",
+  showFailures: "Show the last failures",
+  hideFailures: "Hide the last failures",
+  noFailures: "No message was kept since the last start.",
   bridges: {
     about: "Connections to Mosquitto and other MQTT brokers",
     none: "There are no bridges yet",

@@ -122,7 +122,7 @@ export const system = {
   webhooksYaml: "Webhooks in the configuration file",
   noWebhooks: "No webhooks yet",
   noWebhooksText:
-    "Webhooks are a list in the configuration. Add them to the file, or on the configuration page if they need no headers. They start when the node restarts:",
+    "Webhooks are a list in the configuration. Add them to the file, or on the configuration page if they need no headers. Changes need no restart:",
   url: "URL",
   events: "Events",
   topics: "Topic filters",
@@ -208,6 +208,7 @@ export const system = {
     "directory-failing": "A directory of users is failing",
     "control-characters": "A client sends control characters",
     "bridge-failing": "A bridge is failing",
+    "webhook-failing": "A webhook is failing",
     "source-failing": "A source is failing",
     "messages-rejected": "A bridge or a source has rejected messages",
     "points-rejected": "A sink has rejected points",

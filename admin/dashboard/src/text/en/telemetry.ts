@@ -109,6 +109,8 @@ export const telemetry = {
   unreadable: "Unreadable messages",
   sinceStart: "since the node started",
   reasons: {
+    refused: "Refused",
+    skipped: "Skipped",
     binary: "Not text",
     "invalid-line-protocol": "Invalid line protocol",
     "invalid-number": "Invalid number",

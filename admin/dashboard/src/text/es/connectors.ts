@@ -6,6 +6,12 @@ export const connectors: typeof English = {
   received: "Recibidos",
   once: "Una clave solo puede aparecer una vez. Si el archivo ya tiene una de estas secciones, añada allí las líneas nuevas.",
   addTo: (section: string) => `Añada líneas como estas a la sección ${section} del archivo de configuración:`,
+  skip: "Omitir el mensaje en espera",
+  skipText: "Relais intenta enviar el mensaje una vez más. Si falla, lo descarta y sigue con el siguiente.",
+  skipVerb: "Omitir",
+  showFailures: "Mostrar los últimos fallos",
+  hideFailures: "Ocultar los últimos fallos",
+  noFailures: "No se ha guardado ningún mensaje desde el último inicio.",
   bridges: {
     about: "Las conexiones con Mosquitto y otros brokers MQTT",
     none: "Todavía no hay puentes",

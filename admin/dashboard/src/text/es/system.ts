@@ -128,7 +128,7 @@ export const system: typeof English = {
   webhooksYaml: "Webhooks en el archivo de configuración",
   noWebhooks: "Todavía no hay webhooks",
   noWebhooksText:
-    "Los webhooks son una lista de la configuración. Añádalos al archivo, o en la página de configuración si no necesitan cabeceras. Empiezan a funcionar cuando se reinicia el nodo:",
+    "Los webhooks son una lista de la configuración. Añádalos al archivo, o en la página de configuración si no necesitan cabeceras. Los cambios no requieren reiniciar:",
   url: "URL",
   events: "Eventos",
   topics: "Filtros de topic",
@@ -215,6 +215,7 @@ export const system: typeof English = {
     "directory-failing": "Un directorio de usuarios está fallando",
     "control-characters": "Un cliente envía caracteres de control",
     "bridge-failing": "Un puente está fallando",
+    "webhook-failing": "Un webhook está fallando",
     "source-failing": "Una fuente está fallando",
     "messages-rejected": "Un puente o una fuente ha rechazado mensajes",
     "points-rejected": "Un destino ha rechazado puntos",

@@ -113,6 +113,8 @@ export const telemetry: Text["telemetry"] = {
   unreadable: "Mensajes ilegibles",
   sinceStart: "desde que arrancó el nodo",
   reasons: {
+    refused: "Rechazado",
+    skipped: "Omitido",
     binary: "Contenido binario",
     "invalid-line-protocol": "Line protocol no válido",
     "invalid-number": "Número no válido",

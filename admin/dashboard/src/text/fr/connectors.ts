@@ -6,6 +6,12 @@ export const connectors: typeof English = {
   received: "Reçus",
   once: "Une clé ne peut figurer qu’une fois. Si le fichier contient déjà l’une de ces sections, ajoutez-y les nouvelles lignes.",
   addTo: (section: string) => `Ajoutez des lignes comme celles-ci à la section ${section} du fichier de configuration :`,
+  skip: "Ignorer le message en attente",
+  skipText: "Relais essaie d’envoyer le message une dernière fois. En cas d’échec, il l’abandonne et passe au suivant.",
+  skipVerb: "Ignorer",
+  showFailures: "Afficher les derniers échecs",
+  hideFailures: "Masquer les derniers échecs",
+  noFailures: "Aucun message n’a été conservé depuis le dernier démarrage.",
   bridges: {
     about: "Les connexions vers Mosquitto et d’autres brokers MQTT",
     none: "Il n’y a pas encore de pont",

@@ -128,7 +128,7 @@ export const system: typeof English = {
   webhooksYaml: "Webhooks dans le fichier de configuration",
   noWebhooks: "Pas encore de webhooks",
   noWebhooksText:
-    "Les webhooks forment une liste dans la configuration. Ajoutez-les au fichier, ou sur la page de configuration s’ils n’ont pas besoin d’en-têtes. Ils démarrent au redémarrage du nœud :",
+    "Les webhooks forment une liste dans la configuration. Ajoutez-les au fichier, ou sur la page de configuration s’ils n’ont pas besoin d’en-têtes. Les changements ne demandent pas de redémarrage :",
   url: "URL",
   events: "Événements",
   topics: "Filtres de topic",
@@ -215,6 +215,7 @@ export const system: typeof English = {
     "directory-failing": "Un annuaire d’utilisateurs est en échec",
     "control-characters": "Un client envoie des caractères de contrôle",
     "bridge-failing": "Un pont est en échec",
+    "webhook-failing": "Un webhook est en échec",
     "source-failing": "Une source est en échec",
     "messages-rejected": "Un pont ou une source a rejeté des messages",
     "points-rejected": "Une destination a rejeté des points",

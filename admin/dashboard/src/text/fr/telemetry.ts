@@ -113,6 +113,8 @@ export const telemetry: Text["telemetry"] = {
   unreadable: "Messages illisibles",
   sinceStart: "depuis le démarrage du nœud",
   reasons: {
+    refused: "Refusé",
+    skipped: "Ignoré",
     binary: "Contenu binaire",
     "invalid-line-protocol": "Line protocol non valide",
     "invalid-number": "Nombre non valide",

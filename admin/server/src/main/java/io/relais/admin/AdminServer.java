@@ -13,6 +13,7 @@ import io.relais.admin.calls.ConnectorCalls;
 import io.relais.admin.calls.DeviceCalls;
 import io.relais.admin.calls.DropCalls;
 import io.relais.admin.calls.ExplainCalls;
+import io.relais.admin.calls.FailureCalls;
 import io.relais.admin.calls.HistoryCalls;
 import io.relais.admin.calls.InsightCalls;
 import io.relais.admin.calls.MessageCalls;
@@ -138,7 +139,7 @@ public final class AdminServer implements AdminListener {
             new TimeIds("%019d", broker.store()),
             alarmLog);
     this.metrics = new Metrics(broker, alarms, version);
-    node.webhooks().forEach(metrics::add);
+    metrics.follow(node.webhooks());
     var audit = new AuditLog(broker);
     boolean loopback = Loopback.isHost(settings.bind().host());
     firstSignIn = firstSignIn(settings, data, accounts, loopback);
@@ -177,9 +178,10 @@ public final class AdminServer implements AdminListener {
     new DropCalls(broker).addTo(operations);
     new RewriteCalls(node.controls().rewrites(), audit).addTo(operations);
     new QueueCalls(broker, audit).addTo(operations);
-    new WebhookCalls(node.webhooks(), broker.store().node()).addTo(operations);
+    new WebhookCalls(node::webhooks, broker.store().node()).addTo(operations);
     new TelemetryCalls(telemetry, broker.store(), node.running()).addTo(operations);
     new ConnectorCalls(node.connectors(), broker.store(), node.running()).addTo(operations);
+    new FailureCalls(node, audit).addTo(operations);
     new PluginCalls(node).addTo(operations);
     new HistoryCalls(telemetry, audit).addTo(operations);
     new TimelineCalls(broker.history(), questions, watches).addTo(operations);
@@ -203,7 +205,9 @@ public final class AdminServer implements AdminListener {
                 members,
                 watches,
                 new PluginWatch(node.plugins(), questions, alarms, metrics.registry()),
-                new TelemetryWatch(telemetry, node.connectors(), alarms, metrics.registry())));
+                _ -> metrics.follow(node.webhooks()),
+                new TelemetryWatch(
+                    telemetry, node.connectors(), node::webhooks, alarms, metrics.registry())));
     new MetricsCalls(pulse, questions).addTo(operations);
     var document = new OpenApi.Document(operations, version);
     operations

@@ -96,7 +96,11 @@ final class Outbound {
     this.v5 = version.isV5();
     this.persistent = session.isPersistent();
     int theirs = connect.intValue(Property.RECEIVE_MAXIMUM, 65_535);
-    this.windowMax = Math.min(theirs, settings.limits().maxInflight());
+    // A bridge keeps to the limit itself, except to look past refused messages.
+    this.windowMax =
+        clientId.startsWith(Opening.BRIDGE_PREFIX)
+            ? theirs
+            : Math.min(theirs, settings.limits().maxInflight());
     this.packetBytesMax =
         (int)
             Math.min(

@@ -37,8 +37,15 @@ public interface Connector {
   /// Does what must be done before clients publish. It must not wait for the other server.
   default void prepare(ConnectorThread thread) throws IOException, InterruptedException {}
 
-  /// Connects, and moves messages as long as [ConnectorThread#isActive].
-  ///
-  /// @throws IOException with a message for operators. It is called again after a pause
-  void run(ConnectorThread thread) throws IOException, InterruptedException;
+  /// Called once for each thread. It must not wait or connect.
+  Attempts open(ConnectorThread thread);
+
+  /// A running connector. It can remember something from one attempt to the next.
+  interface Attempts {
+    /// Connects, and moves messages as long as [ConnectorThread#isActive]. If it returns earlier,
+    /// it is called again at once.
+    ///
+    /// @throws IOException with a message for operators. It is called again after a pause
+    void run() throws IOException, InterruptedException;
+  }
 }

@@ -2,7 +2,9 @@ package io.relais.connectors;
 
 import io.relais.broker.Broker;
 import io.relais.protocol.Topics;
+import io.relais.telemetry.Failures;
 import io.relais.telemetry.LastError;
+import io.relais.telemetry.OutageLog;
 import io.relais.telemetry.Retry;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,6 +33,8 @@ public final class ConnectorThread {
   private final int payloadBytesMax;
   private final Thread thread;
   private final Retry retry = new Retry();
+  private final Failures failures = new Failures();
+  private final OutageLog delays;
   private final CountDownLatch prepared = new CountDownLatch(1);
   private final AtomicLong received = new AtomicLong();
   private final AtomicLong sent = new AtomicLong();
@@ -45,6 +49,7 @@ public final class ConnectorThread {
 
   ConnectorThread(Connector.Id id, Connector connector, Broker broker, int payloadBytesMax) {
     this.id = id;
+    this.delays = new OutageLog(LOG, id.toString());
     this.connector = connector;
     this.broker = broker;
     this.payloadBytesMax = payloadBytesMax;
@@ -64,12 +69,13 @@ public final class ConnectorThread {
   }
 
   private void run() {
+    Connector.Attempts attempts = connector.open(this);
     try {
       while (!stopped) {
         if (!isActive()) {
           retry.onSuccess();
         } else if (retry.isDue()) {
-          attempt();
+          attempt(attempts);
         }
         TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
       }
@@ -78,11 +84,11 @@ public final class ConnectorThread {
     }
   }
 
-  private void attempt() throws InterruptedException {
+  private void attempt(Connector.Attempts attempts) throws InterruptedException {
     try {
       connector.prepare(this);
       prepared.countDown();
-      connector.run(this);
+      attempts.run();
     } catch (IOException e) {
       onFailure(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
@@ -168,8 +174,28 @@ public final class ConnectorThread {
   }
 
   /// A message will never arrive.
-  public void onRejected(String why) {
+  public void onRejected(String topic, byte[] payload, String why) {
+    failures.onRefused(topic, payload, Remote.oneLine(why));
+    count(1, why);
+  }
+
+  /// The same for messages that Relais could not read.
+  public void onLost(long messages, String why) {
+    failures.onRefused("", new byte[0], Remote.oneLine(why));
+    count(messages, why);
+  }
+
+  public void onSkipped(String topic, byte[] payload, String why) {
+    failures.onSkipped(topic, payload, why);
     rejected.incrementAndGet();
+  }
+
+  public Failures failures() {
+    return failures;
+  }
+
+  private void count(long messages, String why) {
+    rejected.addAndGet(messages);
     LastError before = rejection;
     LastError now = LastError.now(Remote.oneLine(why));
     if (before == null || before.at().isBefore(now.at().minusSeconds(60))) {
@@ -180,7 +206,8 @@ public final class ConnectorThread {
   }
 
   /// @param why messages wait although there is a connection; null: they flow again
-  public void onDelay(@Nullable String why) {
+  public synchronized void onDelay(@Nullable String why) {
+    delays.see(why);
     delay = why;
     if (why != null) {
       lastError = LastError.now(why);

@@ -5,6 +5,7 @@ import io.relais.broker.Broker;
 import io.relais.cluster.Store;
 import io.relais.storage.Command;
 import io.relais.storage.KeptSession;
+import io.relais.telemetry.Failures;
 import io.relais.telemetry.LastError;
 import io.relais.telemetry.Trouble;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,8 +67,13 @@ public final class Connectors implements AutoCloseable {
           removeBridge(name, before.contains(id));
         }
       }
+      for (Connector.Id id : before) {
+        if (id.kind() == Connector.Kind.SOURCE && !wanted.containsKey(id)) {
+          SourcePosition.remove(id.name(), broker.administration());
+        }
+      }
     } catch (IOException e) {
-      LOG.warn("The session of a removed bridge is still there: {}", e.getMessage());
+      LOG.warn("What a removed bridge or source has stored is still there: {}", e.getMessage());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -103,6 +110,12 @@ public final class Connectors implements AutoCloseable {
     for (ConnectorThread one : ending) {
       one.awaitEnd();
     }
+  }
+
+  /// @return null if there is no such connector
+  public @Nullable Failures failures(Connector.Id id) {
+    ConnectorThread one = running.get(id);
+    return one == null ? null : one.failures();
   }
 
   /// By kind and name.

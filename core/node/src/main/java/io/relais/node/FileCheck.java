@@ -4,7 +4,6 @@ import io.relais.broker.access.PasswordFile;
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ServerTls;
 import io.relais.broker.listener.TlsSettings;
-import io.relais.broker.webhook.Webhook;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.JwtConfiguration;
@@ -73,8 +72,14 @@ public final class FileCheck {
     JwtConfiguration tokens = configuration.authentication().jwt();
     if (tokens != null && tokens.jwksUrl() == null) {
       read("authentication.jwt", () -> SourceOpener.jwt(tokens).close());
+    } else if (tokens != null) {
+      read("authentication.jwt.ca", () -> SourceOpener.trusting(tokens.ca()));
     }
-    read("webhooks", () -> Webhooks.make(configuration.webhooks()).forEach(Webhook::close));
+    var service = configuration.authentication().http();
+    if (service != null) {
+      read("authentication.http", () -> SourceOpener.http(service).close());
+    }
+    read("webhooks", () -> Webhooks.make(configuration.webhooks()));
   }
 
   /// @param key of the value or section that names the files

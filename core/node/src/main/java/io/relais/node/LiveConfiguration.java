@@ -394,6 +394,7 @@ final class LiveConfiguration implements RunningConfiguration {
     }
     Configuration from = base.configuration();
     Configuration to = next.configuration();
+    var webhooks = Webhooks.make(to.webhooks());
     AuthenticationSources.Prepared prepared = sources.prepare(to);
     try {
       listeners.follow(to, start.configuration());
@@ -407,6 +408,7 @@ final class LiveConfiguration implements RunningConfiguration {
     QueuesAndStreams.follow(to, broker.administration());
     node.controls().rules().change(Settings.rules(to), rulesOrigin(next));
     node.controls().rewrites().change(Settings.rewrites(to), rewriteOrigin(next));
+    node.changeWebhooks(webhooks);
     node.telemetry().change(Settings.telemetry(to, node.plugins()));
     node.connectors().change(Settings.connectors(to, node.plugins()), to.limits().payloadBytes());
     if (!from.metrics().slowSubscribers().equals(to.metrics().slowSubscribers())) {

@@ -51,6 +51,7 @@ public final class Node implements AutoCloseable {
   private final Broker broker;
   private final Listeners listeners;
   private final Connectors connectors;
+  private final Webhooks webhooks;
 
   // Set by open(). They stay null if it fails before.
   private @Nullable Controls controls;
@@ -91,7 +92,7 @@ public final class Node implements AutoCloseable {
       closeAll(closedAfter);
       throw e;
     }
-    closedAfter.addAll(startup.webhooks());
+
     closedAfter.addAll(List.of(startup.sources(), plugins));
     var node = new Node(options, plugins, startup, store, closedAfter);
     try {
@@ -132,6 +133,8 @@ public final class Node implements AutoCloseable {
     sources.onRemoved(administration.access()::onUsersChanged);
     listeners = new Listeners(broker);
     connectors = new Connectors(broker);
+    webhooks = new Webhooks(administration);
+    closedAfter.add(webhooks);
   }
 
   private void open(AdminListener.@Nullable Launcher launcher) throws IOException {
@@ -151,10 +154,11 @@ public final class Node implements AutoCloseable {
       QueuesAndStreams.follow(configuration, administration);
       telemetry.change(recorded);
     }
+    webhooks.change(startup.webhooks());
     live = new LiveConfiguration(startup, this, listeners);
     admin = launcher == null ? null : launcher.open(this);
     options.beforeClients().accept(this);
-    startup.webhooks().forEach(one -> one.start(administration.messages()::tap));
+
     ClusterControl control = store.control();
     if (control != null) {
       control.awaitLinks();
@@ -276,7 +280,11 @@ public final class Node implements AutoCloseable {
   }
 
   public List<Webhook> webhooks() {
-    return startup.webhooks();
+    return webhooks.all();
+  }
+
+  void changeWebhooks(List<Webhook> wanted) {
+    webhooks.change(wanted);
   }
 
   public RunningConfiguration running() {

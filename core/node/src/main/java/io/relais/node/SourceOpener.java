@@ -6,6 +6,7 @@ import io.relais.broker.access.JwtSource;
 import io.relais.broker.access.Passwords;
 import io.relais.connectors.directory.Directory;
 import io.relais.connectors.directory.DirectorySource;
+import io.relais.formats.tls.ClientTls;
 import io.relais.node.extension.GuardedAuthenticator;
 import io.relais.node.extension.RunningPlugins;
 import io.relais.server.config.AuthenticationConfiguration;
@@ -18,7 +19,11 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /// Opens the sources of authentication that come after users with passwords: first tokens, then
 /// directories, then those of plugins, then an HTTP service.
@@ -51,11 +56,23 @@ record SourceOpener(Passwords passwords, RunningPlugins plugins) {
     }
     HttpConfiguration service = configuration.http();
     if (service != null) {
-      var source = new HttpSource(service.uri(), service.timeout());
+      var source = http(service);
       closedAfter.add(source);
       sources.add(source);
     }
     return sources;
+  }
+
+  static HttpSource http(HttpConfiguration service) throws IOException {
+    Map<String, String> headers = new HashMap<>();
+    for (var header : service.headers()) {
+      headers.put(header.name(), Webhooks.value(header));
+    }
+    return new HttpSource(service.uri(), service.timeout(), trusting(service.ca()), headers);
+  }
+
+  static @Nullable SSLContext trusting(@Nullable Path ca) throws IOException {
+    return ca == null ? null : new ClientTls(ca, null, null).context();
   }
 
   static JwtSource jwt(JwtConfiguration tokens) throws IOException {
@@ -80,7 +97,7 @@ record SourceOpener(Passwords passwords, RunningPlugins plugins) {
     }
     URI url = tokens.jwksUrl();
     if (url != null) {
-      return JwtSource.withKeysAt(url, tokens.jwksRefresh(), checks, clock);
+      return JwtSource.withKeysAt(url, trusting(tokens.ca()), tokens.jwksRefresh(), checks, clock);
     }
     Path file = tokens.jwksFile();
     if (file != null) {

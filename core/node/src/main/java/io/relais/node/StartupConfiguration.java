@@ -75,13 +75,8 @@ record StartupConfiguration(
       SourceOpener opener)
       throws IOException {
     List<Webhook> webhooks = Webhooks.make(loaded.configuration().webhooks());
-    try {
-      var sources = new AuthenticationSources(first, opener, loaded.configuration());
-      return new StartupConfiguration(loaded, stored, conflict, sources, webhooks);
-    } catch (IOException | RuntimeException e) {
-      webhooks.forEach(Webhook::close);
-      throw e;
-    }
+    var sources = new AuthenticationSources(first, opener, loaded.configuration());
+    return new StartupConfiguration(loaded, stored, conflict, sources, webhooks);
   }
 
   private static void tell(Loaded given, Loaded loaded, Stored stored, NodeOptions options) {

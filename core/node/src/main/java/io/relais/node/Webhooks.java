@@ -1,5 +1,6 @@
 package io.relais.node;
 
+import io.relais.broker.Administration;
 import io.relais.broker.webhook.Webhook;
 import io.relais.broker.webhook.WebhookEvent;
 import io.relais.broker.webhook.WebhookSettings;
@@ -11,23 +12,61 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
-/// Creates the configured webhooks.
-final class Webhooks {
-  private Webhooks() {}
+/// The webhooks of a node.
+///
+/// Owner: its lock for changes. Any thread may ask.
+final class Webhooks implements AutoCloseable {
+  private final Administration broker;
+  private volatile List<Webhook> running = List.of();
+  private boolean closed;
 
+  Webhooks(Administration broker) {
+    this.broker = broker;
+  }
+
+  /// @param wanted from [#make]. One that runs under the same name takes over its settings
+  synchronized void change(List<Webhook> wanted) {
+    if (closed) {
+      return;
+    }
+    Map<String, Webhook> before = new HashMap<>();
+    running.forEach(one -> before.put(one.settings().name(), one));
+    List<Webhook> next = new ArrayList<>();
+    for (Webhook one : wanted) {
+      Webhook old = before.remove(one.settings().name());
+      if (old == null) {
+        one.start(broker.messages()::tap);
+      } else {
+        old.change(one.settings(), broker.messages()::tap, broker.messages()::untap);
+      }
+      next.add(old == null ? one : old);
+    }
+    before.values().forEach(one -> one.remove(broker.messages()::untap));
+    running = List.copyOf(next);
+  }
+
+  List<Webhook> all() {
+    return running;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    running.forEach(Webhook::close);
+  }
+
+  /// They hold nothing that must be closed until they start.
+  ///
   /// @throws IOException with the file that causes the problem
   static List<Webhook> make(List<WebhookConfiguration> configured) throws IOException {
     List<Webhook> made = new ArrayList<>();
-    try {
-      for (WebhookConfiguration one : configured) {
-        made.add(new Webhook(settings(one), InstantSource.system()));
-      }
-    } catch (IOException e) {
-      made.forEach(Webhook::close);
-      throw e;
+    for (WebhookConfiguration one : configured) {
+      made.add(new Webhook(settings(one), InstantSource.system()));
     }
     return made;
   }
@@ -52,7 +91,7 @@ final class Webhooks {
         one.ca());
   }
 
-  private static String value(WebhookHeaderConfiguration header) throws IOException {
+  static String value(WebhookHeaderConfiguration header) throws IOException {
     Path file = header.valueFile();
     if (file == null) {
       return Objects.requireNonNull(header.value());

@@ -34,6 +34,18 @@ public interface Sink extends AutoCloseable {
   interface Rejections {
     /// @param reason a short sentence without secrets
     void add(int points, String reason);
+
+    /// The destination has refused a message, or one point of it. If it refuses all of a batch, the
+    /// fault may be its own, like a wrong permission. So the batch then waits until it takes a
+    /// later message.
+    default void refuse(Batch.Entry message, String reason) {
+      add(1, reason);
+    }
+
+    /// The same for one of [Batch#points].
+    default void refuse(Point point, String reason) {
+      add(1, reason);
+    }
   }
 
   /// Returns when the destination has stored all points, except those that it has rejected.

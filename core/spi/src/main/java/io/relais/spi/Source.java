@@ -3,6 +3,7 @@ package io.relais.spi;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads records from somewhere else, and lets Relais publish them. In a cluster, it runs on the
 /// leader.
@@ -43,6 +44,24 @@ public interface Source {
 
     /// Counts a record that the source itself gives up.
     void onRejected(String reason);
+
+    /// Counts records that the server has deleted before the source could read them.
+    default void onLost(long records, String reason) {
+      for (long i = 0; i < records; i++) {
+        onRejected(reason);
+      }
+    }
+
+    /// What [#savePosition] has last stored for this name and address; null: nothing.
+    default @Nullable String position() {
+      return null;
+    }
+
+    /// Stores a short text, for servers that do not remember how far a reader is. It survives a
+    /// restart and a change of the leader, but a crash can lose the last one.
+    default void savePosition(String position) throws IOException, InterruptedException {
+      throw new IOException("This context cannot store a position");
+    }
   }
 
   /// Connects, and publishes while [Context#isActive]. It has a thread of its own.

@@ -57,12 +57,14 @@ final class Follower {
   }
 
   /// The place in the stream of one rule.
-  private static final class Place {
+  private final class Place implements Courier.Backlog {
     final long stream;
     final ActiveRule active;
     final PointReader reader;
     final NamedFilter filter;
-    final Retry retry = new Retry();
+    final Courier courier = new Courier(this, new Retry(), failures);
+    final ArrayDeque<StreamBlock.Entry> page = new ArrayDeque<>(); // only during its turn
+    long end;
     boolean hasAskedSink;
     long dueNanos = System.nanoTime();
     volatile long offset;
@@ -74,9 +76,46 @@ final class Follower {
       this.reader = new PointReader(active.rule());
       this.filter = new NamedFilter(active.rule().filter());
     }
+
+    @Override
+    public long first() {
+      return offset;
+    }
+
+    @Override
+    public long end() {
+      return end;
+    }
+
+    @Override
+    public Courier.Sent send(long from, long below) throws IOException, InterruptedException {
+      try {
+        long own = hasAskedSink ? 0 : offsetOfSink(this);
+        if (own > offset) {
+          advance(this, own, 0, 0, 0);
+        }
+        return offset > from || !read(this, from, below)
+            ? new Courier.Sent(from, false, null, () -> {})
+            : writeBatch(this, below);
+      } catch (IOException | RuntimeException e) {
+        hasAskedSink = false; // it may have stored the batch after all
+        throw forOperators(e);
+      }
+    }
+
+    @Override
+    public void skipFirst(String why) throws InterruptedException {
+      if (read(this, offset, offset + 1)) {
+        StreamBlock.Entry first = page.remove();
+        failures.onSkipped(first.message().topic(), first.message().payload(), why);
+        advance(this, first.offset() + 1, 0, 0, 1);
+      }
+    }
   }
 
   final Task task;
+  final Failures failures = new Failures();
+  private final OutageLog outage;
   private final Sink sink;
   private final Repair repair;
   private final Store store;
@@ -98,6 +137,7 @@ final class Follower {
   Follower(Task task, Sink sink, Store store, Repair repair) {
     this.repair = repair;
     this.task = task;
+    this.outage = new OutageLog(LOG, "sink " + task.name);
     this.sink = sink;
     this.store = store;
     this.rules = List.of();
@@ -132,7 +172,7 @@ final class Follower {
   /// @return whether it has written something
   private boolean turn() throws InterruptedException {
     if (upkeep.isDue()) {
-      attempt(upkeep, this::maintain);
+      maintain();
     }
     List<ActiveRule> current = task.isOnDuty.getAsBoolean() ? rules : List.of();
     Set<String> followed = new HashSet<>();
@@ -152,24 +192,30 @@ final class Follower {
       }
       boolean isDue =
           waiting >= task.batchPoints || waiting > 0 && System.nanoTime() - place.dueNanos >= 0;
-      if (isDue && place.retry.isDue()) {
-        String problem = attempt(place.retry, () -> writePage(place, stream));
-        hasWritten |= problem == null;
-        if (problem != null) {
-          place.hasAskedSink = false; // it may have stored the batch after all
-          active.errors().onSinkError(task.name, problem);
-        }
+      if (isDue && place.courier.isDue()) {
+        hasWritten |= writePage(place);
       }
     }
     places.keySet().retainAll(followed);
+    failures.setWaiting(places.values().stream().anyMatch(place -> place.courier.isHeld()));
+    if (!stopped && task.isOnDuty.getAsBoolean()) {
+      outage.see(problem());
+    }
     return hasWritten;
   }
 
-  private void maintain() throws IOException, InterruptedException {
-    sink.maintain();
-    if (repair.look()) {
-      places.clear();
-      endsAtStart.clear();
+  private void maintain() throws InterruptedException {
+    try {
+      sink.maintain();
+      if (repair.look()) {
+        places.clear();
+        endsAtStart.clear();
+      }
+      upkeep.onSuccess();
+    } catch (IOException | RuntimeException e) {
+      String problem = String.valueOf(forOperators(e).getMessage());
+      lastError = LastError.now(problem);
+      upkeep.onFailure(problem);
     }
   }
 
@@ -185,81 +231,79 @@ final class Follower {
       places.put(stream.name(), place);
     }
     place.offset = offset;
+    place.end = stream.next();
+    if (offset >= place.end) {
+      place.courier.onProgress(); // what was refused may have expired
+    }
     return place;
   }
 
-  private interface Step {
-    void run() throws IOException, InterruptedException;
-  }
-
-  /// @return why it failed; null: it did not
-  private @Nullable String attempt(Retry retry, Step step) throws InterruptedException {
-    String before = problem();
-    String problem;
-    try {
-      step.run();
-      retry.onSuccess();
-      if (before != null && problem() == null) {
-        LOG.info("The sink {} works again", task.name);
-      }
-      return null;
-    } catch (IOException e) {
-      problem = String.valueOf(e.getMessage());
-      if (before == null && !stopped) {
-        LOG.warn("The sink {} fails, and its messages wait: {}", task.name, problem);
-      }
-    } catch (RuntimeException e) {
-      problem = "An internal error occurred; see the log";
-      LOG.error(
-          "The sink {} fails because of an internal error, and its messages wait", task.name, e);
+  private IOException forOperators(Exception failure) {
+    if (failure instanceof IOException known) {
+      return known;
     }
-    lastError = LastError.now(problem);
-    retry.onFailure(problem);
-    return problem;
+    LOG.error(
+        "The sink {} fails because of an internal error, and its messages wait",
+        task.name,
+        failure);
+    return new IOException("An internal error occurred; see the log");
   }
 
-  private void writePage(Place place, StreamState stream) throws IOException, InterruptedException {
+  /// @return whether it got further
+  private boolean writePage(Place place) throws InterruptedException {
     long begun = System.nanoTime();
-    if (!place.hasAskedSink) {
-      skipWhatSinkHas(place, stream);
+    long before = place.offset;
+    String problem;
+    do {
+      problem = place.courier.step();
+    } while (problem == null
+        && !place.page.isEmpty()
+        && place.page.getFirst().offset() == place.offset
+        && place.offset < place.end
+        && !stopped
+        && task.isOnDuty.getAsBoolean());
+    place.page.clear();
+    if (problem != null) {
+      lastError = LastError.now(problem);
+      place.active.errors().onSinkError(task.name, problem);
     }
-    ArrayDeque<StreamBlock.Entry> entries = read(place);
-    while (!entries.isEmpty() && !stopped && task.isOnDuty.getAsBoolean()) {
-      writeBatch(place, entries);
-    }
-    if (place.offset >= stream.next()) {
+    if (place.offset >= place.end) {
       place.dueNanos = begun + task.batchTime.toNanos();
     }
+    return place.offset > before;
   }
 
   /// After a crash, the history is ahead of its offset in the store. But if it is ahead of the
   /// whole stream, the store comes from a backup, and uses these offsets again for new messages.
-  private void skipWhatSinkHas(Place place, StreamState stream) throws IOException {
-    long own = sink.offset(stream.name(), stream.id());
-    long end = endsAtStart.getOrDefault(stream.id(), Long.MAX_VALUE);
-    long offset = Math.min(own, Math.min(end, stream.next()));
-    if (offset > place.offset) {
-      advance(place, offset, 0, 0, 0);
-    }
+  private long offsetOfSink(Place place) throws IOException {
+    long own = sink.offset(place.active.rule().name(), place.stream);
+    long end = endsAtStart.getOrDefault(place.stream, Long.MAX_VALUE);
     place.hasAskedSink = true;
     if (own <= end) {
-      endsAtStart.remove(stream.id());
+      endsAtStart.remove(place.stream);
     }
+    return Math.min(own, Math.min(end, place.end));
   }
 
-  private ArrayDeque<StreamBlock.Entry> read(Place place) throws InterruptedException {
-    var answer = new ArrayBlockingQueue<List<StreamBlock>>(1);
-    long from = place.offset;
-    lane.readStream(place.stream, from, PAGE_BYTES, answer::add);
-    lane.flush();
-    var entries = new ArrayDeque<StreamBlock.Entry>();
-    answer.take().forEach(block -> entries.addAll(block.entries()));
-    entries.removeIf(entry -> entry.offset() < from);
-    return entries;
+  /// Lets the page begin in a range.
+  ///
+  /// @return false if the store has deleted that range
+  private boolean read(Place place, long from, long below) throws InterruptedException {
+    ArrayDeque<StreamBlock.Entry> page = place.page;
+    if (page.isEmpty() || page.getFirst().offset() != from) {
+      var answer = new ArrayBlockingQueue<List<StreamBlock>>(1);
+      lane.readStream(place.stream, from, PAGE_BYTES, answer::add);
+      lane.flush();
+      page.clear();
+      answer.take().forEach(block -> page.addAll(block.entries()));
+      page.removeIf(entry -> entry.offset() < from);
+    }
+    return !page.isEmpty() && page.getFirst().offset() < below;
   }
 
-  private void writeBatch(Place place, ArrayDeque<StreamBlock.Entry> entries)
+  private Courier.Sent writeBatch(Place place, long below)
       throws IOException, InterruptedException {
+    ArrayDeque<StreamBlock.Entry> entries = place.page;
     StreamBlock.Entry first = entries.getFirst();
     StreamBlock.Entry last = first;
     List<Point> points = new ArrayList<>();
@@ -267,7 +311,10 @@ final class Follower {
     long unread = 0;
     int count = 0;
     List<Batch.Entry> messages = new ArrayList<>();
-    while (!entries.isEmpty() && count < task.batchPoints && bytes < BATCH_BYTES) {
+    while (!entries.isEmpty()
+        && entries.getFirst().offset() < below
+        && count < task.batchPoints
+        && bytes < BATCH_BYTES) {
       last = entries.remove();
       // The offset makes the time unique, and the same at each attempt and on each node.
       long nanos = last.arrivalMillis() * NANOS_PER_MILLI + last.offset() % NANOS_PER_MILLI;
@@ -297,18 +344,33 @@ final class Follower {
             last.arrivalMillis(),
             points,
             messages);
-    long[] rejected = {0};
-    sink.write(
-        batch,
-        (some, reason) -> {
-          rejected[0] += some;
-          lastError = LastError.now(reason);
-          lastRejection = lastError;
-          place.active.errors().onSinkError(task.name, reason);
-        });
+    return write(place, batch, count, unread);
+  }
+
+  private Courier.Sent write(Place place, Batch batch, int points, long unread)
+      throws IOException, InterruptedException {
+    var result = new BatchResult(batch);
+    sink.write(batch, result);
     endsAtStart.remove(place.stream);
-    place.upToMillis = batch.lastMillis();
-    advance(place, batch.nextOffset(), unread, Math.max(0, count - rejected[0]), rejected[0]);
+    Runnable settle =
+        () -> {
+          String reason = result.reason;
+          if (reason != null) {
+            lastError = LastError.now(reason);
+            lastRejection = lastError;
+            place.active.errors().onSinkError(task.name, reason);
+            result.keepIn(failures);
+          }
+          place.upToMillis = batch.lastMillis();
+          advance(
+              place,
+              batch.nextOffset(),
+              unread,
+              Math.max(0, points - result.rejected),
+              result.rejected);
+        };
+    return new Courier.Sent(
+        batch.nextOffset(), result.refused < points, result.firstRefusal(), settle);
   }
 
   /// About what a point needs in memory.
@@ -339,7 +401,7 @@ final class Follower {
   /// Why the sink fails now; null: it works.
   @Nullable String problem() {
     return places.values().stream()
-        .map(place -> place.retry.problem())
+        .map(place -> place.courier.problem())
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(upkeep.problem());

@@ -1,5 +1,6 @@
 package io.relais.telemetry;
 
+import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -9,12 +10,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: one thread. Any thread may call [#problem].
 public final class Retry {
-  private static final long FIRST_MILLIS = 250;
-  private static final long LONGEST_MILLIS = 30_000;
-
-  private long waitMillis = FIRST_MILLIS;
+  private final long firstMillis;
+  private final long longestMillis;
+  private long waitMillis;
   private long dueNanos = System.nanoTime();
   private volatile @Nullable String problem;
+
+  public Retry() {
+    this(Duration.ofMillis(250), Duration.ofSeconds(30));
+  }
+
+  public Retry(Duration first, Duration longest) {
+    firstMillis = first.toMillis();
+    longestMillis = longest.toMillis();
+    waitMillis = firstMillis;
+  }
 
   public boolean isDue() {
     return System.nanoTime() - dueNanos >= 0;
@@ -31,11 +41,12 @@ public final class Retry {
         System.nanoTime()
             + TimeUnit.MILLISECONDS.toNanos(
                 ThreadLocalRandom.current().nextLong(waitMillis / 2, waitMillis));
-    waitMillis = Math.min(LONGEST_MILLIS, 2 * waitMillis);
+    waitMillis = Math.min(longestMillis, 2 * waitMillis);
   }
 
   public void onSuccess() {
     problem = null;
-    waitMillis = FIRST_MILLIS;
+    waitMillis = firstMillis;
+    dueNanos = System.nanoTime();
   }
 }

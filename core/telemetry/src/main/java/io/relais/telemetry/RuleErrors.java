@@ -18,8 +18,17 @@ public final class RuleErrors {
   private static final int KEPT = 5;
   private static final int BYTES_MAX = 1_024;
 
-  /// A message that could not be read.
-  public record Unread(Instant time, String topic, byte[] payload, String reason, String detail) {}
+  /// A message that could not be read or delivered.
+  public record Unread(Instant time, String topic, byte[] payload, String reason, String detail) {
+    static Unread cut(Instant time, String topic, byte[] payload, String reason, String detail) {
+      return new Unread(
+          time,
+          topic.substring(0, Math.min(BYTES_MAX, topic.length())),
+          beginning(payload),
+          reason,
+          detail);
+    }
+  }
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final ArrayDeque<Unread> unread = new ArrayDeque<>();
@@ -35,12 +44,11 @@ public final class RuleErrors {
     if (unread.size() == KEPT) {
       unread.removeLast();
     }
-    String topic = entry.message().topic();
     unread.addFirst(
-        new Unread(
+        Unread.cut(
             Instant.ofEpochMilli(entry.arrivalMillis()),
-            topic.substring(0, Math.min(BYTES_MAX, topic.length())),
-            beginning(entry.message().payload()),
+            entry.message().topic(),
+            entry.message().payload(),
             why.reason(),
             String.valueOf(why.getMessage())));
     // Without the detail: it can quote the payload, and viewers see this.

@@ -207,6 +207,15 @@ public final class Telemetry implements AutoCloseable {
     return running == null ? null : running.settings.destination().test();
   }
 
+  /// @return null if there is no such sink
+  public @Nullable Failures failures(String sink) {
+    if (sink.equals(Rule.HISTORY)) {
+      return historyFollower.failures;
+    }
+    Running running = sinks.get(sink);
+    return running == null ? null : running.follower.failures;
+  }
+
   public Queries queries() {
     return history.queries();
   }

@@ -13,6 +13,7 @@ public record Trouble(Kind kind, String subject, double value, double threshold,
     VALUE_MISSING,
     BRIDGE_FAILING,
     SOURCE_FAILING,
+    WEBHOOK_FAILING,
     MESSAGES_REJECTED
   }
 }

@@ -108,7 +108,7 @@ public final class TelemetryCalls {
     return new Items<>(rule.errors().unread().stream().map(TelemetryCalls::told).toList(), null);
   }
 
-  private static UnreadMessage told(RuleErrors.Unread one) {
+  static UnreadMessage told(RuleErrors.Unread one) {
     var payload = Payloads.tell(one.payload());
     return new UnreadMessage(
         one.time(), one.topic(), payload.payload(), payload.encoding(), one.reason(), one.detail());

@@ -10,13 +10,14 @@ import io.relais.broker.webhook.WebhookEvent;
 import io.relais.broker.webhook.WebhookState;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// API calls for webhooks.
 public final class WebhookCalls {
-  private final List<io.relais.broker.webhook.Webhook> webhooks;
+  private final Supplier<List<io.relais.broker.webhook.Webhook>> webhooks;
   private final String node;
 
-  public WebhookCalls(List<io.relais.broker.webhook.Webhook> webhooks, String node) {
+  public WebhookCalls(Supplier<List<io.relais.broker.webhook.Webhook>> webhooks, String node) {
     this.node = node;
     this.webhooks = webhooks;
   }
@@ -26,7 +27,7 @@ public final class WebhookCalls {
         .get("/api/v1/webhooks", Role.VIEWER, "List webhooks and whether they work")
         .givesPageOf(Webhook.class)
         .of(NodeScope.listed(Webhook.class))
-        .by(call -> new Items<>(webhooks.stream().map(this::told).toList(), null));
+        .by(call -> new Items<>(webhooks.get().stream().map(this::told).toList(), null));
   }
 
   private Webhook told(io.relais.broker.webhook.Webhook one) {

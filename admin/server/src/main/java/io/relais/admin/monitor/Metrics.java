@@ -16,6 +16,7 @@ import io.relais.cluster.ClusterView;
 import io.relais.cluster.Replication;
 import io.relais.cluster.Store;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
@@ -26,6 +27,7 @@ import java.util.function.ToDoubleFunction;
 public final class Metrics {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private List<Webhook> webhooks = List.of();
 
   public Metrics(Administration broker, Alarms alarms, String version) {
     for (Counter counter : Counter.values()) {
@@ -172,7 +174,20 @@ public final class Metrics {
     }
   }
 
-  public void add(Webhook webhook) {
+  /// Registers the metrics of new webhooks, and removes those of the others.
+  public synchronized void follow(List<Webhook> running) {
+    for (Webhook one : webhooks) {
+      if (!running.contains(one)) {
+        registry.getMeters().stream()
+            .filter(meter -> one.settings().name().equals(meter.getId().getTag("webhook")))
+            .forEach(registry::remove);
+      }
+    }
+    running.stream().filter(one -> !webhooks.contains(one)).forEach(this::add);
+    webhooks = running;
+  }
+
+  private void add(Webhook webhook) {
     webhook(webhook, "sent", "", state -> state.sent());
     webhook(webhook, "dropped", "queue-full", state -> state.droppedQueueFull());
     webhook(webhook, "dropped", "failed", state -> state.droppedFailed());

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.relais.api.Overview;
 import io.relais.broker.Broker;
+import io.relais.broker.webhook.Webhook;
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorStatus;
 import io.relais.connectors.Connectors;
@@ -16,6 +17,7 @@ import io.relais.telemetry.RuleStatus;
 import io.relais.telemetry.SinkStatus;
 import io.relais.telemetry.Telemetry;
 import io.relais.telemetry.Trouble;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Updates the alarms and metrics of telemetry and bridges every second. Rules, sinks, sources and
@@ -42,6 +45,7 @@ public final class TelemetryWatch implements MetricsSampler.Watcher {
 
   private final Telemetry telemetry;
   private final Connectors connectors;
+  private final Supplier<List<Webhook>> webhooks;
   private final Alarms alarms;
   private final MeterRegistry registry;
   private final Map<Key, Shown> meters = new HashMap<>();
@@ -50,9 +54,14 @@ public final class TelemetryWatch implements MetricsSampler.Watcher {
       CompletableFuture.completedFuture(Map.of());
 
   public TelemetryWatch(
-      Telemetry telemetry, Connectors connectors, Alarms alarms, MeterRegistry registry) {
+      Telemetry telemetry,
+      Connectors connectors,
+      Supplier<List<Webhook>> webhooks,
+      Alarms alarms,
+      MeterRegistry registry) {
     this.telemetry = telemetry;
     this.connectors = connectors;
+    this.webhooks = webhooks;
     this.alarms = alarms;
     this.registry = registry;
   }
@@ -60,7 +69,8 @@ public final class TelemetryWatch implements MetricsSampler.Watcher {
   @Override
   public void look(Overview now) {
     List<Trouble> troubles =
-        Stream.concat(connectors.troubles().stream(), telemetry.troubles().stream())
+        Stream.of(failingWebhooks(), connectors.troubles(), telemetry.troubles())
+            .flatMap(List::stream)
             .limit(ALARMS_MAX)
             .toList();
     for (Trouble.Kind kind : Trouble.Kind.values()) {
@@ -83,6 +93,17 @@ public final class TelemetryWatch implements MetricsSampler.Watcher {
     }
     stale.forEach(key -> registry.remove(requireNonNull(meters.remove(key)).meter));
     stale.clear();
+  }
+
+  private List<Trouble> failingWebhooks() {
+    List<Trouble> found = new ArrayList<>();
+    for (Webhook one : webhooks.get()) {
+      String problem = one.problem();
+      if (problem != null) {
+        found.add(new Trouble(Trouble.Kind.WEBHOOK_FAILING, one.settings().name(), 0, 0, problem));
+      }
+    }
+    return found;
   }
 
   private void measure(RuleStatus rule) {

@@ -53,7 +53,7 @@ public record Grant(
 
   /// @param told parsed JSON; null: no groups
   /// @throws IllegalArgumentException if it is invalid. The message says why, without values
-  Grant withGroups(@Nullable Object told) {
+  public Grant withGroups(@Nullable Object told) {
     return told == null ? this : new Grant(expiresAtMillis, rules, Groups.read(told), origin);
   }
 
@@ -87,6 +87,9 @@ public record Grant(
     }
     List<Rule> rules = new ArrayList<>();
     lists.forEach((name, filters) -> add(action(name), filters, rules));
+    if (rules.isEmpty() && !lists.values().stream().allMatch(List.of()::equals)) {
+      throw new IllegalArgumentException("none of its entries is a topic filter");
+    }
     return Rules.only(rules);
   }
 
@@ -107,7 +110,7 @@ public record Grant(
     }
     for (Object filter : list) {
       if (!(filter instanceof String text) || Rule.problemWithFilter(text) != null) {
-        throw new IllegalArgumentException("it contains an entry that is not a topic filter");
+        continue; // the entries only allow, so it is safe to leave one out
       }
       if (rules.size() == FILTERS_MAX) {
         throw new IllegalArgumentException("it has more than " + FILTERS_MAX + " filters");

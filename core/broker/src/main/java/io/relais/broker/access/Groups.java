@@ -41,17 +41,22 @@ public final class Groups {
         : null;
   }
 
-  /// Reads groups from a token or an HTTP service: a list of names, or a single one.
+  /// Reads groups from a token, a service or a directory: a list of names, or a single one. It
+  /// leaves out what no rule could name, unless nothing else is there.
   ///
   /// @param said parsed JSON
   /// @throws IllegalArgumentException if it is invalid. The message says why, without values
   static Set<String> read(Object said) {
     List<String> names = new ArrayList<>();
-    for (Object one : said instanceof List<?> list ? list : List.of(said)) {
-      if (!(one instanceof String name)) {
-        throw new IllegalArgumentException("it is neither a string nor a list of strings");
+    List<?> all = said instanceof List<?> list ? list : List.of(said);
+    for (Object one : all) {
+      if ((one instanceof String || one instanceof Integer || one instanceof Long)
+          && problemWithName(one.toString()) == null) {
+        names.add(one.toString());
       }
-      names.add(name);
+    }
+    if (names.isEmpty() && !all.isEmpty()) {
+      throw new IllegalArgumentException("it is neither a name nor a list with names");
     }
     String problem = problem(names);
     if (problem != null) {

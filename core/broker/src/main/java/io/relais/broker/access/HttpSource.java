@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
       JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private final URI url;
+  private final Map<String, String> headers;
   private final Duration timeout;
   private final ExecutorService threads;
   private final HttpClient http;
@@ -54,18 +56,19 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
 
   /// @param timeout the time for a whole answer
   public HttpSource(URI url, Duration timeout) {
+    this(url, timeout, null, Map.of());
+  }
+
+  /// @param tls null: trusts the authorities of the JDK
+  public HttpSource(
+      URI url, Duration timeout, @Nullable SSLContext tls, Map<String, String> headers) {
     this.url = url;
+    this.headers = Map.copyOf(headers);
     this.timeout = timeout;
     threads =
         Executors.newFixedThreadPool(
             THREADS, Thread.ofPlatform().daemon().name("relais-ask-", 0).factory());
-    http =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER) // a password goes where it was meant to
-            .connectTimeout(timeout)
-            .executor(threads)
-            .build();
+    http = WebService.client(timeout, tls).executor(threads).build();
   }
 
   @Override
@@ -112,16 +115,16 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
 
   private void ask(
       URI at, byte[] question, @Nullable String username, String address, Reply reply) {
-    HttpRequest request =
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(at)
             .timeout(timeout)
             .header("Content-Type", "application/json")
             .header("Accept", "application/json")
-            .POST(BodyPublishers.ofByteArray(question))
-            .build();
+            .POST(BodyPublishers.ofByteArray(question));
+    headers.forEach(request::setHeader);
     CompletableFuture<HttpResponse<byte[]>> exchange =
         http.sendAsync(
-            request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
+            request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
     exchange
         .copy()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)

@@ -7,11 +7,11 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyOperation;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.relais.formats.Urls;
 import io.relais.protocol.ReasonCode;
 import java.io.IOException;
@@ -42,9 +42,11 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.json.JsonMapper;
 
 /// A set of public keys (RFC 7517) from a URL or a file. It is fetched from time to time, and when
 /// a token names an unknown key. If fetching fails, the old keys stay in use.
@@ -80,12 +82,11 @@ final class JwkSet implements TokenKeys {
 
   /// @param refresh how often to fetch it
   static JwkSet at(URI url, Duration refresh, Duration unknownKeyPause) {
-    HttpClient http =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER) // whoever has the keys lets clients in
-            .connectTimeout(TIMEOUT)
-            .build();
+    return at(url, null, refresh, unknownKeyPause);
+  }
+
+  static JwkSet at(URI url, @Nullable SSLContext tls, Duration refresh, Duration unknownKeyPause) {
+    HttpClient http = WebService.client(TIMEOUT, tls).build();
     return new JwkSet(WebService.shown(url), () -> get(http, url), http, refresh, unknownKeyPause);
   }
 
@@ -207,20 +208,36 @@ final class JwkSet implements TokenKeys {
   }
 
   private List<TokenKey> parse(String text) throws ParseException, IOException {
-    List<JWK> all = JWKSet.parse(text).getKeys();
+    List<Object> all = JSONObjectUtils.getJSONArray(JSONObjectUtils.parse(text), "keys");
+    if (all == null) {
+      throw new ParseException("no keys", 0);
+    }
     if (all.size() > KEYS_MAX) {
       throw new IOException("it has " + all.size() + " keys, more than " + KEYS_MAX);
     }
     List<TokenKey> usable = new ArrayList<>();
-    for (JWK jwk : all) {
+    int damaged = 0;
+    for (Object one : all) {
       try {
+        JWK jwk = JWK.parse(JsonMapper.shared().writeValueAsString(one));
         TokenKey key = forSignatures(jwk) ? usable(jwk) : null;
         if (key != null) {
           usable.add(key);
         }
       } catch (GeneralSecurityException | JOSEException e) {
         LOG.warn("Cannot use a key from {}: {}", where, e.getMessage());
+      } catch (ParseException | RuntimeException _) { // its message quotes the key
+        damaged++;
       }
+    }
+    if (damaged > 0 && usable.isEmpty()) {
+      throw new IOException("all its keys are damaged or of an unknown kind");
+    }
+    if (damaged > 0 && keys == null) {
+      LOG.warn(
+          "Relais leaves out {} keys from {} that are damaged or of an unknown kind",
+          damaged,
+          where);
     }
     return List.copyOf(usable);
   }

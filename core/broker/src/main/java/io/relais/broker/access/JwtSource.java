@@ -16,6 +16,9 @@ import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +61,7 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
   private final Checks checks;
   private final InstantSource clock;
   private final Workers workers;
+  private final AtomicBoolean hasMissedGroups = new AtomicBoolean();
 
   JwtSource(TokenKeys keys, Checks checks, InstantSource clock) {
     this.keys = keys;
@@ -89,6 +93,12 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
   public static JwtSource withKeysAt(
       URI url, Duration refresh, Checks checks, InstantSource clock) {
     return new JwtSource(JwkSet.at(url, refresh, JwkSet.UNKNOWN_KEY_PAUSE), checks, clock);
+  }
+
+  /// @param tls null: trusts the authorities of the JDK
+  public static JwtSource withKeysAt(
+      URI url, @Nullable SSLContext tls, Duration refresh, Checks checks, InstantSource clock) {
+    return new JwtSource(JwkSet.at(url, tls, refresh, JwkSet.UNKNOWN_KEY_PAUSE), checks, clock);
   }
 
   public static JwtSource withKeysIn(
@@ -212,28 +222,50 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     if (checks.audience != null && !claims.getAudience().contains(checks.audience)) {
       return refused("the token is not for " + checks.audience);
     }
-    if (!(claims.getClaim(checks.usernameClaim) instanceof String username) || username.isEmpty()) {
+    if (!(claim(claims.getClaims(), checks.usernameClaim) instanceof String username)
+        || username.isEmpty()) {
       return refused("the token needs a user name in the claim " + checks.usernameClaim);
     }
     if (checks.clientIdClaim != null
-        && !mayUse(clientId, username, claims.getClaim(checks.clientIdClaim))) {
+        && !mayUse(clientId, username, claim(claims.getClaims(), checks.clientIdClaim))) {
       return new Answer.Refuse(
           ReasonCode.NOT_AUTHORIZED,
           "the token's claim " + checks.clientIdClaim + " does not allow this client ID");
     }
-    Object acl = claims.getClaim(checks.aclClaim);
+    Object acl = claim(claims.getClaims(), checks.aclClaim);
     Grant grant;
     try {
       grant = new Grant(end(expires, now), acl == null ? null : Grant.rules(acl));
     } catch (IllegalArgumentException e) {
       return refused("the token's claim " + checks.aclClaim + " cannot be used: " + e.getMessage());
     }
+    Object groups = claim(claims.getClaims(), checks.groupsClaim);
+    if (groups == null
+        && !checks.groupsClaim.equals("groups")
+        && !hasMissedGroups.getAndSet(true)) {
+      LOG.warn(
+          "A token has no claim {}, so no rule for a group applies to its client; check groups-claim",
+          checks.groupsClaim);
+    }
     try {
-      return new Answer.Accept(username, grant.withGroups(claims.getClaim(checks.groupsClaim)));
+      return new Answer.Accept(username, grant.withGroups(groups));
     } catch (IllegalArgumentException e) {
       return refused(
           "the token's claim " + checks.groupsClaim + " cannot be used: " + e.getMessage());
     }
+  }
+
+  /// A name can be a path, like `realm_access.roles`. A claim whose own name has dots comes first.
+  private static @Nullable Object claim(Map<?, ?> claims, String name) {
+    Object found = claims.get(name);
+    for (int dot = name.lastIndexOf('.');
+        found == null && dot > 0;
+        dot = name.lastIndexOf('.', dot - 1)) {
+      if (claims.get(name.substring(0, dot)) instanceof Map<?, ?> inner) {
+        found = claim(inner, name.substring(dot + 1));
+      }
+    }
+    return found;
   }
 
   /// @param told a pattern or a list of patterns. Anything else allows nothing

@@ -51,6 +51,11 @@ public final class Passwords implements AutoCloseable {
 
   private static final long QUICK_NANOS = 500_000;
 
+  /// A hash with the parameters of Relais.
+  private static final Pattern OWN =
+      Pattern.compile("\\$argon2id\\$v=19\\$m=19456,t=2,p=1\\$[^$=]+\\$[^$=]{43}");
+
+  private final Argon2Check others = new Argon2Check();
   private final Workers workers;
   private final Workers quickWorkers;
   private final int threads;
@@ -190,8 +195,11 @@ public final class Passwords implements AutoCloseable {
         return true;
       }
       String against = hash == null || ForeignHash.isOne(hash) || isScram(hash) ? NOBODY : hash;
-      if (Password.check(given, against).with(Argon2Function.getInstanceFromHash(against))
-          && against.equals(hash)) {
+      boolean isRight =
+          OWN.matcher(against).matches()
+              ? Password.check(given, against).with(Argon2Function.getInstanceFromHash(against))
+              : others.matches(given, against);
+      if (isRight && against.equals(hash)) {
         return true;
       }
       if (verifier == null) { // so that a refusal takes as long as for a user with a verifier

@@ -5,22 +5,39 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
+import java.net.http.HttpClient;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// What logs, error messages and the API may show of an HTTP service. Its URL can contain a secret,
-/// and its answer can come from a machine that the reader cannot reach.
+/// How Relais connects to an HTTP service, and what logs, error messages and the API may show of
+/// it. Its URL can contain a secret, and its answer can come from a machine that the reader cannot
+/// reach.
 public final class WebService {
   private static final Pattern WEB = Pattern.compile("(?i)\\s*https?:.*", Pattern.DOTALL);
   private static final String HIDDEN = "...";
 
   private WebService() {}
+
+  /// It follows no redirects, because they would take passwords elsewhere, or bring keys from
+  /// there.
+  ///
+  /// @param tls null: trusts the authorities of the JDK
+  public static HttpClient.Builder client(Duration timeout, @Nullable SSLContext tls) {
+    HttpClient.Builder client =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .connectTimeout(timeout);
+    return tls == null ? client : client.sslContext(tls);
+  }
 
   /// The URL up to the first part of its path. The rest can be a secret, as in
   /// `https://hooks.example.com/services/T000/B000/XXXX`.

@@ -311,12 +311,18 @@ class JwtSourceTest {
       throws Exception {
     JwtSource source = secret(how -> how);
 
-    for (Object groups : List.of("staff", List.of("staff"), List.of("staff", "staff"))) {
+    for (Object groups :
+        List.of(
+            "staff",
+            List.of("staff"),
+            List.of("staff", "staff"),
+            List.of("", "staff", Map.of("a", "b")))) {
       String token = token(Tokens.claims().claim("groups", groups));
       Answer.Accept accept = (Answer.Accept) Tokens.ask(source, null, token);
       assertThat(accept.grant().groups()).containsExactly("staff");
     }
-    for (Object groups : List.of(7, Map.of("a", "b"), List.of(1), List.of(""), "a\u0007b")) {
+    for (Object groups :
+        List.of(true, Map.of("a", "b"), List.of(Map.of("a", "b")), List.of(""), "a\u0007b")) {
       assertThat(Tokens.refusal(source, token(Tokens.claims().claim("groups", groups))))
           .as("%s", groups)
           .startsWith("the token's claim groups cannot be used");

@@ -2,6 +2,7 @@ package io.relais.connectors.directory;
 
 import io.relais.connectors.Remote;
 import java.io.IOException;
+import java.util.List;
 
 /// A server that knows users. [DirectorySource] asks it.
 ///
@@ -52,13 +53,22 @@ public interface Directory {
     record Unknown() implements Finding {}
 
     /// The server has checked the password.
-    record Right() implements Finding {}
+    record Right(List<String> groups) implements Finding {
+      public Right() {
+        this(List.of());
+      }
+    }
 
     /// @param why for operators
     record Wrong(String why) implements Finding {}
 
     /// Relais must check the password.
-    record Stored(HashFormat format, String hash, String salt) implements Finding {
+    record Stored(HashFormat format, String hash, String salt, List<String> groups)
+        implements Finding {
+      public Stored(HashFormat format, String hash, String salt) {
+        this(format, hash, salt, List.of());
+      }
+
       @Override
       public String toString() {
         return "Stored"; // no hash in logs

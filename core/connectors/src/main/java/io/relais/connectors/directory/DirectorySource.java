@@ -8,6 +8,7 @@ import io.relais.broker.access.Answer;
 import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.FairBudget;
+import io.relais.broker.access.Grant;
 import io.relais.broker.access.Guesses;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.access.RememberedPasswords;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.text.Normalizer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -272,7 +274,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       }
       return switch (found) {
         case Finding.Unknown _ -> () -> answer(Answer.ABSTAIN);
-        case Finding.Right _ -> () -> answer(new Answer.Accept(username));
+        case Finding.Right right -> () -> answer(accepted(right.groups()));
         case Finding.Wrong wrong ->
             () ->
                 hashThenAnswer(
@@ -308,18 +310,32 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       }
     }
 
+    /// Without its groups, a client would escape the rules that deny them something.
+    private Answer accepted(List<String> groups) {
+      try {
+        return new Answer.Accept(username, Grant.NONE.withGroups(groups));
+      } catch (IllegalArgumentException e) {
+        return unusable(
+            "the list of groups of '%s' cannot be used: %s"
+                .formatted(Remote.oneLine(username), e.getMessage()));
+      }
+    }
+
+    private Answer unusable(String why) {
+      warn("Relais refuses one user of authentication.{}: {}", why);
+      return new Answer.Refuse(ReasonCode.SERVER_UNAVAILABLE, why);
+    }
+
     private Answer compare(Finding.Stored stored) {
       try {
         boolean isRight = isRight(stored);
         decoy = stored;
         return isRight
-            ? new Answer.Accept(username)
+            ? accepted(stored.groups())
             : new Answer.Refuse(BAD_USER_NAME_OR_PASSWORD, "wrong password");
       } catch (IllegalArgumentException e) {
-        String why =
-            "the password hash of '%s' %s".formatted(Remote.oneLine(username), e.getMessage());
-        warn("Relais refuses one user of authentication.{}: {}", why);
-        return new Answer.Refuse(ReasonCode.SERVER_UNAVAILABLE, why);
+        return unusable(
+            "the password hash of '%s' %s".formatted(Remote.oneLine(username), e.getMessage()));
       }
     }
 

@@ -29,9 +29,10 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
   private static final int KEY_BYTES_MAX = 128;
   private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
 
-  /// The format of mosquitto-go-auth: digest, iterations, salt and key.
+  /// The two formats of mosquitto-go-auth: digest, iterations, salt and key.
   private static final Pattern PBKDF2 =
-      Pattern.compile("PBKDF2\\$(sha256|sha512)\\$(\\d{1,9})\\$([^$]+)\\$([^$]+)");
+      Pattern.compile(
+          "(?:PBKDF2\\$|\\$pbkdf2-)(sha256|sha512)\\$(?:l=\\d+,)?(?:i=)?(\\d{1,9})(?:,l=\\d+)?\\$([^$]+)\\$([^$]+)");
 
   public enum Algorithm {
     /// Each hash names its algorithm, and contains its salt.
@@ -77,12 +78,15 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
     }
     Matcher pbkdf2 = PBKDF2.matcher(hash);
     if (pbkdf2.matches()) {
-      return matchesKey(
-          pbkdf2.group(1).toUpperCase(Locale.ROOT),
-          given,
-          base64(pbkdf2.group(3)),
-          Integer.parseInt(pbkdf2.group(2)),
-          base64(pbkdf2.group(4)));
+      String digest = pbkdf2.group(1).toUpperCase(Locale.ROOT);
+      int rounds = Integer.parseInt(pbkdf2.group(2));
+      String salt = pbkdf2.group(3);
+      byte[] key = base64(pbkdf2.group(4));
+      // The hash does not say whether its salt is meant as Base64 or as text.
+      String bare = salt.replaceFirst("={1,2}$", "");
+      boolean canBeBase64 = bare.matches("[A-Za-z0-9+/]+") && bare.length() % 4 != 1;
+      return (canBeBase64 && matchesKey(digest, given, base64(bare), rounds, key))
+          || matchesKey(digest, given, salt.getBytes(UTF_8), rounds, key);
     }
     require(
         Passwords.looksLikeHash(hash),

@@ -1,6 +1,7 @@
 package io.relais.connectors.message;
 
 import io.relais.spi.Batch;
+import io.relais.spi.Message;
 import io.relais.spi.Message.UserProperty;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record Envelope(
     String rule,
     Batch.Entry origin,
-    String topic,
+    Message message,
     String id,
     List<UserProperty> headers,
     @Nullable String contentType,
@@ -22,8 +23,26 @@ public record Envelope(
   public static final String ID = "relais-id";
   public static final String TOPIC = "mqtt-topic";
 
+  /// The IDs that the message had before sources published it again, the newest first.
+  static final String VIA = "relais-via";
+
+  /// A source turns this header into the property of MQTT 5.
+  public static final String RESPONSE_TOPIC = "mqtt-response-topic";
+
+  /// The same, in Base64.
+  public static final String CORRELATION_DATA = "mqtt-correlation-data";
+
   /// What templates can use besides the named levels of the rule.
   public static final List<String> NAMES = List.of("topic", "rule", "client");
+
+  /// The body and the headers take no more than this.
+  public long bytes() {
+    long bytes = body.length;
+    for (UserProperty one : headers) {
+      bytes += 16 + 3L * (one.name().length() + one.value().length());
+    }
+    return bytes;
+  }
 
   public long timeMillis() {
     return origin.arrivalMillis();
@@ -41,7 +60,7 @@ public record Envelope(
       return level;
     }
     return switch (name) {
-      case "topic" -> topic;
+      case "topic" -> message.topic();
       case "client" -> Objects.requireNonNullElse(origin.clientId(), "");
       case "rule" -> rule;
       default -> "";

@@ -5,16 +5,19 @@ import static java.util.Objects.requireNonNull;
 import io.relais.connectors.ConnectorThread;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
 import io.relais.protocol.Topics;
 import io.relais.spi.SourceRecord;
 import io.relais.storage.Message;
 import io.relais.storage.StreamState;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param topic can use `{key}` and the names of headers
 public record Inlet(Template topic, int qos, boolean retain) {
+  static final String PUBLISHER_PREFIX = "$source/";
+
+  /// The headers that show which rules a record has passed.
+  static final List<String> TRAIL = List.of(Envelope.ID, Envelope.VIA);
+
   private static final int HEADER_CHARS_MAX = 16 << 10;
   private static final long RETRY_MILLIS = 1_000;
 
@@ -48,10 +56,10 @@ public record Inlet(Template topic, int qos, boolean retain) {
                 qos,
                 retain,
                 0,
-                "$source/" + thread.name()));
+                PUBLISHER_PREFIX + thread.name()));
       } else {
         rejected.set(i);
-        thread.onRejected(problem);
+        thread.onRejected(name, one.payload(), problem);
       }
     }
     for (left = attempt(left, thread); !left.isEmpty(); left = attempt(left, thread)) {
@@ -76,8 +84,9 @@ public record Inlet(Template topic, int qos, boolean retain) {
     }
     String id = one.headers().get(Envelope.ID);
     if (id != null) {
+      String trail = " " + id + " " + one.headers().getOrDefault(Envelope.VIA, "");
       for (StreamState stream : thread.broker().administration().store().streams().all()) {
-        if (id.startsWith(Envelope.idPrefix(stream.id()))
+        if (trail.contains(" " + Envelope.idPrefix(stream.id()))
             && Topics.matches(stream.filter(), name)) {
           return "It comes from the rule %s and would return there forever; publish it to another topic"
               .formatted(stream.name());
@@ -94,15 +103,31 @@ public record Inlet(Template topic, int qos, boolean retain) {
   private static byte[] properties(SourceRecord one) {
     Properties.Builder properties = Properties.builder();
     long chars = 0;
-    for (Map.Entry<String, String> header : one.headers().entrySet()) {
-      chars += 5L + header.getKey().length() + header.getValue().length();
-      if (chars <= HEADER_CHARS_MAX
-          && Topics.isPortable(header.getKey())
-          && Topics.isPortable(header.getValue())) {
-        properties.addUser(header.getKey(), header.getValue());
+    Set<String> names = new LinkedHashSet<>(TRAIL); // first, so that they always fit
+    names.addAll(one.headers().keySet());
+    for (String name : names) {
+      String value = one.headers().get(name);
+      if (value != null
+          && chars + 5 + name.length() + value.length() <= HEADER_CHARS_MAX
+          && Topics.isPortable(name)
+          && Topics.isPortable(value)) {
+        chars += 5L + name.length() + value.length();
+        add(properties, name, value);
       }
     }
     return PacketEncoder.properties(properties.build());
+  }
+
+  private static void add(Properties.Builder properties, String name, String value) {
+    if (name.equals(Envelope.RESPONSE_TOPIC) && Topics.problemWithName(value) == null) {
+      properties.add(Property.RESPONSE_TOPIC, value);
+    } else if (name.equals(Envelope.CORRELATION_DATA)
+        && value.length() % 4 == 0
+        && value.matches("[A-Za-z0-9+/]*={0,2}")) {
+      properties.add(Property.CORRELATION_DATA, Base64.getDecoder().decode(value));
+    } else {
+      properties.addUser(name, value);
+    }
   }
 
   /// @return those that the store has refused

@@ -1,16 +1,22 @@
 package io.relais.connectors.message;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.spi.Batch;
 import io.relais.spi.Message;
 import io.relais.spi.Message.UserProperty;
 import io.relais.spi.Point;
+import io.relais.spi.Sink;
 import io.relais.telemetry.sink.PointJson;
+import io.relais.telemetry.sink.Receipts;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,6 +35,22 @@ public enum Packing {
 
   private static final String JSON = "application/json";
   private static final int HEADERS_MAX = 64;
+  private static final int VIA_CHARS_MAX = 4_096;
+
+  /// Writes a batch in this form.
+  public void write(
+      Batch batch,
+      Receipts<Envelope> receipts,
+      Receipts.Sender<Envelope> sender,
+      Sink.Rejections rejections)
+      throws IOException, InterruptedException {
+    receipts.write(
+        batch.stream(),
+        batch.nextOffset(),
+        pack(batch),
+        sender,
+        (one, why) -> rejections.refuse(one.origin(), why));
+  }
 
   public List<Envelope> pack(Batch batch) {
     List<Envelope> all = new ArrayList<>();
@@ -42,13 +64,12 @@ public enum Packing {
                 new Envelope(
                     rule,
                     one,
-                    message.topic(),
+                    message,
                     id,
-                    headers(id, message.topic(), message.userProperties()),
+                    headers(id, one, message),
                     message.contentType(),
                     message.payload()));
-        case MESSAGE ->
-            all.add(asJson(rule, one, message.topic(), id, json -> write(json, one, message)));
+        case MESSAGE -> all.add(asJson(rule, one, message, id, json -> write(json, one, message)));
         case POINT -> {
           for (int i = 0; i < one.points().size(); i++) {
             Point point = one.points().get(i);
@@ -56,7 +77,7 @@ public enum Packing {
                 asJson(
                     rule,
                     one,
-                    message.topic(),
+                    message,
                     id + "-" + i,
                     json -> PointJson.write(point, json.writeStringProperty("measurement", rule))));
           }
@@ -67,28 +88,48 @@ public enum Packing {
   }
 
   /// A publisher cannot set the headers that consumers trust.
-  private List<UserProperty> headers(String id, String topic, List<UserProperty> own) {
+  private List<UserProperty> headers(String id, Batch.Entry origin, Message message) {
     List<UserProperty> all = new ArrayList<>();
     all.add(new UserProperty(Envelope.ID, id));
     if (this != POINT) { // one message can have thousands of points
-      all.add(new UserProperty(Envelope.TOPIC, topic));
+      all.add(new UserProperty(Envelope.TOPIC, message.topic()));
     }
-    own.stream()
+    String via =
+        requireNonNullElse(origin.clientId(), "").startsWith(Inlet.PUBLISHER_PREFIX)
+            ? via(message)
+            : "";
+    if (!via.isEmpty()) {
+      all.add(new UserProperty(Envelope.VIA, via));
+    }
+    message.userProperties().stream()
         .filter(one -> !one.name().startsWith("relais-") && !one.name().equals(Envelope.TOPIC))
-        .limit(HEADERS_MAX)
+        .limit(this == PAYLOAD ? HEADERS_MAX : 0)
         .forEach(all::add);
     return all;
   }
 
+  private static String via(Message message) {
+    String all =
+        message.userProperties().stream()
+            .filter(one -> Inlet.TRAIL.contains(one.name()))
+            .map(UserProperty::value)
+            .collect(Collectors.joining(" "));
+    return all.substring(0, Math.min(all.length(), VIA_CHARS_MAX));
+  }
+
   private Envelope asJson(
-      String rule, Batch.Entry origin, String topic, String id, Consumer<JsonGenerator> content) {
+      String rule,
+      Batch.Entry origin,
+      Message message,
+      String id,
+      Consumer<JsonGenerator> content) {
     var body = new ByteArrayOutputStream();
     try (JsonGenerator json = JsonMapper.shared().createGenerator(body)) {
       content.accept(json.writeStartObject().writeStringProperty("id", id));
       json.writeEndObject();
     }
     return new Envelope(
-        rule, origin, topic, id, headers(id, topic, List.of()), JSON, body.toByteArray());
+        rule, origin, message, id, headers(id, origin, message), JSON, body.toByteArray());
   }
 
   private static void write(JsonGenerator json, Batch.Entry entry, Message message) {

@@ -2,11 +2,13 @@ package io.relais.connectors.message;
 
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorThread;
+import io.relais.connectors.SourcePosition;
 import io.relais.spi.Source;
 import io.relais.spi.SourceRecord;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a [Source], and publishes its records through an [Inlet].
 public record SourceConnector(String type, Source.Settings settings, Inlet inlet)
@@ -17,11 +19,21 @@ public record SourceConnector(String type, Source.Settings settings, Inlet inlet
   }
 
   @Override
-  public void run(ConnectorThread thread) throws IOException, InterruptedException {
-    settings.open().run(new Context(thread, inlet));
+  public Attempts open(ConnectorThread thread) {
+    return () -> run(thread);
   }
 
-  private record Context(ConnectorThread thread, Inlet inlet) implements Source.Context {
+  private void run(ConnectorThread thread) throws IOException, InterruptedException {
+    var saved = new SourcePosition(thread.name(), address(), thread.broker().administration());
+    try {
+      settings.open().run(new Context(thread, inlet, saved));
+    } finally {
+      saved.await();
+    }
+  }
+
+  private record Context(ConnectorThread thread, Inlet inlet, SourcePosition saved)
+      implements Source.Context {
     @Override
     public String name() {
       return thread.name();
@@ -49,7 +61,22 @@ public record SourceConnector(String type, Source.Settings settings, Inlet inlet
 
     @Override
     public void onRejected(String reason) {
-      thread.onRejected(reason);
+      thread.onLost(1, reason);
+    }
+
+    @Override
+    public void onLost(long records, String reason) {
+      thread.onLost(records, reason);
+    }
+
+    @Override
+    public @Nullable String position() {
+      return saved.get();
+    }
+
+    @Override
+    public void savePosition(String position) throws IOException, InterruptedException {
+      saved.save(position);
     }
 
     @Override

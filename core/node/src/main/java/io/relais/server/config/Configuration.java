@@ -58,7 +58,8 @@ public record Configuration(
         @Applies(Effect.NOW)
         @NewKey
         Map<String, Connector.Settings> bridges,
-    @Key("Services that receive events over HTTP. At most 16.") List<WebhookConfiguration> webhooks,
+    @Key("Services that receive events over HTTP. At most 16.") @Applies(Effect.NOW)
+        List<WebhookConfiguration> webhooks,
     @Key("Stores the values in messages, and sends them to other databases.") @Applies(Effect.NOW)
         TelemetryConfiguration telemetry,
     @Key(

@@ -1,9 +1,13 @@
 package io.relais.server.config;
 
 import io.relais.spi.Key;
+import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A service that knows clients.
 public record HttpConfiguration(
@@ -22,9 +26,21 @@ public record HttpConfiguration(
                 "Allows `http` to another machine, although anybody on the way can read the"
                     + " passwords.",
             defaultValue = "false")
-        boolean insecure) {
+        boolean insecure,
+    @Key(
+            value = "PEM file with the authorities to trust, instead of those of the JDK.",
+            mustExist = true,
+            setBy = SetBy.FILE)
+        @Nullable Path ca,
+    @Key(value = "Headers of each request. They can contain secrets.", setBy = SetBy.FILE)
+        List<WebhookHeaderConfiguration> headers) {
+
+  public HttpConfiguration(String url, Duration timeout, boolean insecure) {
+    this(url, timeout, insecure, null, List.of());
+  }
 
   public HttpConfiguration {
+    headers = List.copyOf(headers);
     Violations violations = new Violations();
     String problem = WebAddress.problem(url, insecure);
     violations.require(problem == null, "url", String.valueOf(problem), "insecure");

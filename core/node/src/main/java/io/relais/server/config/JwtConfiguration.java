@@ -2,6 +2,7 @@ package io.relais.server.config;
 
 import io.relais.broker.access.WebService;
 import io.relais.spi.Key;
+import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
 import java.net.URI;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ public record JwtConfiguration(
     @Key(
             value =
                 "Claim with the groups of the client, as a list or a single name. Rules can apply"
-                    + " to groups.",
+                    + " to groups. Each claim can be a path, like `realm_access.roles`.",
             defaultValue = "groups")
         String groupsClaim,
     @Key(
@@ -66,9 +67,46 @@ public record JwtConfiguration(
                 + " claim. Default: a token is valid for any client ID that the rules allow.")
         @Nullable String clientIdClaim,
     @Key(value = "Refuses tokens without an expiry time (`exp`).", defaultValue = "true")
-        boolean requireExpiry) {
+        boolean requireExpiry,
+    @Key(
+            value =
+                "PEM file with the authorities to trust for `jwks`, instead of those of the JDK.",
+            mustExist = true,
+            setBy = SetBy.FILE)
+        @Nullable Path ca) {
 
   private static final String[] KEYS = {"hmac-secret-file", "public-key", "jwks"};
+
+  public JwtConfiguration(
+      TokenFrom from,
+      @Nullable Path hmacSecretFile,
+      @Nullable Path publicKey,
+      @Nullable String jwks,
+      Duration jwksRefresh,
+      boolean insecure,
+      @Nullable String issuer,
+      @Nullable String audience,
+      String usernameClaim,
+      String aclClaim,
+      String groupsClaim,
+      @Nullable String clientIdClaim,
+      boolean requireExpiry) {
+    this(
+        from,
+        hmacSecretFile,
+        publicKey,
+        jwks,
+        jwksRefresh,
+        insecure,
+        issuer,
+        audience,
+        usernameClaim,
+        aclClaim,
+        groupsClaim,
+        clientIdClaim,
+        requireExpiry,
+        null);
+  }
 
   public JwtConfiguration {
     Violations violations = new Violations();

@@ -40,8 +40,9 @@ public record WebhookConfiguration(
     @Key(value = "How long Relais waits for an answer, 10 ms to 1 minute.", defaultValue = "5s")
         Duration timeout,
     @Key(
-            value = "How often Relais tries to send a batch before it drops the events, 1 to 100.",
-            defaultValue = "5")
+            value =
+                "How often Relais tries to send a batch before it drops the events, up to 100. `0`: until it succeeds.",
+            defaultValue = "0")
         int attempts,
     @Key(
             value =
@@ -97,7 +98,7 @@ public record WebhookConfiguration(
     violations.range("batch-time", batchTime, Duration.ZERO, Duration.ofMinutes(1));
     violations.range("queue-events", queueEvents, 1, 1_000_000);
     violations.range("timeout", timeout, Duration.ofMillis(10), Duration.ofMinutes(1));
-    violations.range("attempts", attempts, 1, 100);
+    violations.range("attempts", attempts, 0, 100);
     violations.range("retry-wait", retryWait, Duration.ofMillis(1), Duration.ofMinutes(1));
     violations.throwIfAny();
   }

@@ -1,30 +1,33 @@
 package io.relais.telemetry.sink;
 
+import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Point.Field;
 import io.relais.spi.Sink;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
-/// Writes one batch in parts. If the destination refuses a part, the sieve halves it until it has
-/// found the bad points.
+/// Writes batches in parts. If the destination refuses a part, the sieve halves it until it has
+/// found the bad items.
 ///
 /// Owner: the thread of its sink. Limits: after 64 refusals in a row, it no longer halves a part
-/// whose points all have the same tags and fields. So a device that sends only bad points costs few
-/// requests, and takes no points of other devices with it.
-public final class Sieve {
+/// whose items all have the same shape. So a device that sends only bad points costs few requests,
+/// and takes no points of other devices with it.
+public final class Sieve<T> {
   private static final int REFUSALS_MAX = 64;
   private static final int REASON_CHARS_MAX = 300;
 
-  /// Sends points to a destination.
-  public interface Attempt {
-    Outcome send(List<Point> points) throws IOException, InterruptedException;
+  /// Sends items to a destination.
+  public interface Attempt<T> {
+    Outcome send(List<T> items) throws IOException, InterruptedException;
   }
 
-  /// What a destination did with the points of an attempt.
+  /// What a destination did with the items of an attempt.
   public sealed interface Outcome {}
 
   /// @param rejected the number of points that it did not store, or only in part
@@ -32,40 +35,68 @@ public final class Sieve {
     public static final Stored ALL = new Stored(0, "");
   }
 
-  /// It does not say which points are at fault.
+  /// It does not say which items are at fault.
   public record Refused(String reason, boolean tooLarge) implements Outcome {}
 
-  private final Attempt attempt;
-  private int refusals; // in a row
-  private int rejected;
-  private String reason = "";
+  /// It says that every item is at fault.
+  public record RefusedEach(String reason) implements Outcome {}
 
-  private Sieve(Attempt attempt) {
-    this.attempt = attempt;
+  private final int partBytes;
+  private final ToLongFunction<T> size;
+  private final Function<T, Object> shape;
+  private final Receipts<T> receipts = new Receipts<>(item -> item);
+  private int refusals; // in a row
+  private Stored incomplete = Stored.ALL;
+
+  /// @param partBytes the approximate size of a part
+  /// @param shape is equal for items that will probably get the same answer
+  public Sieve(int partBytes, ToLongFunction<T> size, Function<T, Object> shape) {
+    this.partBytes = partBytes;
+    this.size = size;
+    this.shape = shape;
   }
 
-  /// Reports rejections only at the end, because a batch that fails halfway comes again.
-  ///
-  /// @param partBytes the approximate size of a part
+  public static Sieve<Point> ofPoints(int partBytes) {
+    return new Sieve<>(partBytes, Sieve::size, Sieve::shape);
+  }
+
+  /// Writes the points of a batch.
   public static void write(
-      List<Point> points, int partBytes, Attempt attempt, Sink.Rejections rejections)
+      Sieve<Point> sieve, Batch batch, Attempt<Point> attempt, Sink.Rejections rejections)
       throws IOException, InterruptedException {
-    Sieve sieve = new Sieve(attempt);
+    sieve.write(batch.stream(), batch.nextOffset(), batch.points(), attempt, rejections::refuse);
+    if (sieve.incomplete.rejected > 0) {
+      rejections.add(sieve.incomplete.rejected, oneLine(sieve.incomplete.reason));
+    }
+  }
+
+  /// See [Receipts#write].
+  public void write(
+      long stream,
+      long nextOffset,
+      List<T> items,
+      Attempt<T> attempt,
+      BiConsumer<T, String> refused)
+      throws IOException, InterruptedException {
+    refusals = 0;
+    incomplete = Stored.ALL;
+    receipts.write(stream, nextOffset, items, some -> sendInParts(some, attempt), refused);
+  }
+
+  private void sendInParts(List<T> items, Attempt<T> attempt)
+      throws IOException, InterruptedException {
     int from = 0;
-    while (from < points.size()) {
+    while (from < items.size()) {
       int below = from + 1;
-      long bytes = size(points.get(from));
-      for (; below < points.size(); below++) {
-        bytes += size(points.get(below));
+      long bytes = size.applyAsLong(items.get(from));
+      for (; below < items.size(); below++) {
+        bytes += size.applyAsLong(items.get(below));
         if (bytes > partBytes) {
           break;
         }
       }
-      sieve.sift(points.subList(from, below));
+      sift(items.subList(from, below), attempt);
       from = below;
-    }
-    if (sieve.rejected > 0) {
-      rejections.add(sieve.rejected, oneLine(sieve.reason));
     }
   }
 
@@ -80,50 +111,49 @@ public final class Sieve {
     return bytes;
   }
 
-  private void sift(List<Point> points) throws IOException, InterruptedException {
-    switch (attempt.send(points)) {
+  private void sift(List<T> items, Attempt<T> attempt) throws IOException, InterruptedException {
+    switch (attempt.send(items)) {
       case Stored stored -> {
         refusals = 0;
-        reject(Math.min(stored.rejected(), points.size()), stored.reason());
+        items.forEach(receipts::onStored);
+        if (stored.rejected > 0) {
+          incomplete =
+              new Stored(
+                  incomplete.rejected + Math.min(stored.rejected, items.size()), stored.reason);
+        }
       }
+      case RefusedEach(String reason) -> items.forEach(one -> receipts.onRefused(one, reason));
       case Refused refused -> {
         refusals++;
-        List<List<Point>> groups = groups(points);
+        List<List<T>> groups =
+            List.copyOf(
+                items.stream()
+                    .collect(Collectors.groupingBy(shape, LinkedHashMap::new, Collectors.toList()))
+                    .values());
         if (groups.size() > 1) {
-          for (List<List<Point>> half : halves(groups)) {
-            sift(half.stream().flatMap(List::stream).toList());
+          for (List<List<T>> half : halves(groups)) {
+            sift(half.stream().flatMap(List::stream).toList(), attempt);
           }
-        } else if (points.size() > 1 && (refused.tooLarge() || refusals < REFUSALS_MAX)) {
-          for (List<Point> half : halves(points)) {
-            sift(half);
+        } else if (items.size() > 1 && (refused.tooLarge || refusals < REFUSALS_MAX)) {
+          for (List<T> half : halves(items)) {
+            sift(half, attempt);
           }
         } else {
-          reject(points.size(), refused.reason());
+          items.forEach(one -> receipts.onRefused(one, refused.reason));
         }
       }
     }
   }
 
-  /// Groups the points by their tags, and by the names and types of their fields.
-  private static List<List<Point>> groups(List<Point> points) {
-    Map<String, List<Point>> groups = new LinkedHashMap<>();
-    for (Point point : points) {
-      var shape = new StringBuilder().append(point.tags());
-      point.fields().forEach(field -> shape.append(field.name()).append(field.text() == null));
-      groups.computeIfAbsent(shape.toString(), _ -> new ArrayList<>()).add(point);
-    }
-    return List.copyOf(groups.values());
+  /// The tags, and the names and types of the fields.
+  private static String shape(Point point) {
+    var shape = new StringBuilder().append(point.tags());
+    point.fields().forEach(field -> shape.append(field.name()).append(field.text() == null));
+    return shape.toString();
   }
 
   private static <T> List<List<T>> halves(List<T> all) {
     return List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()));
-  }
-
-  private void reject(int points, String why) {
-    if (points > 0) {
-      rejected += points;
-      reason = why;
-    }
   }
 
   /// Makes a text from outside fit for a log.

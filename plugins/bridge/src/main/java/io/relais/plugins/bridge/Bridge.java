@@ -27,11 +27,18 @@ public record Bridge(
     int window,
     int packetBytesMax,
     @Nullable String stateTopic,
+    boolean outgoingRetain,
+    int rate,
+    @Nullable String alpn,
+    boolean checksHostName,
     List<TopicMap> out,
     List<TopicMap> in)
     implements Connector {
   /// See [ServerUrl#parse].
   public static ServerUrl url(String text) {
+    if (text.startsWith("ws")) {
+      return ServerUrl.parse(text, "ws", 80, 443);
+    }
     ServerUrl url = ServerUrl.parse(text, "mqtt", 1883, 8883);
     if (!url.path().isEmpty()) {
       throw new IllegalArgumentException("has a path; topics have their own key");
@@ -51,14 +58,20 @@ public record Bridge(
 
   @Override
   public void prepare(ConnectorThread thread) throws IOException, InterruptedException {
-    new BridgeConnection(this, thread).prepare();
+    new BridgeConnection(this, thread, new Lessons(thread.name())).prepare();
     LocalState.tell(this, thread, false); // a crash may have left a 1
   }
 
   @Override
-  public void run(ConnectorThread thread) throws IOException, InterruptedException {
+  public Attempts open(ConnectorThread thread) {
+    var lessons = new Lessons(thread.name());
+    return () -> run(thread, lessons);
+  }
+
+  private void run(ConnectorThread thread, Lessons lessons)
+      throws IOException, InterruptedException {
     try {
-      new BridgeConnection(this, thread).run();
+      new BridgeConnection(this, thread, lessons).run();
     } finally {
       LocalState.tell(this, thread, false);
     }

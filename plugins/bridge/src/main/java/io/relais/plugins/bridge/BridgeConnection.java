@@ -8,8 +8,6 @@ import io.relais.broker.Broker;
 import io.relais.broker.BrokerSettings;
 import io.relais.connectors.BridgeRecord;
 import io.relais.connectors.ConnectorThread;
-import io.relais.connectors.Remote;
-import io.relais.connectors.ServerUrl;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
@@ -18,21 +16,18 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.Topics;
 import io.relais.storage.KeptSession;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One attempt of a bridge: connects to both brokers, subscribes, and watches the two [Relay]s
@@ -44,24 +39,29 @@ final class BridgeConnection {
   private static final int LOCAL_TIMEOUT_MILLIS = 30_000;
   private static final long FOREVER_SECONDS = 0xFFFF_FFFFL;
 
-  /// The packet ID of subscriptions. Messages bring their own IDs, and reach this one last.
-  private static final int REQUEST_ID = 65_535;
+  private static final long QUIET_MILLIS = 250;
+  private static final long REFUSED_FILTERS_MILLIS = 30_000;
+  private static final String STATE = "its state-topic";
 
-  // When a subscription gets the retained messages.
-  private static final int ALWAYS = 0;
-  private static final int IF_NEW = 1;
-  private static final int NEVER = 2;
+  /// With so many retained messages, a queue of Mosquitto (1,000 by default) may have overflown.
+  private static final int MANY_RETAINED = 500;
+
+  /// Ends a connection that has done nothing wrong.
+  private static final class Over extends IOException {}
 
   private final Bridge bridge;
   private final ConnectorThread thread;
   private final Administration administration;
   private final BridgeRecord stored;
   private List<MqttLink> links = List.of();
-  private List<Relay> relays = List.of();
+  private final Lessons lessons;
+  private @Nullable Running running;
 
-  BridgeConnection(Bridge bridge, ConnectorThread thread) throws IOException, InterruptedException {
+  BridgeConnection(Bridge bridge, ConnectorThread thread, Lessons lessons)
+      throws IOException, InterruptedException {
     this.bridge = bridge;
     this.thread = thread;
+    this.lessons = lessons;
     administration = thread.broker().administration();
     stored = BridgeRecord.of(thread.name(), administration);
   }
@@ -78,70 +78,304 @@ final class BridgeConnection {
         bridge.out().stream().collect(Collectors.toMap(TopicMap::filter, TopicMap::qos)))) {
       return;
     }
-    try (MqttLink local = localLink()) {
-      connectLocal(local, 1);
+    try (MqttLink local = connectLocal(1)) {
       links = List.of(local);
       local.listen(_ -> {});
-      subscribe(local, before.keySet(), bridge.out(), _ -> NEVER);
+      subscribeHere(local, _ -> Filters.NEVER).unsubscribeOthers(before.keySet());
       local.disconnect();
     }
   }
 
   void run() throws IOException, InterruptedException {
     int windowIn = Math.min(bridge.window(), thread.broker().settings().limits().receiveMaximum());
-    try (MqttLink remote = connectRemote(windowIn);
-        MqttLink local = localLink()) {
-      int windowOut =
-          Math.min(bridge.window(), remote.limit(Property.RECEIVE_MAXIMUM, bridge.window()));
-      connectLocal(local, windowOut);
-      var out =
-          new Relay(
-              local,
-              remote,
-              bridge.out(),
-              message -> problemAt(remote, message),
-              windowOut,
-              thread,
-              thread::onSent);
-      var in =
-          new Relay(
-              remote, local, bridge.in(), this::problemHere, windowIn, thread, thread::onReceived);
+    Dialer.Line line;
+    try {
+      // A packet that was cut off is still too large after its topic has lost a prefix.
+      line =
+          new Dialer(bridge, connectPacket(windowIn), packetBytesHere() + (1 << 17), thread).dial();
+    } catch (IOException e) {
+      lessons.forget();
+      thread.failures().setWaiting(false);
+      throw e;
+    }
+    int windowOut =
+        Math.min(
+            Math.min(bridge.window(), thread.broker().settings().limits().maxInflight()),
+            line.link().limit(Property.RECEIVE_MAXIMUM, bridge.window()));
+    try (MqttLink remote = line.link();
+        MqttLink local = connectLocal(lessons.looksFar ? Outflow.FAR_MESSAGES : windowOut)) {
       links = List.of(remote, local);
-      relays = List.of(out, in);
-      local.listen(out.receiver(in));
-      remote.listen(in.receiver(out));
-      subscribeBoth(local, remote, out);
-      tellState(remote, '1');
-      LocalState.tell(bridge, thread, true);
-      thread.onConnected();
-      watchUntil(() -> !thread.isActive(), Long.MAX_VALUE);
-      relays.forEach(Relay::stop);
-      watchUntil(() -> out.isIdle(0) && in.isIdle(0), 1_000);
-      tellState(remote, '0');
-      remote.disconnect();
+      running =
+          new Running(
+              line,
+              local,
+              new Outflow(local, remote, bridge, windowOut, lessons, thread),
+              new Inflow(remote, local, windowIn, thread));
+      running.run();
       local.disconnect();
     }
   }
 
-  private void watchUntil(BooleanSupplier isDone, long millisMax)
+  /// The time in which both links are open.
+  private final class Running {
+    private final Dialer.Line line;
+    private final MqttLink remote;
+    private final MqttLink local;
+    private final Outflow out;
+    private final Inflow in;
+    private final Filters filters;
+    private final Crossed arrived = new Crossed();
+    private final long openedNanos = System.nanoTime();
+    private @Nullable String request; // that the other broker has not answered yet
+
+    Running(Dialer.Line line, MqttLink local, Outflow out, Inflow in) {
+      this.line = line;
+      this.remote = line.link();
+      this.local = local;
+      this.out = out;
+      this.in = in;
+      this.filters = new Filters(remote, this::askThere);
+    }
+
+    void run() throws IOException, InterruptedException {
+      var outward =
+          new Relay(
+              local, bridge.out(), message -> problemAt(remote, message), _ -> true, out, thread);
+      var inward =
+          new Relay(
+              remote,
+              bridge.in(),
+              BridgeConnection.this::problemHere,
+              message -> arrived.add(message.topic(), message),
+              in,
+              thread);
+      local.listen(outward.receiver(in));
+      remote.listen(inward.receiver(out));
+      try {
+        catchUp();
+        while (true) {
+          watchUntil(() -> false, REFUSED_FILTERS_MILLIS);
+          filters.retryRefused();
+        }
+      } catch (Over _) {
+        lessons.looksFar ^= out.needsOtherWindow();
+        lessons.hasSentRetained &= thread.isActive();
+        outward.stop();
+        inward.stop();
+        for (int i = 0; i < 10 && !(out.isIdle() && in.isIdle()); i++) {
+          TimeUnit.MILLISECONDS.sleep(TICK_MILLIS);
+        }
+        sendState('0');
+        remote.disconnect();
+      } catch (IOException e) {
+        if (!returnsAtOnce()) {
+          local.disconnect();
+          throw e;
+        }
+      }
+    }
+
+    /// Learns from the end of the connection.
+    private boolean returnsAtOnce() throws InterruptedException {
+      boolean hasHungUp = remote.hasHungUp();
+      boolean isYoung = System.nanoTime() - openedNanos < Outflow.REACTION_NANOS;
+      lessons.hasSentRetained &= hasHungUp && (isYoung || !out.isIdle());
+      if (hasHungUp
+          && isYoung
+          && out.isIdle()
+          && request == null
+          && lessons.refuses(Lessons.RETAIN)) {
+        lessons.forget(Lessons.RETAIN); // doing without it has not helped
+      }
+      return hasHungUp && out.onHangUp(request);
+    }
+
+    /// Retained messages cross at each connection, so that those of QoS 0 catch up. On topics that
+    /// go both ways, an old value could then replace a new one. There they cross only the first
+    /// time, and ours go first, behind our backlog.
+    private void catchUp() throws IOException, InterruptedException {
+      List<String> known = line.hadSession() ? stored.filters() : List.of();
+      KeptSession session = BridgeRecord.session(thread.name(), administration);
+      long backlog = session == null ? 0 : session.queuedMessages();
+      boolean v5 = remote.version.isV5();
+
+      out.setPaused(false);
+      boolean hasLostSession =
+          !line.hadSession()
+              && !line.connect().cleanStart()
+              && remote.version != ProtocolVersion.MQTT_3_1;
+      // Not after a hang-up: the message that has caused it would return forever.
+      if (!lessons.hasSentRetained || hasLostSession) {
+        subscribeHere(
+            local, map -> known.contains(map.reversed().filter()) ? Filters.NEVER : Filters.ALWAYS);
+        lessons.hasSentRetained = true;
+      }
+      out.crossed.restart();
+      filters.subscribeUncovered(
+          bridge.in(),
+          map -> v5 || !returns(map),
+          map -> returns(map) ? Filters.NEVER : Filters.ALWAYS);
+      if (bridge.in().stream().anyMatch(this::returns)) {
+        BooleanSupplier hasCrossed =
+            () -> out.crossed.hasCaughtUp(backlog, out.hasRoom(), QUIET_MILLIS);
+        if (!watchUntil(hasCrossed, 5_000)) {
+          onConnected();
+          watchUntil(hasCrossed, Long.MAX_VALUE);
+        }
+      }
+      List<TopicMap> shared = filters.granted().stream().filter(this::returns).toList();
+      for (TopicMap map : shared) {
+        if (!known.contains(map.filter())) {
+          filters.subscribe(map, Filters.ALWAYS);
+        }
+      }
+      filters.subscribeUncovered(bridge.in(), _ -> true, _ -> Filters.ALWAYS);
+      // Not only the known ones, because MQTT 3.1 never says that it has a session.
+      filters.unsubscribeOthers(stored.filters());
+      var now =
+          new BridgeRecord(stored.clientId(), bridge.in().stream().map(TopicMap::filter).toList());
+      if (!now.equals(stored)) {
+        now.save(thread.name(), administration);
+      }
+      Set<Long> ours = out.crossed.retainedTopics();
+      out.crossed.end();
+      onConnected();
+      completeRetained(shared.stream().filter(map -> known.contains(map.filter())).toList(), ours);
+    }
+
+    /// @param unfetched the filters whose retained messages were not asked for
+    /// @param ours the retained topics that have gone out
+    private void completeRetained(List<TopicMap> unfetched, Set<Long> ours)
+        throws IOException, InterruptedException {
+      awaitRetained();
+      // Both brokers have changed a value, and each now has that of the other.
+      boolean areSwapped = !Collections.disjoint(ours, arrived.retainedTopics());
+      if (areSwapped) {
+        for (TopicMap map : unfetched) {
+          filters.subscribe(map, Filters.ALWAYS);
+        }
+      }
+      if (arrived.retainedTopics().size() >= MANY_RETAINED) {
+        arrived.dropRepeats();
+        for (TopicMap map : filters.granted()) {
+          if (map.qos() > 0 && !unfetched.contains(map)) {
+            filters.fetchAtQos0(map);
+          }
+        }
+        awaitRetained();
+      }
+      arrived.end();
+    }
+
+    private void awaitRetained() throws IOException, InterruptedException {
+      arrived.restart();
+      watchUntil(() -> arrived.hasCaughtUp(0, in.isIdle(), 4 * QUIET_MILLIS), Long.MAX_VALUE);
+    }
+
+    private boolean returns(TopicMap map) {
+      return bridge.out().stream()
+          .anyMatch(
+              one ->
+                  Topics.covers(map.filter(), one.reversed().filter())
+                      || Topics.covers(one.reversed().filter(), map.filter()));
+    }
+
+    private void onConnected() throws IOException, InterruptedException {
+      if (line.connect().will() != null && begin(STATE)) {
+        sendState('1');
+        ping();
+        end();
+      }
+      LocalState.tell(bridge, thread, true);
+      thread.onConnected();
+    }
+
+    private void sendState(char state) {
+      Packet.Will will = line.connect().will();
+      if (will != null && !lessons.refuses(STATE)) {
+        remote.send(
+            new Packet.Publish(
+                false,
+                0,
+                will.retain() && out.retains(),
+                will.topic(),
+                0,
+                Properties.NONE,
+                new byte[] {(byte) state}));
+      }
+    }
+
+    private @Nullable Packet askThere(String what, Packet packet)
+        throws IOException, InterruptedException {
+      if (!begin(what)) {
+        return null;
+      }
+      Packet answer = ask(remote, packet);
+      end();
+      return answer;
+    }
+
+    /// After a hang-up, a request goes alone, so that the next one shows who is at fault.
+    ///
+    /// @return false if the other broker would close the connection
+    private boolean begin(String what) throws IOException, InterruptedException {
+      if (lessons.refuses(what)) {
+        return false;
+      }
+      if (lessons.isWary() || !lessons.isEmpty()) {
+        out.setPaused(true);
+        watchUntil(out::isIdle, Long.MAX_VALUE);
+        ping();
+      }
+      request = what;
+      return true;
+    }
+
+    private void end() {
+      lessons.forget(requireNonNull(request));
+      request = null;
+      out.setPaused(false);
+    }
+
+    private void ping() throws IOException, InterruptedException {
+      long before = remote.pongs();
+      remote.send(new Packet.Pingreq());
+      watchUntil(() -> remote.pongs() > before, Long.MAX_VALUE);
+    }
+
+    void tick() throws Over {
+      long patience = bridge.keepAliveSeconds() * 1_000L + bridge.remote().timeoutMillis();
+      thread.onDelay(
+          Stream.of(out.tick(patience), in.tick(patience), filters.problem())
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse(null));
+      if (!thread.isActive() || out.needsOtherWindow()) {
+        throw new Over();
+      }
+    }
+  }
+
+  /// @return false if the time is over
+  private boolean watchUntil(BooleanSupplier isDone, long millisMax)
       throws IOException, InterruptedException {
-    for (long waited = 0; waited < millisMax && !isDone.getAsBoolean(); waited += TICK_MILLIS) {
+    for (long waited = 0; waited < millisMax; waited += TICK_MILLIS) {
+      if (isDone.getAsBoolean()) {
+        return true;
+      }
       watch();
       TimeUnit.MILLISECONDS.sleep(TICK_MILLIS);
     }
+    return false;
   }
 
   private void watch() throws IOException {
     for (MqttLink link : links) {
       link.check();
     }
-    String delay = null;
-    for (Relay relay : relays) {
-      relay.failIfUnanswered(bridge.keepAliveSeconds() * 1_000L + bridge.remote().timeoutMillis());
-      String why = relay.retry();
-      delay = why == null ? delay : why;
+    if (running != null) {
+      running.tick();
     }
-    thread.onDelay(delay);
   }
 
   private int packetBytesHere() {
@@ -180,11 +414,11 @@ final class BridgeConnection {
 
   // ---- connecting
 
-  private static MqttLink localLink() {
-    return new MqttLink("This node", ProtocolVersion.MQTT_5, Integer.MAX_VALUE);
-  }
-
-  private void connectLocal(MqttLink local, int window) throws IOException, InterruptedException {
+  private MqttLink connectLocal(int window) throws IOException, InterruptedException {
+    var socket = new Socket();
+    var local =
+        new MqttLink(
+            "This node", new Wire.Tcp(socket, socket), ProtocolVersion.MQTT_5, Integer.MAX_VALUE);
     var connect =
         new Packet.Connect(
             local.version,
@@ -197,10 +431,15 @@ final class BridgeConnection {
             null,
             null);
     try {
-      thread.broker().connectBridge(local.socket, thread.payloadBytesMax());
-      local.open(local.socket, connect, LOCAL_TIMEOUT_MILLIS);
+      thread.broker().connectBridge(socket, thread.payloadBytesMax());
+      local.open(connect, LOCAL_TIMEOUT_MILLIS);
+      return local;
     } catch (IOException e) {
+      local.close();
       throw new IOException(local.name + ": " + e.getMessage(), e);
+    } catch (InterruptedException e) {
+      local.close();
+      throw e;
     }
   }
 
@@ -209,47 +448,6 @@ final class BridgeConnection {
         .add(Property.SESSION_EXPIRY_INTERVAL, expirySeconds)
         .add(Property.RECEIVE_MAXIMUM, window)
         .build();
-  }
-
-  /// Tries the addresses in their order.
-  private MqttLink connectRemote(int window) throws IOException {
-    Remote remote = bridge.remote();
-    IOException first = null;
-    for (ServerUrl.Address address : remote.url().addresses()) {
-      // A packet that was cut off is still too large after its topic has lost a prefix.
-      var link = new MqttLink(address.toString(), bridge.version(), packetBytesHere() + (1 << 17));
-      try {
-        link.socket.connect(
-            new InetSocketAddress(address.host(), address.port()), remote.timeoutMillis());
-        if (!thread.isActive()) {
-          throw new IOException("the bridge has stopped");
-        }
-        link.open(
-            remote.url().isTls() ? secure(link.socket, address) : link.socket,
-            connectPacket(window),
-            remote.timeoutMillis());
-        return link;
-      } catch (IOException e) {
-        link.close();
-        first = first == null ? e : first;
-      }
-    }
-    throw remote.failure(requireNonNull(first));
-  }
-
-  private Socket secure(Socket plain, ServerUrl.Address address) throws IOException {
-    var socket =
-        (SSLSocket)
-            bridge
-                .remote()
-                .tls()
-                .context()
-                .getSocketFactory()
-                .createSocket(plain, address.host(), address.port(), true);
-    SSLParameters parameters = socket.getSSLParameters();
-    parameters.setEndpointIdentificationAlgorithm("HTTPS");
-    socket.setSSLParameters(parameters);
-    return socket;
   }
 
   private Packet.Connect connectPacket(int window) throws IOException {
@@ -265,97 +463,25 @@ final class BridgeConnection {
         bridge.keepAliveSeconds(),
         session(clean ? 0 : FOREVER_SECONDS, window),
         Objects.requireNonNullElse(bridge.clientId(), stored.clientId()),
-        state == null ? null : new Packet.Will(state, new byte[] {'0'}, 0, true, Properties.NONE),
+        state == null
+            ? null
+            : new Packet.Will(state, new byte[] {'0'}, 0, bridge.outgoingRetain(), Properties.NONE),
         bridge.remote().username(),
         password.isEmpty() ? null : password.getBytes(UTF_8));
   }
 
-  private void tellState(MqttLink remote, char state) {
-    String topic = bridge.stateTopic();
-    if (topic != null) {
-      remote.send(
-          new Packet.Publish(false, 0, true, topic, 0, Properties.NONE, new byte[] {(byte) state}));
-    }
-  }
-
   // ---- subscribing
 
-  /// Retained messages cross at each connection, so that those of QoS 0 catch up. On topics that go
-  /// both ways, an old value could then replace a new one. There they cross only the first time,
-  /// and ours go first.
-  private void subscribeBoth(MqttLink local, MqttLink remote, Relay out)
+  private Filters subscribeHere(MqttLink local, ToIntFunction<TopicMap> retained)
       throws IOException, InterruptedException {
-    List<String> known = remote.connack().sessionPresent() ? stored.filters() : List.of();
-    Predicate<TopicMap> returns =
-        map -> bridge.out().stream().anyMatch(one -> one.reversed().filter().equals(map.filter()));
-    subscribe(
-        local,
-        List.of(),
-        bridge.out(),
-        map -> known.contains(map.reversed().filter()) ? NEVER : ALWAYS);
-    if (bridge.in().stream().anyMatch(returns)) {
-      watchUntil(() -> out.isIdle(2 * TICK_MILLIS), 5_000);
+    var filters = new Filters(local, (_, request) -> ask(local, request));
+    for (TopicMap map : bridge.out()) {
+      filters.subscribe(map, retained.applyAsInt(map));
     }
-    // Not only the known ones, because MQTT 3.1 never says that it has a session.
-    subscribe(
-        remote,
-        stored.filters(),
-        withoutCovered(bridge.in()),
-        map -> returns.test(map) ? IF_NEW : ALWAYS);
-    var now =
-        new BridgeRecord(stored.clientId(), bridge.in().stream().map(TopicMap::filter).toList());
-    if (!now.equals(stored)) {
-      now.save(thread.name(), administration);
+    if (filters.problem() != null) {
+      throw new IOException(filters.problem());
     }
-  }
-
-  /// In MQTT 5, Mosquitto sends a copy for each subscription that matches.
-  private static List<TopicMap> withoutCovered(List<TopicMap> maps) {
-    List<TopicMap> left = new ArrayList<>(maps);
-    for (TopicMap map : maps) {
-      if (left.stream()
-          .anyMatch(
-              other ->
-                  !other.equals(map)
-                      && other.qos() >= map.qos()
-                      && Topics.covers(other.filter(), map.filter()))) {
-        left.remove(map);
-      }
-    }
-    return left;
-  }
-
-  private void subscribe(
-      MqttLink link,
-      Collection<String> before,
-      List<TopicMap> maps,
-      ToIntFunction<TopicMap> retained)
-      throws IOException, InterruptedException {
-    boolean v5 = link.version.isV5();
-    for (TopicMap map : maps) {
-      var wanted =
-          new Packet.Subscription(
-              map.filter(),
-              Math.min(map.qos(), link.limit(Property.MAXIMUM_QOS, 2)),
-              v5,
-              v5,
-              v5 ? retained.applyAsInt(map) : ALWAYS);
-      if (ask(link, new Packet.Subscribe(REQUEST_ID, Properties.NONE, List.of(wanted)))
-              instanceof Packet.Suback answer
-          && answer.reasons().getFirst().isError()) {
-        throw new IOException(
-            "%s refused the subscription to %s: %s"
-                .formatted(
-                    link.name,
-                    map.filter(),
-                    MqttLink.describe(answer.reasons().getFirst(), answer.properties())));
-      }
-    }
-    for (String filter : before) {
-      if (maps.stream().noneMatch(map -> map.filter().equals(filter))) {
-        ask(link, new Packet.Unsubscribe(REQUEST_ID, Properties.NONE, List.of(filter)));
-      }
-    }
+    return filters;
   }
 
   /// Has no time limit of its own, because the answer can come behind a long backlog. The link

@@ -18,12 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// A connection to another MQTT broker.
 public record BridgeSettings(
     @Key(
-            "The other broker: `mqtt://HOST:PORT`, or `mqtts://HOST:PORT` for TLS. Further `HOST:PORT` after commas are tried in order.")
+            "The other broker: `mqtt://HOST:PORT`, or `mqtts://HOST:PORT` for TLS. For WebSocket, `ws://HOST:PORT/PATH` or `wss://`. Further `HOST:PORT` after commas are tried in order.")
         String url,
     @Key(
             "Which messages cross the bridge. The first matching entry sets the topic. 1 to 100 entries.")
         List<BridgeTopic> topics,
-    @Key(value = "MQTT version: `5.0`, `3.1.1` or `3.1`.", defaultValue = "5.0") String protocol,
+    @Key(
+            value =
+                "MQTT version: `5.0`, `3.1.1` or `3.1`. If the other broker refuses 5.0, Relais uses 3.1.1.",
+            defaultValue = "5.0")
+        String protocol,
     @Key("Client ID at the other broker. Without it, Relais chooses one and keeps it.")
         @Nullable String clientId,
     @Key(
@@ -32,7 +36,7 @@ public record BridgeSettings(
         boolean cleanSession,
     @Key(
             value =
-                "In MQTT 3, tells the other broker that this is a bridge, so that it sends no messages back. Turn it off for brokers that refuse this.",
+                "In MQTT 3, tells the other broker that this is a bridge, so that it sends no messages back. Relais does without if the other broker refuses this.",
             defaultValue = "true")
         boolean tryPrivate,
     @Key(value = "Keep alive, 5 to 65535 seconds.", defaultValue = "60s") Duration keepAlive,
@@ -49,6 +53,17 @@ public record BridgeSettings(
     @Key(
             "Topic at the other broker that retains `1` while the bridge is connected, and `0` otherwise.")
         @Nullable String stateTopic,
+    @Key(value = "If false, no message goes out with the retain flag.", defaultValue = "true")
+        boolean outgoingRetain,
+    @Key(value = "Outgoing messages a second, up to 1000000. `0`: no limit.", defaultValue = "0")
+        int rate,
+    @Key("Protocol to name in the TLS handshake of `mqtts`, like `x-amzn-mqtt-ca`.")
+        @Nullable String alpn,
+    @Key(
+            value =
+                "If false, any certificate of a trusted authority will do, even that of another host.",
+            defaultValue = "true")
+        boolean checkHostName,
     @Key("User at the server.") @Nullable String username,
     @Embedded RemoteKeys access,
     @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
@@ -87,6 +102,11 @@ public record BridgeSettings(
         stateTopic == null || Topics.problemWithName(stateTopic) == null,
         "state-topic",
         "is empty or contains a wildcard");
+    violations.range("rate", rate, 0, 1_000_000);
+    violations.require(
+        alpn == null || alpn.matches("[!-~]{1,255}") && url.startsWith("mqtts:"),
+        "alpn",
+        "needs a url with mqtts://, and a name like x-amzn-mqtt-ca");
     violations.throwIfAny();
   }
 
@@ -122,6 +142,10 @@ public record BridgeSettings(
         maxInflight,
         packetBytes,
         stateTopic,
+        outgoingRetain,
+        rate,
+        alpn,
+        checkHostName,
         out(topics),
         in(topics));
   }

@@ -18,9 +18,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -46,8 +47,7 @@ final class MqttLink implements AutoCloseable {
   final String name;
   final ProtocolVersion version;
 
-  /// Below TLS, if there is any. Closing it never waits.
-  final Socket socket = new Socket();
+  private final Wire wire;
 
   private final int packetBytesMax;
   private final BlockingQueue<byte[]> unsent = new LinkedBlockingQueue<>(UNSENT_PACKETS_MAX);
@@ -61,6 +61,18 @@ final class MqttLink implements AutoCloseable {
   private @Nullable Thread reader;
   private volatile @Nullable IOException failure;
   private volatile boolean jammed;
+  private volatile boolean hasHungUp;
+  private final AtomicLong pongs = new AtomicLong();
+
+  /// The broker has refused or ended the connection.
+  static final class HangUp extends IOException {
+    final @Nullable ReasonCode reason;
+
+    HangUp(@Nullable ReasonCode reason, String why) {
+      super(why);
+      this.reason = reason;
+    }
+  }
 
   /// Takes the packets that concern messages.
   interface Receiver {
@@ -85,34 +97,33 @@ final class MqttLink implements AutoCloseable {
 
   /// @param name of the broker, for errors
   /// @param packetBytesMax a larger PUBLISH is cut off, so that its receiver can reject it
-  MqttLink(String name, ProtocolVersion version, int packetBytesMax) {
+  MqttLink(String name, Wire wire, ProtocolVersion version, int packetBytesMax) {
     this.name = name;
+    this.wire = wire;
     this.version = version;
     this.packetBytesMax = packetBytesMax;
   }
 
   /// Sends CONNECT and waits for CONNACK.
-  ///
-  /// @param transport [#socket] after it has connected, or TLS over it
-  void open(Socket transport, Packet.Connect connect, int timeoutMillis) throws IOException {
-    socket.setTcpNoDelay(true);
-    socket.setSoTimeout(timeoutMillis);
-    in = new DataInputStream(new BufferedInputStream(transport.getInputStream(), BUFFER_BYTES));
-    var out = new BufferedOutputStream(transport.getOutputStream(), BUFFER_BYTES);
+  void open(Packet.Connect connect, int timeoutMillis) throws IOException {
+    wire.setTimeout(timeoutMillis);
+    in = new DataInputStream(new BufferedInputStream(wire.input(), BUFFER_BYTES));
+    var out = new BufferedOutputStream(wire.output(), BUFFER_BYTES);
     out.write(encode(connect));
     out.flush();
     if (!(read() instanceof Packet.Connack answer)) {
       throw new IOException("it did not answer with CONNACK");
     }
     if (answer.reason().isError()) {
-      throw new IOException(
+      throw new HangUp(
+          answer.reason(),
           "it refused the connection: " + describe(answer.reason(), answer.properties()));
     }
     connack = answer;
     int asked = limit(Property.SERVER_KEEP_ALIVE, 0);
     int keepAlive =
         asked == 0 ? connect.keepAliveSeconds() : Math.min(asked, connect.keepAliveSeconds());
-    socket.setSoTimeout(keepAlive * 1_000 + timeoutMillis);
+    wire.setTimeout(keepAlive * 1_000 + timeoutMillis);
     writer = start("writes", () -> write(out, TimeUnit.SECONDS.toNanos(keepAlive) / 2));
   }
 
@@ -142,6 +153,8 @@ final class MqttLink implements AutoCloseable {
             () -> {
               try {
                 work.run();
+              } catch (HangUp | SocketException e) {
+                onHangUp(String.valueOf(e.getMessage()));
               } catch (IOException e) {
                 fail(String.valueOf(e.getMessage()));
               } catch (InterruptedException _) {
@@ -159,7 +172,7 @@ final class MqttLink implements AutoCloseable {
         start(
             "reads",
             () -> {
-              while (failure == null) {
+              while (failure == null || hasHungUp) { // answers can still be unread
                 try {
                   pass(read(), receiver);
                 } catch (InvalidMessage e) {
@@ -171,8 +184,15 @@ final class MqttLink implements AutoCloseable {
 
   private void pass(Packet packet, Receiver receiver) throws InterruptedException {
     switch (packet) {
-      case Packet.Disconnect said ->
-          fail("it ended the connection: " + describe(said.reason(), said.properties()));
+      case Packet.Disconnect said -> {
+        String why = "it ended the connection: " + describe(said.reason(), said.properties());
+        if (concernsPacket(said.reason())) {
+          onHangUp(why);
+        } else {
+          fail(why);
+        }
+      }
+      case Packet.Pingresp _ -> pongs.incrementAndGet();
       case Packet.Suback _, Packet.Unsuback _ -> {
         if (!answers.offer(packet)) {
           fail("it sent an unexpected " + packet.type());
@@ -180,6 +200,20 @@ final class MqttLink implements AutoCloseable {
       }
       default -> receiver.accept(packet);
     }
+  }
+
+  private static boolean concernsPacket(ReasonCode reason) {
+    return reason.mayStandIn(PacketType.PUBACK)
+        ? reason.isError() && reason != ReasonCode.QUOTA_EXCEEDED
+        : EnumSet.of(
+                ReasonCode.MALFORMED_PACKET,
+                ReasonCode.PROTOCOL_ERROR,
+                ReasonCode.PACKET_TOO_LARGE,
+                ReasonCode.RETAIN_NOT_SUPPORTED,
+                ReasonCode.QOS_NOT_SUPPORTED,
+                ReasonCode.TOPIC_FILTER_INVALID,
+                ReasonCode.WILDCARD_SUBSCRIPTIONS_NOT_SUPPORTED)
+            .contains(reason);
   }
 
   private Packet read() throws IOException {
@@ -198,8 +232,8 @@ final class MqttLink implements AutoCloseable {
       in.readFully(bytes, body, kept);
       in.skipNBytes((long) length - headerBytes - kept);
       return decode(bytes, body);
-    } catch (EOFException _) {
-      throw new IOException("it closed the connection");
+    } catch (EOFException | SocketException _) {
+      throw new HangUp(null, "it closed the connection");
     } catch (SocketTimeoutException _) {
       throw new IOException("it did not answer in time");
     } catch (MalformedPacket e) {
@@ -210,6 +244,11 @@ final class MqttLink implements AutoCloseable {
 
   private Packet decode(byte[] bytes, int body) throws MalformedPacket, InvalidMessage {
     int type = bytes[0] >> 4 & 15;
+    if (type == PacketType.CONNACK.number()
+        && bytes.length >= body + 2
+        && bytes[body + 1] == 1) { // in the words of MQTT 3
+      return new Packet.Connack(false, ReasonCode.UNSUPPORTED_PROTOCOL_VERSION, Properties.NONE);
+    }
     if ((type == PacketType.PUBACK.number() || type == PacketType.PUBREC.number())
         && bytes.length > body + 2
         && bytes[body + 2] < 0) {
@@ -313,6 +352,26 @@ final class MqttLink implements AutoCloseable {
     }
   }
 
+  private synchronized void onHangUp(String why) {
+    if (failure == null) {
+      hasHungUp = true;
+      fail(why);
+    }
+  }
+
+  /// Whether the broker may have ended the connection because of something that it was sent. If so,
+  /// this waits for its last answers.
+  boolean hasHungUp() throws InterruptedException {
+    if (hasHungUp && reader != null) {
+      reader.join(1_000);
+    }
+    return hasHungUp;
+  }
+
+  long pongs() {
+    return pongs.get();
+  }
+
   void check() throws IOException {
     IOException found = failure;
     if (found != null) {
@@ -337,6 +396,6 @@ final class MqttLink implements AutoCloseable {
     if (reader != null) {
       reader.interrupt();
     }
-    socket.close();
+    wire.close();
   }
 }

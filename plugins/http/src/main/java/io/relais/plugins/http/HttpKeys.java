@@ -1,6 +1,7 @@
 package io.relais.plugins.http;
 
 import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.http.Endpoint;
 import io.relais.server.config.WebAddress;
 import io.relais.server.config.WebhookHeaderConfiguration;
 import io.relais.spi.Key;

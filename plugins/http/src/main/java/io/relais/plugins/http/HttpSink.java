@@ -2,6 +2,8 @@ package io.relais.plugins.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.connectors.http.Endpoint;
+import io.relais.connectors.http.Requests;
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Sink;
@@ -20,6 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class HttpSink implements Sink {
   private final URI url;
   private final Requests requests;
+  private final Sieve<Point> sieve = Sieve.ofPoints(Requests.BODY_BYTES);
   private boolean checked; // during this batch
 
   HttpSink(Endpoint endpoint) {
@@ -30,25 +33,17 @@ final class HttpSink implements Sink {
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
     checked = false;
-    Sieve.write(
-        batch.points(), Requests.BODY_BYTES, part -> send(batch.measurement(), part), rejections);
+    Sieve.write(sieve, batch, part -> send(batch.measurement(), part), rejections);
   }
 
   private Sieve.Outcome send(String measurement, List<Point> points)
       throws IOException, InterruptedException {
-    Requests.Answer answer = post(measurement, points);
-    if (answer.isSuccess()) {
-      return Sieve.Stored.ALL;
-    }
-    String reason = requests.describe(answer);
-    if (!answer.isRefusal()) {
-      throw new IOException(reason);
-    }
-    if (!checked) {
+    Sieve.Outcome outcome = post(measurement, points).outcome(requests::describe);
+    if (outcome instanceof Sieve.Refused && !checked) {
       check(measurement);
       checked = true;
     }
-    return new Sieve.Refused(reason, answer.isTooLarge());
+    return outcome;
   }
 
   /// If a service refuses even an empty batch, the points are not at fault and must not be dropped.

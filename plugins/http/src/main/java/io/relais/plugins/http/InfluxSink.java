@@ -2,6 +2,7 @@ package io.relais.plugins.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.connectors.http.Requests;
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Point.Field;
@@ -51,12 +52,14 @@ final class InfluxSink implements Sink {
 
   private final InfluxSinkSettings destination;
   private final Requests requests;
+  private final Sieve<Point> sieve;
   private final String root;
   private final URI writeUrl;
   private boolean checked; // during this batch
 
   InfluxSink(InfluxSinkSettings destination) {
     this.destination = destination;
+    sieve = Sieve.ofPoints(destination.version() == 3 ? BODY_BYTES_3 : Requests.BODY_BYTES);
     requests = new Requests(destination.endpoint());
     root = destination.endpoint().url().toString().replaceFirst("/$", "");
     String database = URLEncoder.encode(destination.target(), UTF_8);
@@ -77,8 +80,7 @@ final class InfluxSink implements Sink {
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
     checked = false;
-    int partBytes = destination.version() == 3 ? BODY_BYTES_3 : Requests.BODY_BYTES;
-    Sieve.write(batch.points(), partBytes, part -> send(batch.measurement(), part), rejections);
+    Sieve.write(sieve, batch, part -> send(batch.measurement(), part), rejections);
   }
 
   private Sieve.Outcome send(String measurement, List<Point> points)
@@ -103,7 +105,9 @@ final class InfluxSink implements Sink {
       reason = "InfluxDB: " + requests.quote(partial.message());
       dropped = Math.max(dropped, partial.dropped());
       if (partial.conflicts().isEmpty()) {
-        return new Sieve.Stored(incomplete + partial.dropped(), reason);
+        return repeats == 0 && partial.dropped() >= points.size()
+            ? new Sieve.RefusedEach(reason)
+            : new Sieve.Stored(incomplete + partial.dropped(), reason);
       }
       if (repeats == REPEATS_MAX || !conflicts.addAll(partial.conflicts())) {
         break;
@@ -118,7 +122,9 @@ final class InfluxSink implements Sink {
         }
       }
     }
-    return new Sieve.Stored(Math.max(incomplete, dropped), reason);
+    return rest.isEmpty() && dropped >= points.size()
+        ? new Sieve.RefusedEach(reason)
+        : new Sieve.Stored(Math.max(incomplete, dropped), reason);
   }
 
   private Requests.Answer post(byte[] lines) throws IOException, InterruptedException {

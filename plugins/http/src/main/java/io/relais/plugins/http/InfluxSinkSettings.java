@@ -1,5 +1,6 @@
 package io.relais.plugins.http;
 
+import io.relais.connectors.http.Endpoint;
 import io.relais.server.config.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;

@@ -4,6 +4,7 @@ import static io.relais.server.config.Configured.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.connectors.http.Endpoint;
 import io.relais.spi.Sink;
 import io.relais.telemetry.sink.Secret;
 import org.junit.jupiter.api.Test;

@@ -2,29 +2,39 @@ package io.relais.plugins.kafka;
 
 import io.relais.connectors.Remote;
 import io.relais.connectors.ServerUrl;
+import io.relais.formats.SavedText;
 import io.relais.formats.tls.ClientTls;
 import io.relais.spi.Violations;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Creates the clients of a Kafka cluster.
-///
-/// @param sasl applies if there is a user name
-public record Kafka(Remote remote, Sasl sasl) {
+public record Kafka(Remote remote, KafkaKeys keys) {
   /// How a client proves its password.
   public enum Sasl {
     PLAIN,
     SCRAM_SHA_256,
-    SCRAM_SHA_512
+    SCRAM_SHA_512,
+    OAUTHBEARER
+  }
+
+  public Kafka(Remote remote, Sasl sasl) {
+    this(remote, new KafkaKeys(sasl, null, null, null, null));
   }
 
   /// See [ServerUrl#parse].
@@ -62,7 +72,17 @@ public record Kafka(Remote remote, Sasl sasl) {
         "security.protocol",
         (username == null ? "" : "SASL_") + (remote.url().isTls() ? "SSL" : "PLAINTEXT"));
     if (username != null) {
-      Class<?> module = sasl == Sasl.PLAIN ? PlainLoginModule.class : ScramLoginModule.class;
+      Sasl sasl = keys.sasl();
+      Class<?> module =
+          switch (sasl) {
+            case PLAIN -> PlainLoginModule.class;
+            case SCRAM_SHA_256, SCRAM_SHA_512 -> ScramLoginModule.class;
+            case OAUTHBEARER -> OAuthBearerLoginModule.class;
+          };
+      if (sasl == Sasl.OAUTHBEARER) {
+        all.put("sasl.login.callback.handler.class", TokenLogin.class);
+        all.put(TokenLogin.SETTINGS, this);
+      }
       all.put("sasl.mechanism", sasl.name().replace('_', '-'));
       all.put(
           "sasl.jaas.config",
@@ -79,7 +99,29 @@ public record Kafka(Remote remote, Sasl sasl) {
       all.put("ssl.keystore.certificate.chain", Files.readString(tls.certificate()));
       all.put("ssl.keystore.key", Files.readString(tls.key()));
     }
-    all.putAll(more);
+    Path file = keys.propertiesFile();
+    if (file != null) {
+      all.putAll(read(file));
+    }
+    all.putAll(more); // the promises of Relais depend on these
+    return all;
+  }
+
+  private Map<String, String> read(Path file) throws IOException {
+    var given = new Properties();
+    try {
+      given.load(new StringReader(SavedText.lenient(Files.readAllBytes(file))));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new IOException("Cannot read the properties in %s: %s".formatted(file, e), e);
+    }
+    Map<String, String> all = new HashMap<>();
+    given.stringPropertyNames().forEach(name -> all.put(name, given.getProperty(name).strip()));
+    all.keySet().removeAll(List.of("bootstrap.servers", "request.timeout.ms", "transactional.id"));
+    if (remote.url().isTls()
+        && !all.getOrDefault("security.protocol", "SSL").toUpperCase(Locale.ROOT).endsWith("SSL")) {
+      throw new IOException(
+          "%s turns TLS off, but url asks for it; remove security.protocol".formatted(file));
+    }
     return all;
   }
 

@@ -19,7 +19,7 @@ public record KafkaLogSettings(
             value = "Replication factor of the topic, 1 to 15. Use 1 only to try it out.",
             defaultValue = "3")
         int replicas,
-    @Key(value = "How Kafka checks the password.", defaultValue = "plain") Kafka.Sasl sasl,
+    @Embedded KafkaKeys client,
     @Key(RemoteKeys.USERNAME) @Nullable String username,
     @Embedded RemoteKeys access,
     @Key(value = RemoteKeys.LOG_TIMEOUT, defaultValue = "5s") Duration timeout)
@@ -27,7 +27,7 @@ public record KafkaLogSettings(
   public KafkaLogSettings {
     var violations = new Violations();
     access.checkForLog(violations, Kafka::url);
-    access.checkUsername(violations);
+    client.check(violations, access);
     Kafka.checkTopic(violations, topic);
     violations.range("replicas", replicas, 1, 15);
     violations.throwIfAny();
@@ -35,7 +35,7 @@ public record KafkaLogSettings(
 
   @Override
   public LogServer server() {
-    return new KafkaLog(new Kafka(access.remote(Kafka::url), sasl), topic, replicas);
+    return new KafkaLog(new Kafka(access.remote(Kafka::url), client), topic, replicas);
   }
 
   @Override

@@ -7,18 +7,28 @@ import io.relais.connectors.message.Packing;
 import io.relais.connectors.message.Template;
 import io.relais.spi.Batch;
 import io.relais.spi.Sink;
+import io.relais.telemetry.sink.Receipts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.NetworkException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +38,31 @@ import org.jspecify.annotations.Nullable;
 final class KafkaSink implements Sink {
   private static final int BUFFER_BYTES = 16 << 20;
 
+  /// Kafka answers a request above its limit by closing the connection. So requests are small, and
+  /// a record that does not fit goes alone.
+  private static final int REQUEST_BYTES = 128 << 10;
+
+  private static final int RECORD_OVERHEAD_BYTES = 256;
+  private static final int HANG_UPS_MAX = 3;
+
+  /// The time of arrival in milliseconds, if Kafka has refused it as the timestamp.
+  private static final String TIME = "relais-time";
+
+  private record Pending(Envelope envelope, Future<RecordMetadata> answer) {}
+
+  private final Receipts<Envelope> receipts = new Receipts<>(Envelope::id);
+
   private final KafkaSinkSettings to;
   private final Template key;
   private final @Nullable Template partition;
   private @Nullable KafkaProducer<byte[], byte[]> producer;
+
+  /// Repeats nothing, so that a closed connection is not hidden behind a timeout.
+  private @Nullable KafkaProducer<byte[], byte[]> producerOfLarge;
+
+  // For one batch.
+  private int partitions;
+  private boolean keepsTime;
 
   KafkaSink(KafkaSinkSettings to) {
     this.to = to;
@@ -46,64 +77,144 @@ final class KafkaSink implements Sink {
 
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
-    List<String> rejected = new ArrayList<>();
+    keepsTime = true;
+    to.format().write(batch, receipts, this::send, rejections);
+  }
+
+  private void send(List<Envelope> all) throws IOException, InterruptedException {
     try {
-      KafkaProducer<byte[], byte[]> open = producer();
-      int partitions = open.partitionsFor(to.topic()).size();
-      List<Future<RecordMetadata>> answers = new ArrayList<>();
-      for (Envelope one : to.format().pack(batch)) {
-        Future<RecordMetadata> answer = open.send(record(one, partitions));
-        if (answer.isDone()) {
-          await(answer, rejected); // after a timeout, each further record would wait as long
-        } else {
-          answers.add(answer);
+      partitions = producer().partitionsFor(to.topic()).size();
+      // It is the oldest. If Kafka refused its time among others, later records would overtake
+      // them.
+      sendAlone(all.getFirst());
+      List<Pending> pending = new ArrayList<>();
+      for (Envelope one : all.subList(1, all.size())) {
+        ProducerRecord<byte[], byte[]> record = record(one);
+        if (isLarge(one, record)) {
+          await(pending);
+          sendAlone(one);
+          continue;
+        }
+        pending.add(new Pending(one, producer().send(record)));
+        if (pending.getLast().answer.isDone()) {
+          await(pending); // after a timeout, each further record would wait as long
         }
       }
-      for (Future<RecordMetadata> answer : answers) {
-        await(answer, rejected);
-      }
+      await(pending);
     } catch (ExecutionException | KafkaException e) {
       close();
       throw to.kafka().remote().failure(e);
     }
-    rejected.forEach(why -> rejections.add(1, why));
+  }
+
+  private static boolean isLarge(Envelope one, ProducerRecord<byte[], byte[]> record) {
+    return one.bytes() + record.key().length + RECORD_OVERHEAD_BYTES > REQUEST_BYTES;
+  }
+
+  /// One invalid record makes Kafka refuse its neighbours too, so each of them is tried alone.
+  private void await(List<Pending> pending)
+      throws IOException, ExecutionException, InterruptedException {
+    List<Envelope> again = new ArrayList<>();
+    ExecutionException outage = null;
+    for (Pending one : pending) {
+      try {
+        one.answer.get();
+        receipts.onStored(one.envelope);
+      } catch (ExecutionException e) {
+        again.add(one.envelope);
+        outage = e.getCause() instanceof RetriableException ? e : outage;
+      }
+    }
+    pending.clear();
+    if (outage != null) {
+      throw outage;
+    }
+    for (Envelope one : again) {
+      sendAlone(one);
+    }
+  }
+
+  private void sendAlone(Envelope one)
+      throws IOException, ExecutionException, InterruptedException {
+    for (int hangUps = 0; hangUps < HANG_UPS_MAX; ) {
+      ProducerRecord<byte[], byte[]> record = record(one);
+      boolean isLarge = isLarge(one, record);
+      try {
+        KafkaProducer<byte[], byte[]> open = isLarge ? producerOfLarge() : producer();
+        Future<RecordMetadata> answer = open.send(record);
+        open.flush();
+        answer.get();
+        receipts.onStored(one);
+        return;
+      } catch (ExecutionException e) {
+        switch (e.getCause()) {
+          case InvalidTimestampException _ when keepsTime -> keepsTime = false;
+          case NetworkException _ when isLarge -> hangUps++;
+          case RecordTooLargeException _, RecordBatchTooLargeException _ -> {
+            refuseSize(one, "max.message.bytes of the topic, at most 16 MiB");
+            return;
+          }
+          case InvalidRecordException _, PolicyViolationException _ -> {
+            receipts.onRefused(one, "Kafka: " + e.getMessage());
+            return;
+          }
+          case null, default -> throw e;
+        }
+      }
+    }
+    refuseSize(one, "it closes the connection; see socket.request.max.bytes");
+  }
+
+  private void refuseSize(Envelope one, String limit) {
+    receipts.onRefused(
+        one,
+        "A record of %d bytes is too large for Kafka (%s)".formatted(one.body().length, limit));
   }
 
   private KafkaProducer<byte[], byte[]> producer() throws IOException {
     if (producer == null) {
-      int timeout = to.kafka().remote().timeoutMillis();
-      producer =
-          to.kafka()
-              .producer(
-                  Map.of(
-                      "acks",
-                      "all",
-                      "enable.idempotence",
-                      true,
-                      "linger.ms",
-                      5,
-                      "delivery.timeout.ms",
-                      timeout + 5,
-                      "max.block.ms",
-                      timeout,
-                      "buffer.memory",
-                      BUFFER_BYTES,
-                      "max.request.size",
-                      BUFFER_BYTES));
+      producer = open(REQUEST_BYTES, true);
     }
     return producer;
   }
 
-  private ProducerRecord<byte[], byte[]> record(Envelope one, int partitions) {
+  private KafkaProducer<byte[], byte[]> producerOfLarge() throws IOException {
+    if (producerOfLarge == null) {
+      producerOfLarge = open(BUFFER_BYTES, false);
+    }
+    return producerOfLarge;
+  }
+
+  private KafkaProducer<byte[], byte[]> open(int requestBytes, boolean repeats) throws IOException {
+    int timeout = to.kafka().remote().timeoutMillis();
+    Map<String, Object> all = new HashMap<>();
+    all.put("acks", "all");
+    all.put(
+        "retries", repeats ? Integer.MAX_VALUE : 0); // with retries, it is idempotent by default
+    if (!repeats) {
+      all.put("enable.idempotence", false);
+    }
+    all.put("linger.ms", 5);
+    all.put("delivery.timeout.ms", timeout + 5);
+    all.put("max.block.ms", timeout);
+    all.put("buffer.memory", BUFFER_BYTES);
+    all.put("max.request.size", requestBytes);
+    return to.kafka().producer(all);
+  }
+
+  private ProducerRecord<byte[], byte[]> record(Envelope one) {
     var record =
         new ProducerRecord<>(
             to.topic(),
             partition == null ? null : partition(partition.fill(one::value), partitions),
-            one.timeMillis(),
+            keepsTime ? one.timeMillis() : System.currentTimeMillis(),
             key.fill(one::value).getBytes(UTF_8),
             one.body());
     one.headers()
         .forEach(header -> record.headers().add(header.name(), header.value().getBytes(UTF_8)));
+    if (!keepsTime) {
+      record.headers().add(TIME, Long.toString(one.timeMillis()).getBytes(UTF_8));
+    }
     return record;
   }
 
@@ -119,25 +230,12 @@ final class KafkaSink implements Sink {
         % partitions;
   }
 
-  private static void await(Future<RecordMetadata> answer, List<String> rejected)
-      throws ExecutionException, InterruptedException {
-    try {
-      answer.get();
-    } catch (ExecutionException e) {
-      if (!(e.getCause() instanceof RecordTooLargeException)) {
-        throw e;
-      }
-      rejected.add(
-          "A record is too large for Kafka (max.message.bytes of the topic, at most 16 MiB)");
-    }
-  }
-
   @Override
   public void close() {
-    if (producer != null) {
-      KafkaProducer<byte[], byte[]> closing = producer;
-      producer = null;
-      Kafka.closeUninterrupted(() -> closing.close(Duration.ZERO));
-    }
+    Stream.of(producer, producerOfLarge)
+        .filter(Objects::nonNull)
+        .forEach(one -> Kafka.closeUninterrupted(() -> one.close(Duration.ZERO)));
+    producer = null;
+    producerOfLarge = null;
   }
 }

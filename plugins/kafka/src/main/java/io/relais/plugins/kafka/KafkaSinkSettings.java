@@ -38,7 +38,7 @@ public record KafkaSinkSettings(
             "What decides the partition, like `{site}`. A number names the partition. Without it, the key decides.")
         @Nullable String partition,
     @Key(value = Packing.MEANING, defaultValue = "message", example = "message") Packing format,
-    @Key(value = "How Kafka checks the password.", defaultValue = "plain") Kafka.Sasl sasl,
+    @Embedded KafkaKeys client,
     @Key(RemoteKeys.USERNAME) @Nullable String username,
     @Embedded RemoteKeys access,
     @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
@@ -46,7 +46,7 @@ public record KafkaSinkSettings(
   public KafkaSinkSettings {
     var violations = new Violations();
     access.check(violations, Kafka::url);
-    access.checkUsername(violations);
+    client.check(violations, access);
     Kafka.checkTopic(violations, topic);
     Template.check(violations, "key", key);
     Template.check(violations, "partition", partition);
@@ -54,7 +54,7 @@ public record KafkaSinkSettings(
   }
 
   Kafka kafka() {
-    return new Kafka(access.remote(Kafka::url), sasl);
+    return new Kafka(access.remote(Kafka::url), client);
   }
 
   @Override

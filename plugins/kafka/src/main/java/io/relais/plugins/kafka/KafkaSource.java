@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -29,7 +29,7 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
   private static final Duration POLL = Duration.ofMillis(250);
   private static final int BATCH_RECORDS = 500;
   private static final int BATCH_BYTES = 8 << 20;
-  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /// Takes all partitions without joining the group. Only one node reads, and after a crash it need
   /// not wait until Kafka gives up on the old member.
@@ -44,7 +44,7 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
                   "enable.auto.commit",
                   false,
                   "auto.offset.reset",
-                  "earliest",
+                  "none",
                   "isolation.level",
                   "read_committed",
                   "allow.auto.create.topics",
@@ -67,43 +67,46 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
 
   private void read(KafkaConsumer<byte[], byte[]> consumer, Context context)
       throws IOException, InterruptedException {
-    Set<TopicPartition> partitions = assign(consumer);
-    // A topic that was created again has lost its offsets, and all of its records are new.
-    if (!fromEarliest
-        && !context.hasConnected()
-        && consumer.committed(partitions).values().stream().allMatch(Objects::isNull)) {
-      consumer.seekToEnd(partitions);
+    assign(consumer, context);
+    var offsets = new GroupOffsets(consumer, context);
+    // All records of a topic that was created after the source are new.
+    boolean wasMissing = missing().equals(context.position());
+    if (!fromEarliest && !context.hasConnected() && !wasMissing) {
+      offsets.skipIfNew();
     }
-    // Records where a new group begins, and fails before anything is published if the group has
-    // other members.
-    consumer.commitSync(
-        partitions.stream()
-            .collect(
-                Collectors.toMap(
-                    one -> one, one -> new OffsetAndMetadata(consumer.position(one)))));
+    offsets.commit();
+    if (wasMissing) {
+      context.savePosition("");
+    }
     context.onConnected();
     long checkedNanos = System.nanoTime();
     while (context.isActive()) {
-      List<SourceRecord> arrivals = batch(consumer);
+      List<SourceRecord> arrivals = batch(consumer, offsets);
       if (!arrivals.isEmpty()) {
         context.publish(arrivals);
-        consumer.commitSync();
+        offsets.commit();
       }
       if (System.nanoTime() - checkedNanos > CHECK_NANOS) {
-        assign(consumer);
-        consumer.commitSync(); // `poll` does not notice that Kafka is gone, and Kafka deletes old
-        // offsets
+        assign(consumer, context);
+        offsets.commit(); // `poll` does not notice that Kafka is gone
         checkedNanos = System.nanoTime();
       }
     }
   }
 
   /// Takes the records one by one, because the limits of a fetch count only compressed bytes.
-  private static List<SourceRecord> batch(KafkaConsumer<byte[], byte[]> consumer) {
+  private static List<SourceRecord> batch(
+      KafkaConsumer<byte[], byte[]> consumer, GroupOffsets offsets) {
     List<SourceRecord> arrivals = new ArrayList<>();
     long bytes = 0;
     while (arrivals.size() < BATCH_RECORDS && bytes < BATCH_BYTES) {
-      var next = consumer.poll(arrivals.isEmpty() ? POLL : Duration.ZERO);
+      ConsumerRecords<byte[], byte[]> next;
+      try {
+        next = consumer.poll(arrivals.isEmpty() ? POLL : Duration.ZERO);
+      } catch (OffsetOutOfRangeException gap) {
+        offsets.onOutOfRange(gap);
+        break;
+      }
       if (next.isEmpty()) {
         break;
       }
@@ -116,18 +119,24 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
     return arrivals;
   }
 
-  private Set<TopicPartition> assign(KafkaConsumer<byte[], byte[]> consumer) throws IOException {
+  /// The position of a source that waits for its topic.
+  private String missing() {
+    return "missing " + topic;
+  }
+
+  private void assign(KafkaConsumer<byte[], byte[]> consumer, Context context)
+      throws IOException, InterruptedException {
     Set<TopicPartition> all =
         consumer.partitionsFor(topic).stream()
             .map(one -> new TopicPartition(topic, one.partition()))
             .collect(Collectors.toSet());
     if (all.isEmpty()) {
+      context.savePosition(missing());
       throw new IOException("%s has no topic %s; create it".formatted(kafka.remote().url(), topic));
     }
     if (!all.equals(consumer.assignment())) {
       consumer.assign(all);
     }
-    return all;
   }
 
   private static SourceRecord arrival(ConsumerRecord<byte[], byte[]> record) {

@@ -20,7 +20,7 @@ public record KafkaSourceSettings(
     @Key("Consumer group. Without it: `relais-` and the name of the source.")
         @Nullable String group,
     @Key(value = "Where a new consumer group begins.", defaultValue = "latest") Start start,
-    @Key(value = "How Kafka checks the password.", defaultValue = "plain") Kafka.Sasl sasl,
+    @Embedded KafkaKeys client,
     @Key(RemoteKeys.USERNAME) @Nullable String username,
     @Embedded RemoteKeys access,
     @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
@@ -28,7 +28,7 @@ public record KafkaSourceSettings(
   public KafkaSourceSettings {
     var violations = new Violations();
     access.check(violations, Kafka::url);
-    access.checkUsername(violations);
+    client.check(violations, access);
     Kafka.checkTopic(violations, topic);
     violations.text("group", group);
     violations.throwIfAny();
@@ -43,7 +43,7 @@ public record KafkaSourceSettings(
   public Source open() {
     return context ->
         new KafkaSource(
-                new Kafka(access.remote(Kafka::url), sasl),
+                new Kafka(access.remote(Kafka::url), client),
                 topic,
                 Objects.requireNonNullElse(group, "relais-" + context.name()),
                 start == Start.EARLIEST)

@@ -14,15 +14,20 @@ import io.relais.connectors.ServerUrl;
 import io.relais.connectors.directory.Directory;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /// Users in LDAP. The server checks a password when Relais binds as the user.
 ///
 /// @param remote its user is the service account for searches
-public record LdapDirectory(Remote remote, boolean usesStartTls, LdapUsers users)
+public record LdapDirectory(
+    Remote remote,
+    boolean usesStartTls,
+    LdapUsers users,
+    @Nullable LdapGroups groups,
+    ServiceAccount account)
     implements Directory {
   private static final int MESSAGE_BYTES_MAX = 1 << 20;
   private static final Finding AMBIGUOUS =
@@ -103,6 +108,7 @@ public record LdapDirectory(Remote remote, boolean usesStartTls, LdapUsers users
       try {
         return switch (users) {
           case LdapUsers.Direct direct -> bindThenRead(direct.dn(username), username, password);
+          case LdapUsers.Principal principal -> bindThenSearch(principal, username, password);
           case LdapUsers.Search search -> searchThenBind(search, username, password);
         };
       } catch (LDAPException e) {
@@ -121,14 +127,42 @@ public record LdapDirectory(Remote remote, boolean usesStartTls, LdapUsers users
         throw new IOException(
             "users must be allowed to read %s in their own entry".formatted(users.attributes()));
       }
-      return hasName(own, username) ? new Finding.Right() : Finding.OTHER_SPELLING;
+      return hasName(own, username) ? right(own, username) : Finding.OTHER_SPELLING;
+    }
+
+    private Finding bindThenSearch(LdapUsers.Principal principal, String username, String password)
+        throws LDAPException, IOException {
+      if (!username.matches("[^@\\\\]+") || !bind(principal.name(username), password)) {
+        return new Finding.Wrong("unknown user or wrong password");
+      }
+      List<SearchResultEntry> found =
+          connection
+              .search(principal.baseDn(), SearchScope.SUB, principal.filter(username), attributes())
+              .getSearchEntries();
+      if (found.size() != 1) {
+        return found.isEmpty()
+            ? new Finding.Wrong("the user has no entry below " + principal.baseDn())
+            : AMBIGUOUS;
+      }
+      Entry own = found.getFirst();
+      return hasName(own, username) || hasName(own, principal.name(username))
+          ? right(own, username)
+          : Finding.OTHER_SPELLING;
+    }
+
+    private Finding right(Entry user, String username) throws LDAPException, IOException {
+      if (groups == null) {
+        return new Finding.Right();
+      }
+      if (users instanceof LdapUsers.Search) {
+        account.bind(this::bind);
+      }
+      return new Finding.Right(groups.of(user.getDN(), username, connection));
     }
 
     private Finding searchThenBind(LdapUsers.Search search, String username, String password)
         throws LDAPException, IOException {
-      if (!bind(Objects.requireNonNull(remote.username()), remote.password().read())) {
-        throw new IOException("the service account cannot log in; check username and password");
-      }
+      account.bind(this::bind);
       var request =
           new SearchRequest(
               search.baseDn(), SearchScope.SUB, search.filter(username), attributes());
@@ -154,7 +188,7 @@ public record LdapDirectory(Remote remote, boolean usesStartTls, LdapUsers users
         return found.isEmpty() ? new Finding.Unknown() : Finding.OTHER_SPELLING;
       }
       return bind(found.getFirst().getDN(), password)
-          ? new Finding.Right()
+          ? right(found.getFirst(), username)
           : new Finding.Wrong("wrong password");
     }
 
@@ -187,7 +221,7 @@ public record LdapDirectory(Remote remote, boolean usesStartTls, LdapUsers users
       try {
         var _ =
             switch (users) {
-              case LdapUsers.Direct _ -> connection.bind("", "");
+              case LdapUsers.Direct _, LdapUsers.Principal _ -> connection.bind("", "");
               case LdapUsers.Search search -> searchThenBind(search, PROBE, "");
             };
       } catch (LDAPException e) {

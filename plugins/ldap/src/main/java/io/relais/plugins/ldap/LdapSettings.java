@@ -18,10 +18,15 @@ public record LdapSettings(
     @Key(value = "Turns on TLS after connecting to an `ldap://` address.", defaultValue = "false")
         boolean startTls,
     @Key(
-            "DN of a user, like `uid=${username},ou=devices,dc=example,dc=com`. Use it instead of `base-dn` if you have no service account.")
+            "DN of a user, like `uid=${username},ou=devices,dc=example,dc=com`, or `${username}@example.com` for Active Directory. Use it instead of `base-dn` if you have no service account.")
         @Nullable String userDn,
     @Key("Where the service account searches for users.") @Nullable String baseDn,
     @Key("Filter of the search. Without it: `(uid=${username})`.") @Nullable String filter,
+    @Key("Where Relais searches for the groups of a user. Without it, users have no groups.")
+        @Nullable String groupBaseDn,
+    @Key(
+            "Filter of that search, with `${dn}` or `${username}`. Without it: `member`, `uniqueMember` or `memberUid` names the user.")
+        @Nullable String groupFilter,
     @Key("DN of the service account.") @Nullable String username,
     @Embedded RemoteKeys access,
     @Key(value = RemoteKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
@@ -31,10 +36,22 @@ public record LdapSettings(
   public LdapSettings {
     Violations violations = new Violations();
     access.check(violations, text -> effectiveUrl(text, startTls));
-    if (userDn != null) {
-      violations.parses("user-dn", () -> LdapUsers.Direct.parse(userDn));
+    if (groupBaseDn != null) {
       violations.require(
-          baseDn == null && filter == null && username == null && !access.hasPassword(),
+          LdapUsers.Search.isDn(groupBaseDn),
+          "group-base-dn",
+          "is not like ou=groups,dc=example,dc=com");
+      violations.parses("group-filter", groups(groupBaseDn, groupFilter)::check);
+    } else {
+      violations.require(groupFilter == null, "group-base-dn", "is missing; group-filter needs it");
+    }
+    if (userDn != null) {
+      violations.parses("user-dn", () -> withoutAccount(userDn, baseDn));
+      violations.require(
+          (baseDn == null || userDn.startsWith(LdapUsers.Principal.PREFIX))
+              && filter == null
+              && username == null
+              && !access.hasPassword(),
           "user-dn",
           "is set together with keys for a search; remove it, or remove base-dn, filter, username and password");
     } else if (baseDn != null) {
@@ -50,6 +67,16 @@ public record LdapSettings(
       violations.add("base-dn", "is missing; set it or user-dn");
     }
     violations.throwIfAny();
+  }
+
+  private static LdapUsers withoutAccount(String userDn, @Nullable String baseDn) {
+    return userDn.startsWith(LdapUsers.Principal.PREFIX)
+        ? LdapUsers.Principal.parse(userDn, baseDn)
+        : LdapUsers.Direct.parse(userDn);
+  }
+
+  private static LdapGroups groups(String baseDn, @Nullable String filter) {
+    return new LdapGroups(baseDn, requireNonNullElse(filter, LdapGroups.USUAL_FILTER));
   }
 
   /// StartTLS protects the connection as well as `ldaps` does.
@@ -70,10 +97,16 @@ public record LdapSettings(
   public Directory directory() {
     LdapUsers users =
         userDn != null
-            ? LdapUsers.Direct.parse(userDn)
+            ? withoutAccount(userDn, baseDn)
             : LdapUsers.Search.parse(
                 requireNonNull(baseDn), requireNonNullElse(filter, USUAL_FILTER));
-    return new LdapDirectory(access.remote(LdapDirectory::url), startTls, users);
+    var remote = access.remote(LdapDirectory::url);
+    return new LdapDirectory(
+        remote,
+        startTls,
+        users,
+        groupBaseDn == null ? null : groups(groupBaseDn, groupFilter),
+        new ServiceAccount(remote));
   }
 
   @Override

@@ -10,8 +10,9 @@ import io.relais.connectors.directory.Directory;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// How Relais gets from a user name to an entry in LDAP. Both ways escape the name.
+/// How Relais gets from a user name to an entry in LDAP. Filters and DNs get the name escaped.
 public sealed interface LdapUsers {
   /// The attributes that contain the user name.
   List<String> attributes();
@@ -37,6 +38,38 @@ public sealed interface LdapUsers {
     @Override
     public List<String> attributes() {
       return List.of(attribute);
+    }
+  }
+
+  /// Active Directory takes `user@domain` in place of a DN. The user then searches for its own
+  /// entry.
+  record Principal(String domain, String baseDn) implements LdapUsers {
+    static final String PREFIX = USERNAME + "@";
+
+    /// @param baseDn null: that of the domain
+    /// @throws IllegalArgumentException with what is wrong
+    static Principal parse(String template, @Nullable String baseDn) {
+      String domain = template.substring(PREFIX.length());
+      if (!domain.matches("[\\w-]+(\\.[\\w-]+)*")) {
+        throw new IllegalArgumentException("is not like ${username}@example.com");
+      }
+      return new Principal(domain, baseDn == null ? "dc=" + domain.replace(".", ",dc=") : baseDn);
+    }
+
+    String name(String username) {
+      return username + "@" + domain;
+    }
+
+    /// The server accepts the name for either attribute.
+    Filter filter(String username) {
+      return Filter.createORFilter(
+          Filter.createEqualityFilter("userPrincipalName", name(username)),
+          Filter.createEqualityFilter("sAMAccountName", username));
+    }
+
+    @Override
+    public List<String> attributes() {
+      return List.of("userPrincipalName", "sAMAccountName");
     }
   }
 

@@ -2,13 +2,16 @@ package io.relais.plugins.rabbitmq;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Address;
+import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.DefaultSaslConfig;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.relais.connectors.Remote;
 import io.relais.connectors.ServerUrl;
 import java.io.IOException;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /// Opens connections to RabbitMQ.
 public final class RabbitMq {
@@ -24,7 +27,24 @@ public final class RabbitMq {
 
   /// The connection does not recover by itself, because that would hide missing confirms.
   static Connection connect(Remote remote) throws IOException {
+    if (remote.username() != null || remote.tls().certificate() == null) {
+      return connect(remote, DefaultSaslConfig.PLAIN);
+    }
+    try {
+      return connect(remote, DefaultSaslConfig.EXTERNAL);
+    } catch (IOException withCertificate) {
+      try {
+        return connect(remote, DefaultSaslConfig.PLAIN);
+      } catch (IOException asGuest) {
+        withCertificate.addSuppressed(asGuest);
+        throw withCertificate;
+      }
+    }
+  }
+
+  private static Connection connect(Remote remote, DefaultSaslConfig login) throws IOException {
     var factory = new ConnectionFactory();
+    factory.setSaslConfig(login);
     factory.setAutomaticRecoveryEnabled(false);
     factory.setThreadFactory(Thread.ofPlatform().daemon().name("relais-amqp-", 0).factory());
     factory.setConnectionTimeout(remote.timeoutMillis());
@@ -48,6 +68,12 @@ public final class RabbitMq {
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       throw failure(remote, e);
     }
+  }
+
+  /// @return null unless the server has closed this channel alone
+  static AMQP.Channel.@Nullable Close closing(Channel channel) {
+    ShutdownSignalException signal = channel.getCloseReason();
+    return signal != null && signal.getReason() instanceof AMQP.Channel.Close close ? close : null;
   }
 
   /// With the server's own sentence, if there is one.

@@ -1,8 +1,7 @@
 package io.relais.plugins.rabbitmq;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
-import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
@@ -11,14 +10,9 @@ import io.relais.connectors.message.Envelope;
 import io.relais.connectors.message.Packing;
 import io.relais.connectors.message.Template;
 import io.relais.spi.Batch;
-import io.relais.spi.Message;
 import io.relais.spi.Sink;
+import io.relais.telemetry.sink.Receipts;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Date;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,9 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Publishes persistent messages to RabbitMQ, and waits for its confirms.
@@ -36,11 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the thread of its follower, which waits while a [Watchdog] sends. The thread of the
 /// connection reports the answers.
 final class RabbitMqSink implements Sink {
-  private static final int SHORT_BYTES_MAX = 255;
-  private static final int PERSISTENT = 2;
-
-  /// All headers must fit into one frame, which has 128 KiB.
-  private static final int HEADER_BYTES_MAX = 100_000;
 
   /// Messages between two waits for confirms. After a failure, only these are sent twice.
   private static final int PART_MESSAGES = 500;
@@ -48,25 +34,24 @@ final class RabbitMqSink implements Sink {
   /// The bytes between two waits for answers. They usually fit into the socket.
   private static final int PART_BYTES = 256 << 10;
 
-  private static final Pattern TOO_LARGE =
-      Pattern.compile("larger than (?:configured )?max size (\\d{1,10})");
-
   private final RabbitMqSinkSettings to;
   private final Template routingKey;
-  private final ConcurrentNavigableMap<Long, String> unconfirmed = new ConcurrentSkipListMap<>();
+  private final ConcurrentNavigableMap<Long, Envelope> unconfirmed = new ConcurrentSkipListMap<>();
   private final Set<String> returned = ConcurrentHashMap.newKeySet();
 
-  /// By stream: the IDs in a failed batch that need not be sent again. A full queue would otherwise
-  /// get only the beginning of the batch, forever.
-  private final Map<Long, Set<String>> confirmed = new HashMap<>();
-
-  private volatile Set<String> done = ConcurrentHashMap.newKeySet();
+  private final Receipts<Envelope> receipts = new Receipts<>(Envelope::id);
+  private final Conversion conversion;
+  private @Nullable Rehearsal rehearsal;
   private @Nullable Connection connection;
   private @Nullable Channel channel;
-  private long bodyBytesMax = Long.MAX_VALUE;
+
+  /// A full queue makes RabbitMQ refuse a message that its other queues have taken. So after a
+  /// failure, the parts begin with a single message.
+  private int partMessages = PART_MESSAGES;
 
   RabbitMqSink(RabbitMqSinkSettings to) {
     this.to = to;
+    this.conversion = new Conversion(to.dot());
     this.routingKey = to.routingKey();
   }
 
@@ -77,31 +62,23 @@ final class RabbitMqSink implements Sink {
 
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
-    List<Envelope> all = to.format().pack(batch);
-    done = confirmed.computeIfAbsent(batch.stream(), _ -> ConcurrentHashMap.newKeySet());
-    done.retainAll(all.stream().map(Envelope::id).collect(Collectors.toSet()));
+    to.format().write(batch, receipts, this::send, rejections);
+  }
+
+  private void send(List<Envelope> all) throws IOException, InterruptedException {
     returned.clear();
     if (connection == null || !connection.isOpen()) {
       close();
       connection = RabbitMq.connect(to.remote());
+      rehearsal = new Rehearsal(connection, to.exchangeName());
     }
-    List<String> rejected = new ArrayList<>();
     try {
       Channel open = channel(connection);
-      Watchdog.run(to.remote(), onProgress -> send(open, all, rejected, onProgress));
+      Watchdog.run(to.remote(), onProgress -> publish(open, all, onProgress));
     } catch (IOException | ShutdownSignalException e) {
       close();
-      IOException failure = RabbitMq.failure(to.remote(), e);
-      Matcher limit = TOO_LARGE.matcher(String.valueOf(failure.getMessage()));
-      bodyBytesMax = limit.find() ? Long.parseLong(limit.group(1)) : Long.MAX_VALUE;
-      throw failure;
-    }
-    confirmed.remove(batch.stream());
-    rejected.forEach(why -> rejections.add(1, why));
-    if (!returned.isEmpty()) {
-      rejections.add(
-          returned.size(),
-          "No queue is bound to %s for the routing key of a message".formatted(to.exchangeName()));
+      partMessages = 1;
+      throw RabbitMq.failure(to.remote(), e);
     }
   }
 
@@ -119,30 +96,57 @@ final class RabbitMqSink implements Sink {
   }
 
   private void onAnswer(long tag, boolean multiple, boolean isAck) {
-    Map<Long, String> answered = unconfirmed.subMap(multiple ? 0 : tag, true, tag, true);
-    answered.values().stream().filter(id -> isAck && !returned.contains(id)).forEach(done::add);
+    Map<Long, Envelope> answered = unconfirmed.subMap(multiple ? 0 : tag, true, tag, true);
+    for (Envelope one : answered.values()) {
+      if (returned.contains(one.id())) {
+        receipts.onRefused(
+            one,
+            "RabbitMQ: no queue takes the routing key %s; create or bind one".formatted(key(one)));
+      } else if (isAck) {
+        receipts.onStored(one);
+      }
+    }
     answered.clear();
   }
 
-  private void send(Channel open, List<Envelope> all, List<String> rejected, Runnable onProgress)
+  private String key(Envelope one) {
+    return routingKey.fill(name -> conversion.key(one.value(name)));
+  }
+
+  private void publish(Channel open, List<Envelope> all, Runnable onProgress)
       throws IOException, InterruptedException {
+    Rehearsal trial = requireNonNull(rehearsal);
+    List<String> keys = all.stream().map(this::key).toList();
+    Map<String, String> refusals =
+        trial.refusals(keys.stream().filter(Conversion::isShort).toList(), onProgress);
     int count = 0;
     long bytes = 0;
-    for (Envelope one : all) {
-      String key = routingKey.fill(name -> one.value(name).replace('/', '.'));
-      if (!isShort(key)) {
-        rejected.add("A routing key has more than 255 bytes");
-      } else if (one.body().length > bodyBytesMax) {
-        rejected.add("A message has more than %d bytes (max_message_size)".formatted(bodyBytesMax));
-      } else if (!done.contains(one.id())) {
-        unconfirmed.put(open.getNextPublishSeqNo(), one.id());
-        open.basicPublish(to.exchangeName(), key, true, properties(one), one.body());
-        bytes += one.body().length;
-        if (++count % PART_MESSAGES == 0 || bytes > PART_BYTES) {
-          awaitConfirms(open);
-          bytes = 0;
-        }
-        onProgress.run();
+
+    for (int i = 0; i < all.size(); i++) {
+      Envelope one = all.get(i);
+      String key = keys.get(i);
+      String refusal =
+          Conversion.isShort(key) ? refusals.get(key) : "A routing key has more than 255 bytes";
+      refusal = refusal == null ? trial.refusal(key, one.body()) : refusal;
+      onProgress.run();
+      if (refusal != null) {
+        receipts.onRefused(one, refusal);
+        continue;
+      }
+
+      unconfirmed.put(open.getNextPublishSeqNo(), one);
+      open.basicPublish(
+          to.exchangeName(),
+          key,
+          true,
+          conversion.properties(one, open.getConnection().getFrameMax()),
+          one.body());
+      bytes += one.body().length;
+      if (++count >= partMessages || bytes > PART_BYTES) {
+        awaitConfirms(open);
+        partMessages = Math.min(PART_MESSAGES, 2 * partMessages);
+        count = 0;
+        bytes = 0;
       }
     }
     awaitConfirms(open);
@@ -157,37 +161,11 @@ final class RabbitMqSink implements Sink {
       throw new IOException(
           "it did not confirm in time; it may be short of memory or disk space", e);
     }
-    // With keys from topics, one device could stop the sink in this way.
+    // With a fixed key, no message can be at fault.
     if (!returned.isEmpty() && routingKey.names().isEmpty()) {
       throw new IOException(
           "no queue takes the routing key %s; create or bind one".formatted(routingKey.text()));
     }
-  }
-
-  private static AMQP.BasicProperties properties(Envelope one) {
-    Map<String, Object> headers = new LinkedHashMap<>();
-    long bytes = 0;
-    for (Message.UserProperty header : one.headers()) {
-      String name = header.name();
-      bytes += 6L + (name + header.value()).getBytes(UTF_8).length;
-      // RabbitMQ acts on these headers.
-      boolean isReserved = name.equals("CC") || name.equals("BCC") || name.startsWith("x-");
-      if (!isReserved && isShort(name) && bytes < HEADER_BYTES_MAX) {
-        headers.put(name, header.value());
-      }
-    }
-    String type = one.contentType();
-    return new AMQP.BasicProperties.Builder()
-        .deliveryMode(PERSISTENT)
-        .messageId(one.id())
-        .contentType(type != null && isShort(type) ? type : null)
-        .timestamp(Date.from(Instant.ofEpochMilli(one.timeMillis())))
-        .headers(headers)
-        .build();
-  }
-
-  private static boolean isShort(String text) {
-    return text.getBytes(UTF_8).length <= SHORT_BYTES_MAX;
   }
 
   @Override

@@ -35,6 +35,7 @@ public record RabbitMqSinkSettings(
     @Key(value = "Queue. Use it instead of `exchange` and `key`.", example = "readings")
         @Nullable String queue,
     @Key(value = Packing.MEANING, defaultValue = "message", example = "message") Packing format,
+    @Key(Conversion.DOT) @Nullable String dot,
     @Key(RemoteKeys.USERNAME) @Nullable String username,
     @Embedded RemoteKeys access,
     @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
@@ -50,6 +51,7 @@ public record RabbitMqSinkSettings(
         queue == null || exchange == null && key == null && queue.matches("[^{}]*"),
         "queue",
         "names one queue; to route messages, set exchange and key instead");
+    Conversion.check(violations, dot);
     violations.throwIfAny();
   }
 

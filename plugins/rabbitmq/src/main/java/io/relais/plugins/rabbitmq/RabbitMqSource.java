@@ -1,39 +1,44 @@
 package io.relais.plugins.rabbitmq;
 
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
-import com.rabbitmq.client.LongString;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.relais.connectors.Remote;
 import io.relais.connectors.message.SourceRecords;
 import io.relais.spi.Source;
 import io.relais.spi.SourceRecord;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Reads a queue of RabbitMQ, and acknowledges each message after Relais has it.
-record RabbitMqSource(Remote remote, String queue) implements Source {
+record RabbitMqSource(Remote remote, String queue, Conversion conversion) implements Source {
   private static final int PREFETCH_BYTES = 64 << 20;
   private static final int PREFETCH_MAX = 500;
   private static final long POLL_MILLIS = 250;
 
-  private record Tagged(long tag, SourceRecord arrival) {}
+  private record Tagged(long tag, SourceRecord arrival) {
+    /// In a stream; -1: it has none.
+    long offset() {
+      String text = arrival.headers().getOrDefault(StreamOffset.HEADER, "");
+      return text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
+    }
+  }
 
   @Override
   public void run(Context context) throws IOException, InterruptedException {
     Connection connection = RabbitMq.connect(remote);
     try {
-      read(connection.createChannel(), context);
+      read(connection, context);
     } catch (IOException | ShutdownSignalException e) {
       throw RabbitMq.failure(remote, e);
     } finally {
@@ -41,31 +46,74 @@ record RabbitMqSource(Remote remote, String queue) implements Source {
     }
   }
 
-  private void read(Channel channel, Context context) throws IOException, InterruptedException {
-    BlockingQueue<Tagged> delivered = new LinkedBlockingQueue<>();
-    var cancelled = new AtomicBoolean();
+  /// What one consumer has got. The thread of the connection fills it.
+  private record Inbox(
+      Channel channel,
+      BlockingQueue<Tagged> delivered,
+      AtomicBoolean cancelled,
+      boolean isStream) {}
+
+  /// AMQP cannot ask for the type of a queue, but only a stream takes an offset.
+  private Inbox subscribe(Connection connection, StreamOffset offset, Context context)
+      throws IOException, InterruptedException {
+    Channel channel = connection.createChannel();
+    try {
+      Instant now = Instant.now();
+      Inbox inbox = consume(channel, offset.arguments(), context);
+      offset.onConsuming(now);
+      return inbox;
+    } catch (IOException e) {
+      AMQP.Channel.Close close = RabbitMq.closing(channel);
+      if (close != null && close.getReplyCode() == AMQP.PRECONDITION_FAILED) {
+        return consume(connection.createChannel(), Map.of(), context);
+      }
+      if (close != null && close.getReplyText().startsWith("NOT_FOUND - no queue")) {
+        offset.onQueueMissing();
+      }
+      throw e;
+    }
+  }
+
+  private Inbox consume(Channel channel, Map<String, Object> arguments, Context context)
+      throws IOException {
+    var inbox =
+        new Inbox(channel, new LinkedBlockingQueue<>(), new AtomicBoolean(), !arguments.isEmpty());
     channel.basicQos(Math.clamp(PREFETCH_BYTES / (context.payloadBytesMax() + 1), 1, PREFETCH_MAX));
     channel.basicConsume(
         queue,
         false,
+        arguments,
         (_, one) ->
-            delivered.add(
+            inbox.delivered.add(
                 new Tagged(
                     one.getEnvelope().getDeliveryTag(), arrival(one, context.payloadBytesMax()))),
-        _ -> cancelled.set(true));
+        _ -> inbox.cancelled.set(true));
+    return inbox;
+  }
+
+  private void read(Connection connection, Context context)
+      throws IOException, InterruptedException {
+    var offset = new StreamOffset(queue, context);
+    Inbox inbox = subscribe(connection, offset, context);
+    Channel channel = inbox.channel;
     context.onConnected();
     while (context.isActive()) {
-      Tagged first = delivered.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      Tagged first = inbox.delivered.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
       if (!channel.isOpen()) {
         throw channel.getCloseReason();
       }
-      if (cancelled.get()) {
+      if (inbox.cancelled.get()) {
         throw new IOException("the queue %s is gone".formatted(queue));
       }
       if (first != null) {
         List<Tagged> some = new ArrayList<>(List.of(first));
-        delivered.drainTo(some);
-        acknowledge(channel, some, context.publish(some.stream().map(Tagged::arrival).toList()));
+        inbox.delivered.drainTo(some);
+        BitSet rejected = context.publish(some.stream().map(Tagged::arrival).toList());
+        if (inbox.isStream && first.offset() >= 0) {
+          offset.onPublished(first.offset(), some.getLast().offset());
+          rejected.clear(); // a stream takes no rejections
+        }
+        acknowledge(channel, some, rejected);
       }
     }
   }
@@ -82,20 +130,10 @@ record RabbitMqSource(Remote remote, String queue) implements Source {
     }
   }
 
-  private static SourceRecord arrival(Delivery one, int payloadBytesMax) {
-    Map<String, String> headers = new TreeMap<>();
-    Objects.requireNonNullElse(one.getProperties().getHeaders(), Map.<String, Object>of())
-        .forEach(
-            (name, value) -> {
-              if (value instanceof LongString
-                  || value instanceof Number
-                  || value instanceof Boolean) {
-                headers.put(name, value.toString());
-              }
-            });
+  private SourceRecord arrival(Delivery one, int payloadBytesMax) {
     return new SourceRecord(
-        one.getEnvelope().getRoutingKey().replace('.', '/'),
-        headers,
+        conversion.topic(one.getEnvelope().getRoutingKey()),
+        conversion.headers(one.getProperties()),
         SourceRecords.cut(one.getBody(), payloadBytesMax));
   }
 }

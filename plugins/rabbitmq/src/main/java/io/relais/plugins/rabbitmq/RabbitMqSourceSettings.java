@@ -15,6 +15,7 @@ public record RabbitMqSourceSettings(
             example = "amqp://127.0.0.1:5672")
         String url,
     @Key("Queue in RabbitMQ.") String queue,
+    @Key(Conversion.DOT) @Nullable String dot,
     @Key(RemoteKeys.USERNAME) @Nullable String username,
     @Embedded RemoteKeys access,
     @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
@@ -25,6 +26,7 @@ public record RabbitMqSourceSettings(
     access.checkUsername(violations);
     violations.text("queue", queue);
 
+    Conversion.check(violations, dot);
     violations.throwIfAny();
   }
 
@@ -35,7 +37,7 @@ public record RabbitMqSourceSettings(
 
   @Override
   public Source open() {
-    return new RabbitMqSource(access.remote(RabbitMq::url), queue);
+    return new RabbitMqSource(access.remote(RabbitMq::url), queue, new Conversion(dot));
   }
 
   @Override

@@ -1,10 +1,14 @@
 package io.relais.plugins.redis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.relais.connectors.Remote;
 import io.relais.connectors.ServerUrl;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,6 +19,8 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisClientConfig;
+import redis.clients.jedis.Protocol;
+import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// Opens connections to Redis.
@@ -47,7 +53,7 @@ public final class Redis {
       Jedis redis = null;
       try {
         redis = open.apply(new HostAndPort(address.host(), address.port()), config);
-        if (addresses.size() == 1 || redis.role().getFirst().equals("master")) {
+        if (addresses.size() == 1 || isPrimary(redis)) {
           return redis;
         }
       } catch (JedisException e) {
@@ -56,6 +62,29 @@ public final class Redis {
       close(redis);
     }
     throw remote.failure(last);
+  }
+
+  /// Every user may send `HELLO`, but the usual ACL forbids `ROLE`. Redis 5 has only the latter.
+  private static boolean isPrimary(Jedis redis) {
+    try {
+      return fields(redis.sendCommand(Protocol.Command.HELLO, "2")).get("role")
+              instanceof byte[] role
+          && new String(role, UTF_8).equals("master");
+    } catch (JedisDataException _) {
+      return redis.role().getFirst().equals("master");
+    }
+  }
+
+  /// Reads an answer in which names and values alternate.
+  static Map<String, Object> fields(Object answer) {
+    Map<String, Object> fields = new HashMap<>();
+    List<?> all = answer instanceof List<?> list ? list : List.of();
+    for (int i = 0; i + 1 < all.size(); i += 2) {
+      if (all.get(i) instanceof byte[] name) {
+        fields.put(new String(name, UTF_8), all.get(i + 1));
+      }
+    }
+    return fields;
   }
 
   /// Redis repeats the arguments of a command that it does not know. If `AUTH` or `HELLO` was
@@ -84,7 +113,7 @@ public final class Redis {
     Exception last = new IOException("all servers are replicas");
     for (HostAndPort address : all) {
       try (var redis = new Jedis(address, config(remote))) {
-        if (redis.role().getFirst().equals("master")) {
+        if (isPrimary(redis)) {
           primaries.add(address);
         }
       } catch (JedisException e) {

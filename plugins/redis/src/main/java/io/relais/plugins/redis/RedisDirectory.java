@@ -4,16 +4,24 @@ import io.relais.connectors.Remote;
 import io.relais.connectors.directory.Directory;
 import io.relais.connectors.directory.HashFormat;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/// Users in Redis, with one hash for each. The key is a single argument of a fixed command, so a
+/// Users in Redis, with one key for each. The key is a single argument of a fixed command, so a
 /// user name cannot change the command.
 ///
 /// @param key contains [Directory#USERNAME]
-public record RedisDirectory(Remote remote, String key, HashFormat format) implements Directory {
+public record RedisDirectory(Remote remote, String key, Layout layout, HashFormat format)
+    implements Directory {
+  /// What the key of a user holds.
+  public enum Layout {
+    HASH,
+    STRING
+  }
+
   @Override
   public String name() {
     return "redis";
@@ -27,7 +35,11 @@ public record RedisDirectory(Remote remote, String key, HashFormat format) imple
       public Finding ask(String username, String clientId, String password) throws IOException {
         List<String> fields;
         try {
-          fields = redis.hmget(key.replace(USERNAME, username), "password_hash", "salt");
+          String own = key.replace(USERNAME, username);
+          fields =
+              layout == Layout.STRING
+                  ? Arrays.asList(redis.get(own), "")
+                  : redis.hmget(own, "password_hash", "salt");
         } catch (JedisException e) {
           throw new IOException(e);
         }

@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// A Redis server with users.
 public record RedisDirectorySettings(
     @Key("Address of the server: `redis://HOST:PORT/DATABASE`, or `rediss://` for TLS.") String url,
+    @Key(value = "Key of a user.", defaultValue = "mqtt_user:${username}") String key,
     @Key(
             value =
-                "Key of a user's hash, which has the fields `password_hash` and optionally `salt`.",
-            defaultValue = "mqtt_user:${username}")
-        String key,
+                "What the key holds: a `hash` with the fields `password_hash` and optionally `salt`, as in EMQX, or the password hash as a `string`, as in mosquitto-go-auth.",
+            defaultValue = "hash")
+        RedisDirectory.Layout layout,
     @Key("How the passwords in Redis are hashed.") HashConfiguration hash,
     @Key("User that Relais connects as.") @Nullable String username,
     @Embedded RemoteKeys access,
@@ -40,7 +41,7 @@ public record RedisDirectorySettings(
 
   @Override
   public Directory directory() {
-    return new RedisDirectory(access.remote(Redis::url), key, hash.format());
+    return new RedisDirectory(access.remote(Redis::url), key, layout, hash.format());
   }
 
   @Override

@@ -8,14 +8,17 @@ import io.relais.connectors.message.Packing;
 import io.relais.connectors.message.Template;
 import io.relais.spi.Batch;
 import io.relais.spi.Sink;
+import io.relais.telemetry.sink.Receipts;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.net.SocketTimeoutException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.params.XAddParams;
@@ -29,6 +32,18 @@ final class RedisSink implements Sink {
   /// The bytes between two waits for answers. They usually fit into the socket.
   private static final int PART_BYTES = 128 << 10;
 
+  /// The lowest limit that Redis can have for a value or a command. Above its limit, it closes the
+  /// connection.
+  private static final int SAFE_BYTES = 1_000_000;
+
+  private static final int HANG_UPS_MAX = 3;
+
+  /// The errors that concern one key or entry. All others concern the server, like `OOM`,
+  /// `READONLY`, `LOADING`, `BUSY`, `MISCONF` and `NOREPLICAS`.
+  private static final Pattern REFUSAL =
+      Pattern.compile("WRONGTYPE|NOPERM.*\\bkeys?\\b|ERR.*(exhausted|too large|exceeds maximum)");
+
+  private final Receipts<Envelope> receipts = new Receipts<>(Envelope::id);
   private final RedisSinkSettings to;
   private final Template stream;
   private @Nullable Jedis redis;
@@ -45,38 +60,75 @@ final class RedisSink implements Sink {
 
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
-    if (redis == null) {
-      redis = Redis.connect(to.remote());
-    }
-    Jedis open = redis;
-    List<Envelope> all = to.format().pack(batch);
-    List<String> rejected = new ArrayList<>();
-    try {
-      Watchdog.run(to.remote(), onProgress -> send(open.pipelined(), all, rejected, onProgress));
-    } catch (IOException | JedisException e) {
-      close();
-      throw to.remote().failure(e);
-    }
-    rejected.forEach(why -> rejections.add(1, why));
+    to.format().write(batch, receipts, this::send, rejections);
   }
 
-  private void send(
-      Pipeline pipeline, List<Envelope> all, List<String> rejected, Runnable onProgress) {
+  private void send(List<Envelope> all) throws IOException, InterruptedException {
+    for (int from = 0, below; from < all.size(); from = below) {
+      long bytes = all.get(from).bytes();
+      for (below = from + 1;
+          below < all.size() && bytes + all.get(below).bytes() <= PART_BYTES;
+          below++) {
+        bytes += all.get(below).bytes();
+      }
+      sendPart(all.subList(from, below), bytes > SAFE_BYTES);
+    }
+  }
+
+  /// @param isLarge whether it is one entry that may be above a limit
+  private void sendPart(List<Envelope> part, boolean isLarge)
+      throws IOException, InterruptedException {
+    for (int hangUps = 0; hangUps < HANG_UPS_MAX; hangUps++) {
+      if (redis == null) {
+        redis = Redis.connect(to.remote());
+      }
+      Jedis open = redis;
+      try {
+        Watchdog.run(to.remote(), _ -> add(open.pipelined(), part));
+        return;
+      } catch (IOException | JedisException e) {
+        close();
+        if (!isLarge || !isHangUp(e)) {
+          throw to.remote().failure(e);
+        }
+      }
+    }
+    receipts.onRefused(
+        part.getFirst(),
+        "Redis closes the connection at an entry of %d bytes (proto-max-bulk-len, client-query-buffer-limit)"
+            .formatted(part.getFirst().body().length));
+  }
+
+  private static boolean isHangUp(Exception e) {
+    return e instanceof JedisConnectionException
+        ? !(e.getCause() instanceof SocketTimeoutException)
+        : String.valueOf(e.getMessage()).contains("Protocol error");
+  }
+
+  private void add(Pipeline pipeline, List<Envelope> part) {
     XAddParams trimming =
         to.maxLength() == 0
             ? new XAddParams()
             : new XAddParams().maxLen(to.maxLength()).approximateTrimming();
-    long bytes = 0;
-    for (Envelope one : all) {
-      pipeline.xadd(stream.fill(one::value).getBytes(UTF_8), trimming, fields(one));
-      bytes += one.body().length + 128L;
-      if (bytes > PART_BYTES) {
-        await(pipeline, rejected);
-        bytes = 0;
+    part.forEach(
+        one -> pipeline.xadd(stream.fill(one::value).getBytes(UTF_8), trimming, fields(one)));
+    List<Object> answers = pipeline.syncAndReturnAll();
+    JedisDataException failure = null;
+    for (int i = 0; i < answers.size(); i++) {
+      Envelope one = part.get(i);
+      if (!(answers.get(i) instanceof JedisDataException e)) {
+        receipts.onStored(one);
+      } else if (REFUSAL.matcher(String.valueOf(e.getMessage())).lookingAt()) {
+        receipts.onRefused(
+            one,
+            "Redis refuses an entry for %s: %s".formatted(stream.fill(one::value), e.getMessage()));
+      } else {
+        failure = e;
       }
-      onProgress.run();
     }
-    await(pipeline, rejected);
+    if (failure != null) {
+      throw failure;
+    }
   }
 
   @SuppressWarnings("ArrayAsKeyOfSetOrMap") // Jedis only iterates over it
@@ -88,19 +140,6 @@ final class RedisSink implements Sink {
             header -> fields.put(header.name().getBytes(UTF_8), header.value().getBytes(UTF_8)));
     fields.put(PAYLOAD.getBytes(UTF_8), one.body());
     return fields;
-  }
-
-  /// If the name of the stream comes from the topic, one device must not stop the sink with a bad
-  /// name.
-  private void await(Pipeline pipeline, List<String> rejected) {
-    for (Object answer : pipeline.syncAndReturnAll()) {
-      if (answer instanceof JedisDataException e) {
-        if (stream.names().isEmpty() || !String.valueOf(e.getMessage()).startsWith("WRONGTYPE")) {
-          throw e;
-        }
-        rejected.add("The key for a message exists in Redis, and is not a stream");
-      }
-    }
   }
 
   @Override

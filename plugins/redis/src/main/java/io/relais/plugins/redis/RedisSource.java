@@ -43,15 +43,24 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
             remote,
             (address, config) ->
                 new Jedis(new BoundedConnection(address, config, entryBytesMax)))) {
-      // A stream that was created again has lost its groups, and all of its entries are new.
-      createGroup(redis, fromEarliest || context.hasConnected() ? "0" : "$");
+      var missed = new MissedEntries(redis, stream, group, context);
+      if (hasGroup(redis)) {
+        missed.beforeRead();
+      } else {
+        // A stream that was created again has lost its groups, and all of its entries are new.
+        boolean fromBeginning = fromEarliest || context.hasConnected();
+        createGroup(redis, fromBeginning ? "0" : "$");
+        missed.onNewGroup(fromBeginning);
+      }
+      missed.afterRead(0, false);
       context.onConnected();
       String from = UNACKNOWLEDGED;
       for (long reads = 1; context.isActive(); reads++) {
         if (reads % READS_PER_CHECK == 0) {
           from = UNACKNOWLEDGED; // a former leader may have read entries after we began
         }
-        List<?> entries = read(redis, from, count);
+        List<?> entries =
+            from.equals(NEW) ? readNew(redis, count, missed) : read(redis, from, count);
         if (entries.isEmpty()) {
           from = NEW;
         } else {
@@ -61,6 +70,27 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
     } catch (JedisException e) {
       throw remote.failure(e);
     }
+  }
+
+  /// A full Redis refuses to create a group even if it exists, but lets it read.
+  private boolean hasGroup(Jedis redis) {
+    try {
+      read(redis, UNACKNOWLEDGED, 1);
+      return true;
+    } catch (JedisDataException e) {
+      if (!String.valueOf(e.getMessage()).startsWith("NOGROUP")) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private List<?> readNew(Jedis redis, int count, MissedEntries missed)
+      throws IOException, InterruptedException {
+    missed.beforeRead();
+    List<?> entries = read(redis, NEW, count);
+    missed.afterRead(entries.size(), entries.size() < count);
+    return entries;
   }
 
   private void createGroup(Jedis redis, String after) {

@@ -24,6 +24,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,7 @@ public final class PostgresSink implements Sink {
 
   private final PostgresSinkSettings destination;
   private final boolean isVerified;
+  private final Sieve<Point> sieve = Sieve.ofPoints(PART_BYTES);
   private final ExecutorService driver =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("relais-postgresql").factory());
   private @Nullable Connection connection;
@@ -56,10 +59,7 @@ public final class PostgresSink implements Sink {
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
     Sieve.write(
-        batch.points(),
-        PART_BYTES,
-        part -> call(open -> insert(open, batch.measurement(), part)),
-        rejections);
+        sieve, batch, part -> call(open -> insert(open, batch.measurement(), part)), rejections);
   }
 
   private Sieve.Outcome insert(Connection open, String measurement, List<Point> points)
@@ -68,13 +68,21 @@ public final class PostgresSink implements Sink {
     try {
       return table.insert(points);
     } catch (SQLException e) {
-      // The classes for invalid data, violated constraints and exceeded limits.
-      if (!String.valueOf(e.getSQLState()).matches("(22|23|54)...")) {
+      if (!concernsRow(e)) {
         throw e;
       }
       open.rollback();
       return new Sieve.Refused("PostgreSQL: " + e.getMessage(), false);
     }
+  }
+
+  /// Invalid data, a constraint, the check of a view, a limit, a trigger, or row-level security.
+  /// The last has the same code as a missing privilege.
+  private static boolean concernsRow(SQLException e) {
+    ServerErrorMessage said =
+        e instanceof PSQLException known ? known.getServerErrorMessage() : null;
+    return String.valueOf(e.getSQLState()).matches("(22|23|27|44|54|P0)...")
+        || (said != null && "ExecWithCheckOptions".equals(said.getRoutine()));
   }
 
   public String check() throws IOException, InterruptedException {

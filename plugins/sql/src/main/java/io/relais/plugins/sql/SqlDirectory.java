@@ -11,6 +11,7 @@ import io.relais.connectors.directory.HashFormat;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Path;
+import java.sql.Array;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -19,8 +20,13 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Users in a table of PostgreSQL, MySQL or MariaDB.
 ///
@@ -31,7 +37,9 @@ public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, Ha
   private static final String ANSWER_BYTES_MAX = String.valueOf(1 << 20);
 
   /// See [ServerUrl#parse]. The path is the database.
-  public static ServerUrl url(String text) {
+  public static ServerUrl url(String given) {
+    String text =
+        given.replaceFirst("^postgres:", "postgresql:").replaceFirst("^mariadb:", "mysql:");
     if (!text.matches("(postgresql|mysql)://[^/?#]+/[^/?#]+")) {
       throw new IllegalArgumentException(
           "is not like postgresql://example.com:5432/database or mysql://example.com:3306/database");
@@ -88,9 +96,25 @@ public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, Ha
     return DriverManager.getConnection("jdbc:postgresql://" + address + "/" + database, properties);
   }
 
+  /// The driver has no mode that uses TLS only if the server can.
   private Connection mysql(ServerUrl.Address address, Properties properties) throws SQLException {
+    try {
+      return mysql(address, properties, isVerified ? "verify-full" : "trust");
+    } catch (SQLException e) {
+      for (Throwable at = e; at != null && !isVerified; at = at.getCause()) {
+        if (at instanceof SSLException
+            || String.valueOf(at.getMessage()).contains("ssl not enabled")) {
+          return mysql(address, properties, "disable");
+        }
+      }
+      throw e;
+    }
+  }
+
+  private Connection mysql(ServerUrl.Address address, Properties properties, String sslMode)
+      throws SQLException {
     properties.setProperty("database", remote.url().path());
-    properties.setProperty("sslMode", isVerified ? "verify-full" : "disable");
+    properties.setProperty("sslMode", sslMode);
     Path ca = remote.tls().ca();
     if (ca != null) {
       properties.setProperty("serverSslCert", ca.toAbsolutePath().toString());
@@ -154,6 +178,7 @@ public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, Ha
       String name = rows.getString("username");
       String hash = rows.getString("password_hash");
       String salt = columns.contains("salt") ? rows.getString("salt") : null;
+      List<String> groups = columns.contains("groups") ? groups(rows) : List.of();
       if (rows.next()) {
         return new Finding.Wrong("the query returns more than one row for this user");
       }
@@ -162,7 +187,28 @@ public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, Ha
       }
       return hash == null || hash.isEmpty()
           ? new Finding.Wrong("the user has no password")
-          : new Finding.Stored(format, hash, requireNonNullElse(salt, ""));
+          : new Finding.Stored(format, hash, requireNonNullElse(salt, ""), groups);
+    }
+
+    /// An array of SQL or JSON, or names with commas between them.
+    private static List<String> groups(ResultSet row) throws SQLException {
+      String text = requireNonNullElse(row.getString("groups"), "").strip();
+      Object[] names;
+      try {
+        names =
+            row.getObject("groups") instanceof Array array
+                ? (Object[]) array.getArray()
+                : text.startsWith("[")
+                    ? JsonMapper.shared().readValue(text, String[].class)
+                    : text.split(",", -1);
+      } catch (JacksonException _) {
+        throw new SQLException("the column groups begins with [, but is not a JSON array of names");
+      }
+      return Stream.of(names)
+          .filter(Objects::nonNull)
+          .map(one -> one.toString().strip())
+          .filter(one -> !one.isEmpty())
+          .toList();
     }
 
     @Override

@@ -16,7 +16,7 @@ public record SqlDirectorySettings(
             "Address of the database: `postgresql://HOST:PORT/DATABASE`, or `mysql://HOST:PORT/DATABASE` for MySQL and MariaDB.")
         String url,
     @Key(
-            "Query that returns the columns `username`, `password_hash` and optionally `salt`. It can contain `${username}` and `${clientid}`.")
+            "Query that returns the columns `username`, `password_hash` and optionally `salt` and `groups`. It can contain `${username}` and `${clientid}`.")
         String query,
     @Key("How the passwords in the database are hashed.") HashConfiguration hash,
     @Key("User that Relais connects as.") String username,

@@ -252,9 +252,12 @@ class CtlTest {
     ctl(key, "sinks", "set", "plant-db", "type=http", "url=http://127.0.0.1:1").done();
     Ran listed = ctl(key, "sinks").done();
     Ran tested = ctl(key, "sinks", "test", "plant-db");
+    Ran skipped = ctl(key, "sinks", "skip", "plant-db");
+    ctl(key, "sinks", "failures", "plant-db").done();
     ctl(key, "sinks", "remove", "plant-db").done();
 
     assertThat(listed.out()).contains("plant-db", "127.0.0.1:1");
+    assertThat(skipped.err()).contains("No message holds up the sink 'plant-db'");
     assertThat(tested.code()).isEqualTo(1);
     assertThat(tested.err()).contains("'plant-db' does not work");
     assertThat(api.get("/api/v1/sinks").is(200).body()).doesNotContain("plant-db");

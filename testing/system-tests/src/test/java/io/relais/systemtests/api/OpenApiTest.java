@@ -116,6 +116,18 @@ class OpenApiTest {
                       .forEach(method -> calls.add(method + " " + path.getKey())));
 
       assertThat(calls).containsAll(PROMISED);
+      api.send(
+              "PATCH",
+              "/api/v1/configuration",
+              json(
+                  """
+    {'changes': {
+      'bridges.t': {'url': 'mqtt://127.0.0.1:1', 'topics': [{'filter': 'unused'}]},
+      'telemetry.sinks.t': {'type': 'http', 'url': 'http://127.0.0.1:1'},
+      'telemetry.sources.t': {'type': 'redis', 'url': 'redis://127.0.0.1:1', 'stream': 's', 'to': 'b'},
+      'webhooks': [{'name': 't', 'url': 'http://127.0.0.1:1', 'events': ['alarm.cleared']}]}}
+    """))
+          .is(200);
       api.put("/api/v1/rules/t", Api.json("{'filter': 'rule/+'}")).is(204);
       for (String payload : List.of("{", "1")) {
         api.post("/api/v1/publish", Api.json("{'topic': 'rule/a', 'payload': '" + payload + "'}"))

@@ -104,6 +104,13 @@ class RightsTest {
       POST history/sql | operator | no scopes
       POST history/sql/export | operator | no scopes
       GET webhooks | viewer | webhooks:read
+      GET sources/{name}/failures | operator | sources:read
+      GET sinks/{name}/failures | operator | sinks:read
+      POST sinks/{name}/skip | operator | sinks:write
+      GET bridges/{name}/failures | operator | bridges:read
+      POST bridges/{name}/skip | operator | bridges:write
+      GET webhooks/{name}/failures | operator | webhooks:read
+      POST webhooks/{name}/skip | operator | webhooks:write
       GET plugins | viewer | plugins:read
       GET clients/{clientId}/timeline | operator | clients:read
       GET clients/{clientId}/timeline/live | operator | clients:read

@@ -186,9 +186,9 @@ class WebhooksTest {
   }
 
   @Test
-  void what_the_service_refuses_is_not_sent_again() {
-    manner = number -> 401;
-    hook("events=message.published", "topics=#");
+  void with_one_attempt_what_the_service_refuses_is_not_sent_again() {
+    manner = number -> 400;
+    hook("events=message.published", "topics=#", "attempts=1");
 
     clients.connected(MQTT_5).publish("a", "1", 1);
 

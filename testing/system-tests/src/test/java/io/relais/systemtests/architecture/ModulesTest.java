@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Which module may know which: the table of ARCHITECTURE.md.
 class ModulesTest {
-  /// The package `server.config` is in the module `node`. Released programs know it by that name.
+  /// The package `server.config` is in the module `node`, and `broker.webhook` in `connectors`.
+  /// Released programs know them by these names.
   private static final String[] KERNEL = {
     "protocol",
     "formats",
@@ -98,6 +99,8 @@ class ModulesTest {
         noClasses()
             .that()
             .resideInAPackage("io.relais." + module + "..")
+            .and()
+            .resideOutsideOfPackage("io.relais.broker.webhook")
             .should()
             .dependOnClassesThat(
                 resideInAPackage("io.relais..").and(not(resideInAnyPackage(packages))));

@@ -11,6 +11,7 @@ import static io.relais.systemtests.telemetry.Asking.soon;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.formats.tls.ClientTls;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
@@ -40,12 +41,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Bridges between Relais and the real Mosquitto.
@@ -501,5 +504,190 @@ class BridgeTest {
 
     assertThat(drain(remote)).isEqualTo(Flows.numbers(400));
     assertThat(drain(local)).isEqualTo(Flows.numbers(400));
+  }
+
+  private void awaitState(String part) {
+    soon(() -> assertThat(state(api, "bridges", "b").toString()).contains(Api.json(part)));
+  }
+
+  private String acl(String lines) throws IOException {
+    return "acl_file " + Files.writeString(folder.resolve("acl"), "topic read #\n" + lines + "\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, p/typo, 1", "3.1.1, p/good, 5000"})
+  void one_refused_message_among_a_thousand_blocks_and_repeats_nothing(
+      String protocol, String topic, int bytes) throws IOException {
+    startMosquitto(acl("topic write p/good"), "max_packet_size 1000");
+    startRelais("bridges.b. url=%s protocol=%s topics.0.filter=p/#", mosquitto.url(), protocol);
+    MqttSocket remote = there().subscribe("#", 0);
+
+    Flows.publishAround(relais, topic, "x".repeat(bytes));
+    here().publish("p/good", Flows.END, 1);
+
+    assertThat(drain(remote)).isEqualTo(Flows.numbers(999));
+    awaitState("'rejected':1,'backlog':0");
+    assertThat(api.get("/api/v1/bridges/b/failures").body()).contains(topic);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void a_good_message_is_found_behind_many_refused_ones(int qos) throws IOException {
+    startMosquitto(acl("topic write there/good"));
+    startBridge("");
+    MqttSocket remote = there().subscribe("#", 0);
+
+    Flows.publish(here(), "here/bad", qos, 0, 1_100);
+    here().publish("here/good", "1", qos);
+
+    assertThat(next(remote)).isEqualTo("there/good 1 0");
+    awaitState("'rejected':1100,'backlog':0");
+  }
+
+  @Test
+  void a_backlog_outlasts_a_wrong_acl_and_its_first_message_can_be_skipped() throws IOException {
+    startMosquitto(acl(""));
+    startBridge("");
+    MqttSocket remote = there().subscribe("#", 0);
+    Flows.publish(here(), "here/a", 1, -1, 500);
+    awaitError("not authorized");
+    soon(() -> api.post("/api/v1/bridges/b/skip", "").is(200));
+    awaitState("'rejected':1,'backlog':500");
+
+    acl("topic write #");
+    Commands.run("kill", "-HUP", "" + mosquitto.process().pid());
+
+    awaitState("'backlog':0");
+    here().publish("here/a", Flows.END, 1);
+    assertThat(drain(remote)).isEqualTo(Flows.numbers(500));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 2", "3.1.1, 2", "3.1.1, 0"})
+  void a_broker_without_retained_messages_and_qos_2_gets_what_it_can_take(String protocol, int qos)
+      throws IOException {
+    startMosquitto("retain_available false", "max_qos 1");
+    startRelais(
+        "bridges.b. url=%s protocol=%s state-topic=online topics.0.filter=a topics.0.qos=2",
+        mosquitto.url(), protocol);
+    MqttSocket remote = there().subscribe("a", 0);
+    awaitConnected(api, "bridges", "b", true);
+
+    here().publishRetained("a", "1", qos);
+
+    assertThat(next(remote)).isEqualTo("a 1 0");
+    awaitState("'rejected':0,'backlog':0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"5", "3.1.1"})
+  @Tag("slow")
+  void an_old_retained_value_does_not_return_while_a_slow_backlog_crosses(String protocol)
+      throws IOException {
+    startMosquitto();
+    there().publishRetained("r", "old", 1);
+    startRelais("");
+    String bridge =
+        "{'url': '%s', 'protocol': '%s', 'rate': 20, 'topics': [{'filter': '#', 'direction': 'both'}]}";
+    change(api, "bridges.b", bridge.formatted("mqtt://127.0.0.1:1", protocol));
+    Flows.publish(here(), "a", 1, 0, 125);
+    here().publishRetained("r", "new", 1);
+    MqttSocket local = here().subscribe("r", 1);
+    assertThat(next(local)).isEqualTo("r new 1");
+
+    change(api, "bridges.b", bridge.formatted(mosquitto.url(), protocol));
+
+    awaitState("'backlog':0");
+    assertThat(next(there().subscribe("r", 1))).isEqualTo("r new 1");
+    there().publishRetained("r", Flows.END, 1);
+    assertThat(
+            Stream.generate(() -> text(local.receive())).takeWhile(one -> !one.equals(Flows.END)))
+        .doesNotContain("old");
+  }
+
+  @Test
+  void a_value_that_both_brokers_have_changed_ends_the_same_on_both() throws IOException {
+    startMosquitto();
+    startRelais("");
+    String bridge = "{'url': '%s', 'topics': [{'filter': 'r', 'direction': 'both'}]}";
+    change(api, "bridges.b", bridge.formatted(mosquitto.url()));
+    awaitConnected(api, "bridges", "b", true);
+    change(api, "bridges.b", bridge.formatted("mqtt://127.0.0.1:1"));
+    there().publishRetained("r", "theirs", 1);
+    MqttSocket local = here().publishRetained("r", "ours", 1).subscribe("r", 0);
+
+    change(api, "bridges.b", bridge.formatted(mosquitto.url()));
+
+    assertThat(List.of(next(local), next(local), next(local)))
+        .containsExactly("r ours 0", "r theirs 0", "r ours 0");
+    assertThat(next(there().subscribe("r", 0))).isEqualTo("r ours 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"5", "3.1.1"})
+  void more_retained_messages_arrive_than_the_queue_of_mosquitto_holds(String protocol)
+      throws IOException {
+    startMosquitto("max_queued_messages 1000");
+    MqttSocket remote = there();
+    Flows.numbers(3_000).forEach(i -> remote.publishRetained("r/" + i, "x", 1));
+
+    startRelais(
+        "bridges.b. url=%s protocol=%s topics.0.filter=r/# topics.0.direction=in",
+        mosquitto.url(), protocol);
+
+    soon(
+        () ->
+            assertThat(relais.administration().store().sizes().retainedMessages())
+                .isEqualTo(3_001)); // with the state of the bridge
+  }
+
+  @Test
+  void over_secure_websocket_a_refused_filter_is_named_and_the_others_work() throws IOException {
+    Certificates files = Certificates.make(folder.resolve("tls"));
+    var other =
+        closing(
+            EmbeddedRelais.start(
+                keys(
+                    "listeners.1. transport=secure-websocket bind=127.0.0.2:0 tls.certificate=%s tls.key=%s authorization.rules.0. effect=allow action=all filter=a",
+                    files.certificate(), files.key())));
+    startRelais(
+        "bridges.b. url=wss://127.0.0.2:%d/mqtt ca=%s check-host-name=false topics.0.filter=b topics.0.direction=in topics.1.filter=a topics.1.direction=in",
+        other.listener(1).getPort(), files.authority());
+    awaitConnected(api, "bridges", "b", true);
+    MqttSocket local = here().subscribe("a", 1);
+
+    other.clients().connected(MQTT_5).publish("a", "x".repeat(100_000), 1);
+
+    assertThat(local.receive().payload()).hasSize(100_000);
+    awaitError("refused the subscription to b");
+  }
+
+  @Test
+  void a_cloud_that_wants_alpn_and_plain_mqtt_3_gets_them() throws Exception {
+    Certificates files = Certificates.make(folder.resolve("tls"));
+    var server =
+        closing(
+            new ClientTls(null, files.certificate(), files.key())
+                .context()
+                .getServerSocketFactory()
+                .createServerSocket(0, 5, InetAddress.getLoopbackAddress()));
+    server.setSoTimeout((int) PATIENCE.toMillis());
+    startRelais(
+        "bridges.b. url=mqtts://127.0.0.1:%d ca=%s alpn=x-amzn-mqtt-ca topics.0.filter=a",
+        server.getLocalPort(), files.authority());
+
+    for (int level : List.of(5, 0x84, 4, 5, 0x84, 4)) {
+      var socket = closing((SSLSocket) server.accept());
+      socket.setHandshakeApplicationProtocolSelector((_, offered) -> offered.getFirst());
+      assertThat(socket.getInputStream().readNBytes(9)[8] & 0xFF).isEqualTo(level);
+      assertThat(socket.getApplicationProtocol()).isEqualTo("x-amzn-mqtt-ca");
+      if (level == 0x84) {
+        socket.close();
+      } else {
+        socket.getOutputStream().write(new byte[] {0x20, 2, 0, (byte) (level == 4 ? 0 : 1)});
+      }
+    }
+
+    awaitConnected(api, "bridges", "b", true);
   }
 }

@@ -109,6 +109,8 @@ class DirectoriesTest {
             %s
             CREATE OR REPLACE USER relais IDENTIFIED BY '%s';
             GRANT SELECT ON mqtt.* TO relais;
+            CREATE OR REPLACE USER strict IDENTIFIED BY 'strict' REQUIRE SSL;
+            GRANT SELECT ON mqtt.* TO strict;
             """
                 .formatted(rows(ODD.replace("\\", "\\\\")), PostgresProcess.PASSWORD),
             "ssl-cert=" + certificates.certificate(),
@@ -128,7 +130,7 @@ class DirectoriesTest {
         RealServer.redis(
             Files.createDirectory(folder.resolve("redis")),
             "bind 127.0.0.1 127.0.0.2",
-            "user relais on >%s ~mqtt_user:* +hmget".formatted(PostgresProcess.PASSWORD),
+            "user relais on >%s ~mqtt_user:* +hmget +get".formatted(PostgresProcess.PASSWORD),
             "tls-port " + redisTlsPort,
             "tls-auth-clients no",
             "tls-cert-file " + certificates.certificate(),
@@ -158,6 +160,7 @@ class DirectoriesTest {
         """
                 .formatted(elsewhere.getLocalPort())
             + account("relais", "relais", "services", PostgresProcess.PASSWORD)
+            + "dn: cn=night,dc=example\nobjectClass: groupOfNames\ncn: night\nmember: uid=ann,dc=example\n\n"
             + account("ann", "ann", "mqtt", "secret")
             + account("o'd\\5Cd\\2C(*)\\2Bé", ODD, "mqtt", "secret")
             + account("outsider", "outsider", "sales", "secret")
@@ -192,7 +195,7 @@ class DirectoriesTest {
     };
   }
 
-  /// @param more keys of the kind's section, or whole keys that begin with `authentication`
+  /// @param more keys of the kind's section, or whole keys that begin with `auth`
   private static EmbeddedRelais relais(Kind kind, String... more) {
     String password = "password=" + PostgresProcess.PASSWORD;
     List<String> keys =
@@ -221,12 +224,11 @@ class DirectoriesTest {
     return EmbeddedRelais.start(
         Stream.of(List.of("url=" + url(kind), "timeout=30s"), keys, List.of(more))
             .flatMap(List::stream)
-            .map(key -> key.startsWith("authentication") ? key : section + key)
+            .map(key -> key.startsWith("auth") ? key : section + key)
             .toArray(String[]::new));
   }
 
-  private static ReasonCode login(
-      EmbeddedRelais relais, String username, @Nullable String password) {
+  static ReasonCode login(EmbeddedRelais relais, String username, @Nullable String password) {
     return login(relais, "c" + IDS.incrementAndGet(), username, password);
   }
 
@@ -595,6 +597,71 @@ class DirectoriesTest {
       case MARIADB -> mariaDb.startAgain();
       case REDIS -> redis.startAgain();
       case LDAP_SEARCH, LDAP_DIRECT -> slapd.startAgain();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "POSTGRESQL | query=SELECT *, ARRAY['day', 'night'] AS groups FROM mqtt_user WHERE username = ${username}",
+        "MARIADB | query=SELECT *, 'day, night' AS `groups` FROM mqtt_user WHERE username = ${username}",
+        "LDAP_SEARCH | group-base-dn=dc=example",
+        "LDAP_DIRECT | group-base-dn=dc=example"
+      })
+  void a_rule_applies_to_a_group_of_the_directory(Kind kind, String key) {
+    try (var relais =
+        relais(
+            kind,
+            key,
+            "url=" + url(kind).replace("postgresql:", "postgres:"),
+            "authorization.rules.0.effect=allow",
+            "authorization.rules.0.action=all",
+            "authorization.rules.0.filter=a",
+            "authorization.rules.0.group=night")) {
+      MqttSocket ann = relais.clients().open(MQTT_5).patience(PATIENCE);
+      ann.connect("ann", how -> how.username("ann").password("secret"));
+
+      ann.sendPublish("a", "1", 1, 1);
+      ann.sendPublish("b", "1", 1, 2);
+
+      assertThat(ann.expect(Packet.Puback.class).reason().isError()).isFalse();
+      assertThat(ann.expect(Packet.Puback.class).reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+    }
+  }
+
+  @Test
+  void mysql_without_the_check_still_uses_tls() {
+    try (var relais = relais(Kind.MARIADB, "insecure=true", "username=strict", "password=strict")) {
+      assertThat(login(relais, "ann", "secret")).isEqualTo(SUCCESS);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void a_mysql_without_tls_is_still_usable(@TempDir Path data) throws IOException {
+    try (var plain =
+            RealServer.mariaDb(data, "CREATE USER plain IDENTIFIED BY 'plain';\n", "skip-ssl");
+        var relais =
+            relais(
+                Kind.MARIADB,
+                "url=" + plain.url() + "/information_schema",
+                "username=plain",
+                "password=plain",
+                "hash.algorithm=plain",
+                "query=SELECT ${username} AS username, 'secret' AS password_hash")) {
+      assertThat(login(relais, "ann", "secret")).isEqualTo(SUCCESS);
+    }
+  }
+
+  @Test
+  void a_user_can_be_a_string_in_redis() {
+    try (var jedis = new Jedis("127.0.0.1", redis.port());
+        var relais = relais(Kind.REDIS, "layout=string", "hash.algorithm=plain")) {
+      jedis.set("mqtt_user:bob", "secret");
+
+      assertThat(login(relais, "bob", "secret")).isEqualTo(SUCCESS);
+      assertThat(login(relais, "bob", "wrong")).isEqualTo(BAD_USER_NAME_OR_PASSWORD);
     }
   }
 }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -160,5 +161,45 @@ final class Flows {
         () ->
             assertThat(state(nodes.api("n"), "sources", "s").toString())
                 .contains("\"received\":1,", "\"rejected\":" + tooLarge + ","));
+  }
+
+  /// Publishes the numbers below 999 to `p/good`, with a message in their middle that the sink
+  /// refuses.
+  ///
+  /// @return the last failures of the sink
+  static String refuseOneOfAThousand(String sink, String topic, String payload) {
+    try (var relais =
+        EmbeddedRelais.start(
+            keys(
+                "limits.payload-bytes=2MiB telemetry.rules.r. filter=p/{device} to.0=s telemetry.sinks.s. %s",
+                sink))) {
+      Api api = Api.ready(relais);
+      publishAround(relais, topic, payload);
+      awaitState(api, "sinks", "'written':999,'failed':1,'backlog':0");
+      return api.get("/api/v1/sinks/s/failures").is(200).body();
+    }
+  }
+
+  static void publishAround(EmbeddedRelais relais, String topic, String payload) {
+    MqttSocket client = relais.clients().connected(MQTT_5).patience(PATIENCE);
+    publish(client, "p/good", 1, 0, 500);
+    client.publish(topic, payload, 1);
+    publish(client, "p/good", 1, 500, 999);
+  }
+
+  /// Waits until the entry `s` of a list shows a text.
+  static void awaitState(Api api, String list, String part) {
+    soon(() -> assertThat(state(api, list, "s").toString()).contains(Api.json(part)));
+  }
+
+  /// Runs a node with the source `s` until it shows a text.
+  static void runSource(Path data, String source, String part) {
+    try (var relais =
+        EmbeddedRelais.start(
+            keys(
+                "admin.password=of-the-test store=disk data=%s telemetry.sources.s. to=a %s",
+                data, source))) {
+      awaitState(Api.ready(relais, "of-the-test"), "sources", part);
+    }
   }
 }

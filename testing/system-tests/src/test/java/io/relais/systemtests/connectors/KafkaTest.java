@@ -5,8 +5,10 @@ import static io.relais.systemtests.connectors.Flows.awaitConnected;
 import static io.relais.systemtests.connectors.Flows.keys;
 import static io.relais.systemtests.connectors.Flows.state;
 import static io.relais.systemtests.telemetry.Asking.soon;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.relais.protocol.Properties;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
@@ -26,15 +28,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -46,6 +52,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Sinks and sources with the real Kafka.
 @Tag("slow")
@@ -70,7 +78,9 @@ class KafkaTest {
             "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL",
             "ssl.keystore.type=PEM",
             "ssl.keystore.location=both.pem",
-            "sasl.enabled.mechanisms=PLAIN",
+            "socket.request.max.bytes=1046528",
+            "sasl.enabled.mechanisms=PLAIN,OAUTHBEARER",
+            "listener.name.sasl_ssl.oauthbearer.sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=kafka;",
             "listener.name.sasl_ssl.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_plant='se\"cret';");
   }
 
@@ -85,12 +95,14 @@ class KafkaTest {
   }
 
   private static void create(String topic, int partitions) throws Exception {
+    create(topic, partitions, Map.of("max.message.bytes", "100000"));
+  }
+
+  private static void create(String topic, int partitions, Map<String, String> limits)
+      throws Exception {
     try (Admin admin = Admin.create(client())) {
       admin
-          .createTopics(
-              List.of(
-                  new NewTopic(topic, partitions, (short) 1)
-                      .configs(Map.of("max.message.bytes", "100000"))))
+          .createTopics(List.of(new NewTopic(topic, partitions, (short) 1).configs(limits)))
           .all()
           .get();
     }
@@ -316,6 +328,140 @@ class KafkaTest {
       create("anew", 1);
       produce("anew", List.of("first"));
       assertThat(MqttSocket.text(reader.receive())).isEqualTo("first");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"110000, max.message.bytes", "1500000, socket.request.max.bytes"})
+  void one_refused_record_among_a_thousand_blocks_and_repeats_nothing(int bytes, String reason)
+      throws Exception {
+    create("t" + bytes, 1);
+
+    assertThat(
+            Flows.refuseOneOfAThousand(
+                "type=kafka format=payload topic=t%d url=%s".formatted(bytes, server.url()),
+                "p/good",
+                "x".repeat(bytes)))
+        .contains(reason);
+
+    awaitRecords(
+        "t" + bytes,
+        0,
+        all ->
+            assertThat(all).map(one -> Integer.valueOf(one.value())).isEqualTo(Flows.numbers(999)));
+  }
+
+  @Test
+  void records_that_are_too_old_for_the_topic_arrive_in_order() throws Exception {
+    create("fresh", 1, Map.of("message.timestamp.before.max.ms", "3000"));
+    try (var relais =
+        EmbeddedRelais.start(
+            keys(
+                "telemetry.rules.r. filter=a to.0=s telemetry.sinks.s. type=kafka url=%s topic=fresh format=payload batch-time=6s",
+                server.url()))) {
+      MqttSocket client = relais.clients().connected(MQTT_5);
+      Api api = Api.ready(relais);
+      client.publish("a", "0", 1);
+      Flows.awaitState(api, "sinks", "'written':1,");
+
+      Flows.publish(client, "a", 1, 1, 100);
+
+      awaitRecords(
+          "fresh",
+          0,
+          all ->
+              assertThat(all)
+                  .map(one -> Integer.valueOf(one.value()))
+                  .isEqualTo(Flows.numbers(100)));
+    }
+  }
+
+  @Test
+  void a_source_reads_a_late_topic_whole_follows_its_group_and_counts_what_was_deleted(
+      @TempDir Path data) throws Exception {
+    String source = "type=kafka topic=late group=late url=" + server.url();
+    var partition = new TopicPartition("late", 0);
+    Flows.runSource(data, source, "has no topic");
+    create("late", 1);
+    produce("late", Collections.nCopies(6, "x"));
+    Flows.runSource(data, source, "'received':6,");
+    produce("late", Collections.nCopies(4, "x"));
+    try (Admin admin = Admin.create(client())) {
+      admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(8))).all().get();
+      try (var relais = EmbeddedRelais.start(keys("telemetry.sources.s. to=a %s", source))) {
+        Api api = Api.ready(relais);
+        Flows.awaitState(api, "sources", "'received':2,'sent':0,'rejected':2,");
+        soon(
+            () ->
+                assertThat(
+                        admin
+                            .listConsumerGroupOffsets("late")
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .values())
+                    .map(OffsetAndMetadata::offset)
+                    .containsExactly(10L));
+
+        admin
+            .alterConsumerGroupOffsets("late", Map.of(partition, new OffsetAndMetadata(9)))
+            .all()
+            .get();
+
+        Flows.awaitState(api, "sources", "'received':3,");
+      }
+    }
+  }
+
+  @Test
+  void a_token_or_a_file_of_properties_signs_in() throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("client.properties"),
+            """
+    security.protocol=SASL_SSL
+    sasl.mechanism=PLAIN
+    sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username=plant password='se"cret';
+    """);
+    String token =
+        Stream.of("{'alg':'none'}", "{'sub':'plant','exp':4000000000}", "")
+            .map(
+                part ->
+                    Base64.getUrlEncoder()
+                        .withoutPadding()
+                        .encodeToString(Api.json(part).getBytes(UTF_8)))
+            .collect(Collectors.joining("."));
+    var issuer = HttpServer.create(new InetSocketAddress(server.address().getAddress(), 0), 0);
+    issuer.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(
+                "Basic YTpi".equals(exchange.getRequestHeaders().getFirst("Authorization"))
+                    ? 200
+                    : 401,
+                0);
+            exchange
+                .getResponseBody()
+                .write(Api.json("{'access_token':'" + token + "'}").getBytes(UTF_8));
+          }
+        });
+    issuer.start();
+    try (var relais =
+        EmbeddedRelais.start(
+            keys(
+                "telemetry.sinks.file. %1$s properties-file=%2$s telemetry.sinks.token. %1$s %3$s password=b telemetry.sinks.wrong. %1$s %3$s password=guessed",
+                "type=kafka url=kafkas://127.0.0.1:%d topic=none ca=%s"
+                    .formatted(SECURE_PORT, files.authority()),
+                file,
+                "sasl=oauthbearer username=a token-url=http://127.0.0.1:"
+                    + issuer.getAddress().getPort()))) {
+      Api api = Api.ready(relais);
+
+      assertThat(api.post("/api/v1/sinks/file/test", "").body()).contains("Kafka answers");
+      assertThat(api.post("/api/v1/sinks/token/test", "").body()).contains("Kafka answers");
+      assertThat(api.post("/api/v1/sinks/wrong/test", "").body()).contains("answered 401");
+    } finally {
+      issuer.stop(0);
     }
   }
 }

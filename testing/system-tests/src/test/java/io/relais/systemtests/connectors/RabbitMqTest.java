@@ -12,6 +12,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.clients.Certificates;
@@ -19,6 +20,7 @@ import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.testkit.RealServer;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Sinks and sources with the real RabbitMQ.
 @Tag("slow")
@@ -42,10 +46,31 @@ class RabbitMqTest {
   @BeforeAll
   static void start() throws IOException {
     files = Certificates.make(folder.resolve("tls"));
+    Files.writeString(folder.resolve("plugins"), "[rabbitmq_auth_mechanism_ssl].");
+    Path users =
+        Files.writeString(
+            folder.resolve("users.json"),
+            Api.json(
+                """
+    {'vhosts': [{'name': '/'}, {'name': 'certified'}],
+     'users': [{'name': 'guest', 'password': 'guest', 'tags': []}, {'name': 'localhost', 'password_hash': '', 'tags': []}],
+     'permissions': [
+       {'user': 'guest', 'vhost': '/', 'configure': '.*', 'write': '.*', 'read': '.*'},
+       {'user': 'localhost', 'vhost': 'certified', 'configure': '.*', 'write': '.*', 'read': '.*'}],
+     'topic_permissions': [{'user': 'guest', 'vhost': '/', 'exchange': 'amq.topic', 'write': '^(?!p.typo)', 'read': '.*'}]}
+    """));
     server =
         RealServer.rabbitMq(
             folder,
             "max_message_size = 10000",
+            "load_definitions = " + users,
+            "auth_mechanisms.1 = PLAIN",
+            "auth_mechanisms.2 = EXTERNAL",
+            "ssl_cert_login_from = subject_alternative_name",
+            "ssl_cert_login_san_type = dns",
+            "ssl_options.verify = verify_peer",
+            "ssl_options.fail_if_no_peer_cert = false",
+            "ssl_options.cacertfile = " + files.authority(),
             "listeners.ssl.1 = 127.0.0.1:" + SECURE_PORT,
             "listeners.ssl.2 = 127.0.0.2:" + SECURE_PORT,
             "ssl_options.certfile = " + files.certificate(),
@@ -143,5 +168,102 @@ class RabbitMqTest {
   @Test
   void tls_checks_the_authority_and_the_name() {
     Flows.assertThatTlsChecks("type=rabbitmq", "amqps", SECURE_PORT, files);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"p/typo, 1, access to topic", "p/good, 20000, max size"})
+  void one_refused_message_among_a_thousand_blocks_and_repeats_nothing(
+      String topic, int bytes, String reason) throws Exception {
+    try (Connection connection = connect()) {
+      Channel channel = connection.createChannel();
+      String queue = channel.queueDeclare("all-" + bytes, true, false, true, Map.of()).getQueue();
+      channel.queueBind(queue, "amq.topic", "p.*");
+
+      assertThat(
+              Flows.refuseOneOfAThousand(
+                  "type=rabbitmq format=payload url=" + server.url(), topic, "x".repeat(bytes)))
+          .contains(reason);
+
+      assertThat(channel.messageCount(queue)).isEqualTo(999);
+      List<Integer> arrived = new CopyOnWriteArrayList<>();
+      channel.basicConsume(
+          queue,
+          true,
+          (_, one) -> arrived.add(Integer.valueOf(new String(one.getBody(), UTF_8))),
+          _ -> {});
+      soon(() -> assertThat(arrived).isEqualTo(Flows.numbers(999)));
+    }
+  }
+
+  @Test
+  void a_source_continues_in_a_stream_after_each_restart(@TempDir Path data) throws Exception {
+    String source = "type=rabbitmq queue=log url=" + server.url();
+    try (Connection connection = connect()) {
+      Channel channel = connection.createChannel();
+      channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
+      channel.confirmSelect();
+      Flows.runSource(data, source, "'connected':true");
+
+      for (int count : List.of(5, 3)) {
+        for (int i = 0; i < count; i++) {
+          channel.basicPublish("", "log", null, new byte[1]);
+        }
+        channel.waitForConfirmsOrDie();
+        Flows.runSource(data, source, "'received':" + count + ",'sent':0,'rejected':0");
+      }
+    }
+  }
+
+  @Test
+  void dots_response_topics_and_correlation_data_survive_the_way_there_and_back() throws Exception {
+    try (Connection connection = connect()) {
+      Channel channel = connection.createChannel();
+      channel.queueDeclare("calls", true, false, false, Map.of());
+      channel.queueBind("calls", "amq.topic", "call.*");
+    }
+    try (var relais =
+        EmbeddedRelais.start(
+            keys(
+                "telemetry.rules.r. filter=call/# to.0=s telemetry.sinks.s. %1$s batch-time=0s telemetry.sources.s. %1$s queue=calls to=back/{key}",
+                "type=rabbitmq dot=%2E url=" + server.url()))) {
+      var client =
+          relais
+              .clients()
+              .connected(MQTT_5)
+              .patience(ProcessCluster.PATIENCE)
+              .subscribe("back/#", 1);
+      for (byte[] correlation : List.of(new byte[] {'4', '2'}, new byte[] {0, -1})) {
+        relais
+            .clients()
+            .connected(MQTT_5)
+            .publish(
+                "call/v1.2",
+                "x",
+                1,
+                false,
+                Properties.builder()
+                    .add(Property.RESPONSE_TOPIC, "to/a.b")
+                    .add(Property.CORRELATION_DATA, correlation)
+                    .build());
+
+        var back = client.receive();
+
+        assertThat(back.topic()).isEqualTo("back/call/v1.2");
+        assertThat(back.properties().string(Property.RESPONSE_TOPIC)).isEqualTo("to/a.b");
+        assertThat(back.properties().binary(Property.CORRELATION_DATA)).isEqualTo(correlation);
+      }
+    }
+  }
+
+  @Test
+  void a_certificate_alone_signs_in() {
+    try (var relais =
+        EmbeddedRelais.start(
+            keys(
+                "telemetry.sinks.s. type=rabbitmq url=amqps://127.0.0.1:%d/certified ca=%s certificate=%s certificate-key=%s",
+                SECURE_PORT, files.authority(), files.certificate(), files.key()))) {
+      assertThat(Api.ready(relais).post("/api/v1/sinks/s/test", "").body())
+          .contains("has the exchange");
+    }
   }
 }

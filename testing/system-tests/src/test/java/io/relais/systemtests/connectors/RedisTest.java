@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.StreamEntryID;
 
@@ -44,6 +46,7 @@ class RedisTest {
         RealServer.redis(
             folder,
             "user plant on >secret ~* +@all",
+            "user usual on >secret ~*:good +@all -@dangerous",
             "bind 127.0.0.1 127.0.0.2",
             "tls-port " + SECURE_PORT,
             "tls-cert-file " + files.certificate(),
@@ -194,6 +197,66 @@ class RedisTest {
           1,
           "left");
       assertThat(text(reader.receive())).isEqualTo("orphan");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"p/typo, 1, NOPERM", "p/good, 1500000, proto-max-bulk-len"})
+  void one_refused_entry_among_a_thousand_blocks_and_repeats_nothing(
+      String topic, int bytes, String reason) {
+    try (var redis = new Jedis("127.0.0.1", server.port())) {
+      redis.configSet("proto-max-bulk-len", "1mb");
+      try {
+        assertThat(
+                Flows.refuseOneOfAThousand(
+                    "type=redis url=%s,127.0.0.2:%d username=usual password=secret format=payload stream=%d:{device}"
+                        .formatted(server.url(), server.port(), bytes),
+                    topic,
+                    "x".repeat(bytes)))
+            .contains(reason);
+      } finally {
+        redis.configSet("proto-max-bulk-len", "512mb");
+      }
+
+      assertThat(redis.xrange(bytes + ":good", "-", "+"))
+          .map(one -> Integer.valueOf(one.getFields().get("payload")))
+          .isEqualTo(Flows.numbers(999));
+    }
+  }
+
+  @Test
+  void a_source_counts_what_was_trimmed_and_reads_from_a_full_server(@TempDir Path data) {
+    String source = "type=redis stream=trimmed url=" + server.url();
+    Flows.runSource(data, source, "'connected':true");
+    try (var redis = new Jedis("127.0.0.1", server.port())) {
+      Flows.numbers(100)
+          .forEach(i -> redis.xadd("trimmed", StreamEntryID.NEW_ENTRY, Map.of("payload", "" + i)));
+      redis.xtrim("trimmed", 70, false);
+      redis.configSet("maxmemory", "1");
+
+      try {
+        Flows.runSource(data, source, "'received':70,'sent':0,'rejected':30,");
+      } finally {
+        redis.configSet("maxmemory", "0");
+      }
+    }
+  }
+
+  @Test
+  void a_ring_of_two_rules_ends() {
+    try (var relais =
+        EmbeddedRelais.start(
+            keys(
+                """
+    telemetry.rules.a. filter=a to.0=a telemetry.sinks.a. %1$s stream=ring-a batch-time=0s
+    telemetry.rules.b. filter=b to.0=b telemetry.sinks.b. %1$s stream=ring-b batch-time=0s
+    telemetry.sources.r. %1$s stream=ring-a to=b start=earliest
+    telemetry.sources.s. %1$s stream=ring-b to=a start=earliest
+    """,
+                "type=redis url=" + server.url()))) {
+      relais.clients().connected(MQTT_5).publish("a", "1", 1);
+
+      Flows.awaitState(Api.ready(relais), "sources", "'received':0,'sent':0,'rejected':1,");
     }
   }
 }

@@ -160,13 +160,15 @@ class PostgresSinkTest {
   }
 
   @Test
-  void a_row_that_violates_a_constraint_blocks_no_other() throws Exception {
+  void a_row_that_violates_a_constraint_or_a_trigger_blocks_no_other() throws Exception {
     sink.write("checked", Writing.numbered("a", 1));
-    postgres.query("ALTER TABLE checked ADD CHECK (n NOT IN (13, 77))");
+    postgres.query("ALTER TABLE checked ADD CHECK (n <> 13)");
+    postgres.query(
+        "CREATE FUNCTION picky() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE EXCEPTION ''no''; END'; CREATE TRIGGER picky BEFORE INSERT ON checked FOR EACH ROW WHEN (NEW.n = 500) EXECUTE FUNCTION picky()");
 
-    sink.write("checked", Writing.numbered("a", 100));
+    sink.write("checked", Writing.numbered("a", 1_000));
 
-    assertThat(postgres.query("SELECT count(*) FROM checked")).containsExactly("98");
+    assertThat(postgres.query("SELECT count(*) FROM checked")).containsExactly("998");
     assertThat(sink.rejected).isEqualTo(2);
   }
 

@@ -12,6 +12,7 @@ final class ConnectorCommands {
 
   @Command(
       name = "bridges",
+      subcommands = {FailureCommands.Last.class, FailureCommands.Skip.class},
       mixinStandardHelpOptions = true,
       description = "Lists the bridges to other MQTT brokers.",
       footer = {"", "To add or change a bridge, set bridges.NAME in the configuration."})
@@ -39,6 +40,7 @@ final class ConnectorCommands {
 
   @Command(
       name = "sources",
+      subcommands = FailureCommands.Last.class,
       mixinStandardHelpOptions = true,
       description = "Lists the sources that read from Kafka, RabbitMQ or Redis.",
       footer = {"", "To add or change a source, set telemetry.sources.NAME in the configuration."})

@@ -14,6 +14,7 @@ import tools.jackson.databind.node.NullNode;
 /// Destinations of telemetry rules.
 @Command(
     name = "sinks",
+    subcommands = {FailureCommands.Last.class, FailureCommands.Skip.class},
     mixinStandardHelpOptions = true,
     description = "Lists, changes and tests the databases and brokers that data rules write to.")
 final class SinkCommands implements Callable<Integer> {

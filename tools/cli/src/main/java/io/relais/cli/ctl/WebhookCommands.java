@@ -9,6 +9,7 @@ import picocli.CommandLine.Mixin;
 /// Services that are told what happens.
 @Command(
     name = "webhooks",
+    subcommands = {FailureCommands.Last.class, FailureCommands.Skip.class},
     mixinStandardHelpOptions = true,
     description = "Lists webhooks and whether they work.")
 final class WebhookCommands implements Callable<Integer> {

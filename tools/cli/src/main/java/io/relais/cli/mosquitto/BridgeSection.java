@@ -164,6 +164,16 @@ final class BridgeSection {
     } else if (folder != null) {
       note(folder, "is replaced by the authorities of the JDK. For a private authority, set ca");
     }
+    if (flag("bridge_insecure", false) && tls) {
+      bridge.put("check-host-name", false);
+      say("does NOT check the host name, as in mosquitto");
+    }
+    Line alpn = unused.remove("bridge_alpn");
+    if (alpn != null && tls && alpn.firstWord().matches("[!-~]{1,255}")) {
+      bridge.put("alpn", alpn.firstWord());
+    } else if (alpn != null) {
+      note(alpn, "is left out: it needs TLS, and a name of ASCII characters");
+    }
     for (String key : List.of("bridge_certfile", "bridge_keyfile")) {
       Line file = unused.remove(key);
       if (file != null && tls) {
@@ -199,6 +209,9 @@ final class BridgeSection {
     }
     if (!flag("try_private", true)) {
       bridge.put("try-private", false);
+    }
+    if (!flag("bridge_outgoing_retain", true)) {
+      bridge.put("outgoing-retain", false);
     }
     long keepAlive = number("keepalive_interval", 60);
     if (keepAlive != 60) {
@@ -281,12 +294,12 @@ final class BridgeSection {
 
   private void differences() {
     differsUnless("start_type", "automatic", "a bridge always stays connected");
-    differsUnless("bridge_insecure", "false|0", "the certificate must match the host");
+
     differsUnless(
         "bridge_require_ocsp",
         "false|0",
         "Relais does NOT check whether the certificate was revoked");
-    differsUnless("bridge_outgoing_retain", "true|1", "retained messages stay retained");
+
     unused.remove("round_robin");
     if (addresses.size() > 1) {
       say(

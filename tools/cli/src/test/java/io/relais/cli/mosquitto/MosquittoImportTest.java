@@ -296,6 +296,7 @@ class MosquittoImportTest {
             bridge_insecure true
             bridge_alpn x-mqtt
             local_password another secret
+            bridge_outgoing_retain false
             start_type automatic
             topic #
             """);
@@ -320,10 +321,11 @@ class MosquittoImportTest {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(password)))
         .isEqualTo("rw-------");
     assertThat(imported.yaml()).doesNotContain("secret", "start_type");
+    assertThat(bridge.checkHostName()).isFalse();
+    assertThat(bridge.alpn()).isEqualTo("x-mqtt");
+    assertThat(bridge.outgoingRetain()).isFalse();
     assertThat(notes(imported))
-        .contains(
-            "DIR/mosquitto.conf:15: bridge_insecure has no counterpart: the certificate must match the host",
-            "DIR/mosquitto.conf:16: bridge_alpn has no counterpart")
+        .anyMatch(note -> note.contains("does NOT check the host name"))
         .anyMatch(note -> note.contains(":17: local_password is not needed"));
   }
 

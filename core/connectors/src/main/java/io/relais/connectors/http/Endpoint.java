@@ -1,4 +1,4 @@
-package io.relais.plugins.http;
+package io.relais.connectors.http;
 
 import io.relais.formats.Urls;
 import io.relais.telemetry.sink.Secret;
@@ -29,7 +29,7 @@ public record Endpoint(URI url, List<Header> headers, @Nullable Path ca, Duratio
   }
 
   /// Without path and query, where some services expect a key.
-  String address() {
+  public String address() {
     return url.getScheme() + "://" + Urls.hostAndPort(url);
   }
 

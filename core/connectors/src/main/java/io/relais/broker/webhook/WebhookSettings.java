@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param batchTime how long a batch waits for more events
 /// @param queueEvents how many events may wait
 /// @param timeout the time for a whole answer
-/// @param attempts the number of attempts for a batch, at least 1
+/// @param attempts the number of attempts for a batch; 0: unlimited
 /// @param retryWait the time before the second attempt. It doubles with each further one
 /// @param ca additional certificate authorities; null: only those of the JDK
 public record WebhookSettings(

@@ -1,7 +1,8 @@
-package io.relais.plugins.http;
+package io.relais.connectors.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.broker.access.WebService;
 import io.relais.formats.Urls;
 import io.relais.formats.tls.ClientTls;
 import io.relais.telemetry.sink.Sieve;
@@ -20,12 +21,14 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -36,28 +39,43 @@ import tools.jackson.databind.node.MissingNode;
 /// take the secrets elsewhere.
 ///
 /// Owner: the thread of its sink. Limits: the endpoint's timeout; reads 2 MiB of an answer.
-final class Requests implements AutoCloseable {
+public final class Requests implements AutoCloseable {
   /// The size of a request that common proxies accept by default.
-  static final int BODY_BYTES = 1_000_000;
+  public static final int BODY_BYTES = 1_000_000;
 
   private static final int ANSWER_BYTES_MAX = 2 << 20;
 
+  /// Web application firewalls answer 403 or 406 to content that they dislike.
+  private static final Set<Integer> REFUSALS = Set.of(400, 403, 406, 409, 413, 415, 422, 451);
+
   /// @param json missing if the body is something else, or too long
-  record Answer(int status, String body, JsonNode json) {
-    boolean isSuccess() {
+  public record Answer(int status, String body, JsonNode json) {
+    public boolean isSuccess() {
       return status / 100 == 2;
     }
 
-    boolean isTooLarge() {
+    public boolean isTooLarge() {
       return status == 413;
     }
 
     /// Whether the content of the request may be at fault.
-    boolean isRefusal() {
-      return status == 400 || status == 422 || isTooLarge();
+    public boolean isRefusal() {
+      return REFUSALS.contains(status);
     }
 
-    String message() {
+    /// @param words describes an answer that is no success
+    /// @throws IOException if another attempt may succeed
+    public Sieve.Outcome outcome(Function<Answer, String> words) throws IOException {
+      if (isSuccess()) {
+        return Sieve.Stored.ALL;
+      }
+      if (!isRefusal()) {
+        throw new IOException(words.apply(this));
+      }
+      return new Sieve.Refused(words.apply(this), isTooLarge());
+    }
+
+    public String message() {
       return json.path("message").asString(json.path("error").asString(""));
     }
   }
@@ -66,11 +84,12 @@ final class Requests implements AutoCloseable {
   private final List<String> secrets = new ArrayList<>(); // of the last request
   private @Nullable HttpClient client;
 
-  Requests(Endpoint endpoint) {
+  public Requests(Endpoint endpoint) {
     this.endpoint = endpoint;
   }
 
-  Answer post(URI url, String contentType, byte[] body) throws IOException, InterruptedException {
+  public Answer post(URI url, String contentType, byte[] body)
+      throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(reachable(url))
             .header("Content-Type", contentType)
@@ -129,14 +148,10 @@ final class Requests implements AutoCloseable {
 
   private HttpClient client() throws IOException {
     if (client == null) {
-      HttpClient.Builder builder =
-          HttpClient.newBuilder()
-              .version(HttpClient.Version.HTTP_1_1)
-              .followRedirects(HttpClient.Redirect.NEVER)
-              .connectTimeout(endpoint.timeout());
       Path ca = endpoint.ca();
       client =
-          (ca == null ? builder : builder.sslContext(new ClientTls(ca, null, null).context()))
+          WebService.client(
+                  endpoint.timeout(), ca == null ? null : new ClientTls(ca, null, null).context())
               .build();
     }
     return client;
@@ -166,7 +181,7 @@ final class Requests implements AutoCloseable {
   }
 
   /// An answer in words for operators.
-  String describe(Answer answer) {
+  public String describe(Answer answer) {
     String advice =
         switch (answer.status()) {
           case 301, 302, 303, 307, 308 ->
@@ -180,7 +195,7 @@ final class Requests implements AutoCloseable {
   }
 
   /// Shortens what a server said, and removes any secrets that it repeats.
-  String quote(String said) {
+  public String quote(String said) {
     String text = said;
     for (String secret : secrets) {
       text = text.replace(secret, "(secret)");

@@ -1,4 +1,4 @@
-package io.relais.broker.webhook;
+package io.relais.systemtests.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,8 +7,12 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.relais.broker.Tap;
-import io.relais.broker.listener.Authority;
+import io.relais.broker.webhook.Webhook;
+import io.relais.broker.webhook.WebhookEvent;
+import io.relais.broker.webhook.WebhookSettings;
+import io.relais.formats.tls.ClientTls;
 import io.relais.storage.Message;
+import io.relais.systemtests.clients.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,9 +20,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -26,37 +27,26 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A webhook over TLS; what it does with a broker is tested with one.
 class WebhookTest {
-  private final Authority authority = new Authority("tests");
+  private Certificates files;
   private final BlockingQueue<String> bodies = new LinkedBlockingQueue<>();
-  private final HttpsServer service;
+  private HttpsServer service;
   private final List<Webhook> open = new ArrayList<>();
   private final List<Tap> taps = new ArrayList<>();
 
   @TempDir private Path folder;
 
-  WebhookTest() throws IOException, GeneralSecurityException {
-    Authority.Issued issued = authority.issue("localhost", "EC");
-    KeyStore keys = KeyStore.getInstance(KeyStore.getDefaultType());
-    keys.load(null, null);
-    char[] none = {};
-    keys.setKeyEntry(
-        "service",
-        issued.pair().getPrivate(),
-        none,
-        new Certificate[] {issued.certificate(), authority.certificate()});
-    var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    factory.init(keys, none);
-    var context = SSLContext.getInstance("TLS");
-    context.init(factory.getKeyManagers(), null, null);
+  @BeforeEach
+  void start() throws IOException {
+    files = Certificates.make(folder);
+    var context = new ClientTls(null, files.certificate(), files.key()).context();
     service = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     service.setHttpsConfigurator(new HttpsConfigurator(context));
     service.createContext(
@@ -106,8 +96,7 @@ class WebhookTest {
 
   @Test
   void a_service_whose_authority_is_trusted_is_told_and_no_other() throws Exception {
-    Path ca = folder.resolve("ca.pem");
-    authority.write(ca);
+    Path ca = files.authority();
     Webhook stranger = webhook(null);
     happens();
     await().until(() -> stranger.state().droppedFailed() == 1);

@@ -1,0 +1,93 @@
+package io.relais.broker.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.password4j.Argon2Function;
+import com.password4j.Password;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
+import org.bouncycastle.crypto.params.Argon2Parameters;
+
+/// Checks Argon2id hashes of other programs, which can need hundreds of megabytes each.
+///
+/// password4j needs that memory twice, and keeps one half for good, for each set of parameters. So
+/// it is only the fallback for an embedded broker without BouncyCastle.
+///
+/// Owner: any thread. Limits: all checks together take three eighths of the heap, and the others
+/// wait.
+final class Argon2Check {
+  private static final boolean HAS_BOUNCY_CASTLE =
+      Argon2Check.class.getResource(
+              "/org/bouncycastle/crypto/generators/Argon2BytesGenerator.class")
+          != null;
+
+  private record Parameters(int version, int kibibytes, int passes, int lanes, int length) {}
+
+  private final int kibibytesMax =
+      (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 1024 * 3 / 8);
+  private final Semaphore room =
+      new Semaphore(HAS_BOUNCY_CASTLE ? kibibytesMax : kibibytesMax / 2, true);
+  private final Set<Parameters> kept = new HashSet<>(); // by password4j; under the lock
+
+  /// @throws RuntimeException if the hash is damaged, or can never have room
+  boolean matches(String given, String hash) {
+    String[] parts = hash.split("\\$v=|\\$m=|,t=|,p=|\\$", -1);
+    byte[] expected = Base64.getDecoder().decode(parts[7]);
+    var asked =
+        new Parameters(
+            Integer.parseInt(parts[2]),
+            Integer.parseInt(parts[3]),
+            Integer.parseInt(parts[4]),
+            Integer.parseInt(parts[5]),
+            expected.length);
+    if (!fits(asked)) {
+      throw new IllegalArgumentException(
+          "it needs %d MiB, which is too much for this heap; raise -Xmx%s"
+              .formatted(
+                  asked.kibibytes / 1024,
+                  HAS_BOUNCY_CASTLE ? "" : ", or add org.bouncycastle:bcprov-jdk18on"));
+    }
+    room.acquireUninterruptibly(asked.kibibytes);
+    try {
+      return HAS_BOUNCY_CASTLE
+          ? MessageDigest.isEqual(
+              expected, BouncyCastle.hash(asked, given, Base64.getDecoder().decode(parts[6])))
+          : Password.check(given, hash).with(Argon2Function.getInstanceFromHash(hash));
+    } finally {
+      room.release(asked.kibibytes);
+    }
+  }
+
+  private synchronized boolean fits(Parameters asked) {
+    if (HAS_BOUNCY_CASTLE) {
+      return asked.kibibytes <= kibibytesMax;
+    }
+    if (kept.stream().mapToLong(Parameters::kibibytes).sum() + asked.kibibytes
+        <= kibibytesMax / 2) {
+      kept.add(asked);
+    }
+    return kept.contains(asked);
+  }
+
+  /// A class of its own, which is loaded only if the library is there.
+  private static final class BouncyCastle {
+    static byte[] hash(Parameters asked, String password, byte[] salt) {
+      var generator = new Argon2BytesGenerator();
+      generator.init(
+          new Argon2Parameters.Builder(Argon2Parameters.ARGON2_id)
+              .withVersion(asked.version)
+              .withMemoryAsKB(asked.kibibytes)
+              .withIterations(asked.passes)
+              .withParallelism(asked.lanes)
+              .withSalt(salt)
+              .build());
+      byte[] hash = new byte[asked.length];
+      generator.generateBytes(password.getBytes(UTF_8), hash);
+      return hash;
+    }
+  }
+}

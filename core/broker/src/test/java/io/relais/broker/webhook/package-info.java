@@ -1,4 +1,0 @@
-@NullMarked
-package io.relais.broker.webhook;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package io.relais.connectors;
+
+import io.relais.broker.Administration;
+import io.relais.storage.Command;
+import io.relais.storage.Outcome;
+import java.io.IOException;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/// What the store remembers for a source. It is void at another address.
+///
+/// Owner: one run of the source.
+public final class SourcePosition {
+  private static final String COLLECTION = "sources";
+
+  private record Saved(String address, String position) {}
+
+  private final String name;
+  private final String address;
+  private final Administration broker;
+  private @Nullable String position;
+  private @Nullable Future<Outcome> saving;
+
+  public SourcePosition(String name, String address, Administration broker) {
+    this.name = name;
+    this.address = address;
+    this.broker = broker;
+    String stored = broker.store().documents().get(COLLECTION, name);
+    Saved saved = stored == null ? null : JsonMapper.shared().readValue(stored, Saved.class);
+    position = saved != null && saved.address.equals(address) ? saved.position : null;
+  }
+
+  public @Nullable String get() {
+    return position;
+  }
+
+  /// Waits only for the position before, so that this one shares a sync with the next messages.
+  public void save(String next) throws IOException, InterruptedException {
+    if (!next.equals(position)) {
+      await();
+      position = next;
+      saving =
+          broker.submit(
+              new Command.PutDocument(
+                  COLLECTION,
+                  name,
+                  false,
+                  JsonMapper.shared().writeValueAsString(new Saved(address, next))));
+    }
+  }
+
+  public void await() throws IOException, InterruptedException {
+    if (saving != null && BridgeRecord.await(saving) instanceof Outcome.Refused refused) {
+      throw new IOException("Cannot store the position of the source: " + refused.why());
+    }
+  }
+
+  static void remove(String name, Administration broker) throws IOException, InterruptedException {
+    if (broker.store().leads() && broker.store().documents().get(COLLECTION, name) != null) {
+      BridgeRecord.await(broker.submit(new Command.DropDocument(COLLECTION, name)));
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.relais.telemetry;
+
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/// The last messages that a sink, bridge, source or webhook has given up, and how many more an
+/// operator wants it to skip.
+///
+/// Owner: its lock. Limits: [#KEPT] messages, each cut short.
+public final class Failures {
+  private static final int KEPT = 20;
+
+  private final ArrayDeque<RuleErrors.Unread> last = new ArrayDeque<>();
+  private int skips;
+  private boolean isWaiting;
+
+  public void onRefused(String topic, byte[] payload, String why) {
+    add(topic, payload, "refused", why);
+  }
+
+  public void onSkipped(String topic, byte[] payload, String why) {
+    add(topic, payload, "skipped", why);
+  }
+
+  private synchronized void add(String topic, byte[] payload, String reason, String why) {
+    if (last.size() == KEPT) {
+      last.removeLast();
+    }
+    last.addFirst(RuleErrors.Unread.cut(Instant.now(), topic, payload, reason, why));
+  }
+
+  /// Newest first.
+  public synchronized List<RuleErrors.Unread> last() {
+    return List.copyOf(last);
+  }
+
+  /// Says whether a message has failed, and waits.
+  public synchronized void setWaiting(boolean waiting) {
+    isWaiting = waiting;
+  }
+
+  /// Replaces a request that is still open.
+  ///
+  /// @return false if no message has failed and waits
+  public synchronized boolean skip(int messages) {
+    if (isWaiting) {
+      skips = messages;
+    }
+    return isWaiting;
+  }
+
+  public synchronized void cancelSkip() {
+    skips = 0;
+  }
+
+  public synchronized boolean wantsSkip() {
+    return skips > 0;
+  }
+
+  /// @return whether the caller must skip a message
+  public synchronized boolean takeSkip() {
+    if (skips == 0) {
+      return false;
+    }
+    skips--;
+    return true;
+  }
+}

@@ -1,0 +1,85 @@
+package io.relais.plugins.bridge;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.protocol.Packet;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
+
+/// What has crossed in one direction since the bridge has connected, until both brokers have caught
+/// up.
+///
+/// Owner: its lock. Limits: remembers [#TOPICS_MAX] retained topics, as checksums.
+final class Crossed {
+  private static final int TOPICS_MAX = 200_000;
+
+  private final Map<Long, Long> retained = new HashMap<>();
+  private boolean isOver;
+  private boolean dropsRepeats;
+  private long stored; // messages of QoS 1 and 2
+  private long lastNanos = System.nanoTime();
+  private long freshNanos = lastNanos; // of the last topic that was new
+
+  /// @param topic as it is at the other broker
+  /// @return false for a retained message that was fetched again, and has crossed already
+  synchronized boolean add(String topic, Packet.Publish message) {
+    if (isOver) {
+      return true;
+    }
+    lastNanos = System.nanoTime();
+    stored += Math.min(1, message.qos());
+    if (!message.retain() || retained.size() == TOPICS_MAX) {
+      return true;
+    }
+    long payload = checksum(message.payload());
+    Long before = retained.put(checksum(topic.getBytes(UTF_8)), payload);
+    boolean isRepeat = dropsRepeats && message.qos() == 0 && before != null && before == payload;
+    if (before == null) {
+      freshNanos = lastNanos;
+    }
+    return !isRepeat;
+  }
+
+  private static long checksum(byte[] bytes) {
+    var crc = new CRC32C();
+    crc.update(bytes);
+    return crc.getValue() << 32 | Integer.toUnsignedLong(Arrays.hashCode(bytes));
+  }
+
+  /// Whether the sender's backlog and its retained messages have crossed. New messages may keep
+  /// coming.
+  ///
+  /// @param backlog how many messages were waiting. Some may have expired
+  /// @param isIdle whether the sender is free to send more
+  synchronized boolean hasCaughtUp(long backlog, boolean isIdle, long quietMillis) {
+    long now = System.nanoTime();
+    long quiet = TimeUnit.MILLISECONDS.toNanos(quietMillis);
+    if (!isIdle && lastNanos == freshNanos) {
+      restart();
+    }
+    return stored >= backlog ? now - freshNanos > quiet : isIdle && now - lastNanos > 4 * quiet;
+  }
+
+  /// More retained messages are about to come.
+  synchronized void restart() {
+    lastNanos = System.nanoTime();
+    freshNanos = lastNanos;
+  }
+
+  synchronized Set<Long> retainedTopics() {
+    return Set.copyOf(retained.keySet());
+  }
+
+  synchronized void dropRepeats() {
+    dropsRepeats = true;
+  }
+
+  synchronized void end() {
+    isOver = true;
+    retained.clear();
+  }
+}

@@ -1,0 +1,150 @@
+package io.relais.plugins.bridge;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.Topics;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The subscriptions of a bridge at one of its brokers.
+///
+/// Owner: the thread of the bridge.
+final class Filters {
+  // When a subscription gets the retained messages. In MQTT 3, it always does.
+  static final int ALWAYS = 0;
+  static final int NEVER = 2;
+
+  /// The packet ID of requests. Messages bring their own IDs, and reach this one last.
+  private static final int REQUEST_ID = 65_535;
+
+  interface Asker {
+    /// @param what names the request in [Lessons]
+    /// @return null if the broker would close the connection
+    @Nullable Packet ask(String what, Packet request) throws IOException, InterruptedException;
+  }
+
+  private final MqttLink link;
+  private final Asker asker;
+  private final Set<TopicMap> granted = new LinkedHashSet<>();
+  private final Map<TopicMap, String> refused = new LinkedHashMap<>();
+
+  Filters(MqttLink link, Asker asker) {
+    this.link = link;
+    this.asker = asker;
+  }
+
+  /// In MQTT 5, Mosquitto sends a copy for each subscription that matches. So this leaves out a
+  /// filter that another one covers, unless that is refused.
+  ///
+  /// @param now which of them to subscribe to in this call
+  void subscribeUncovered(
+      List<TopicMap> all, Predicate<TopicMap> now, ToIntFunction<TopicMap> retained)
+      throws IOException, InterruptedException {
+    while (true) {
+      Optional<TopicMap> next =
+          withoutCovered(all.stream().filter(map -> !refused.containsKey(map)).toList()).stream()
+              .filter(map -> now.test(map) && !granted.contains(map))
+              .findFirst();
+      if (next.isEmpty()) {
+        return;
+      }
+      subscribe(next.get(), retained.applyAsInt(next.get()));
+    }
+  }
+
+  private static List<TopicMap> withoutCovered(List<TopicMap> maps) {
+    List<TopicMap> left = new ArrayList<>(maps);
+    for (TopicMap map : maps) {
+      if (left.stream()
+          .anyMatch(
+              other ->
+                  !other.equals(map)
+                      && other.qos() >= map.qos()
+                      && Topics.covers(other.filter(), map.filter()))) {
+        left.remove(map);
+      }
+    }
+    return left;
+  }
+
+  void subscribe(TopicMap map, int retained) throws IOException, InterruptedException {
+    ask(map, List.of(option(map, map.qos(), retained)));
+  }
+
+  /// Gets the retained messages at QoS 0, for which Mosquitto needs no room in its queue. The same
+  /// packet restores the QoS. [MQTT-3.8.4-5]
+  void fetchAtQos0(TopicMap map) throws IOException, InterruptedException {
+    ask(map, List.of(option(map, 0, ALWAYS), option(map, map.qos(), NEVER)));
+  }
+
+  private Packet.Subscription option(TopicMap map, int qos, int retained) {
+    boolean v5 = link.version.isV5();
+    return new Packet.Subscription(
+        map.filter(),
+        Math.min(qos, link.limit(Property.MAXIMUM_QOS, 2)),
+        v5,
+        v5,
+        v5 ? retained : ALWAYS);
+  }
+
+  private void ask(TopicMap map, List<Packet.Subscription> options)
+      throws IOException, InterruptedException {
+    String what = "the subscription to " + map.filter();
+    if (!(asker.ask(what, new Packet.Subscribe(REQUEST_ID, Properties.NONE, options))
+        instanceof Packet.Suback answer)) {
+      refused.put(map, link.name + " closes the connection at " + what);
+    } else if (answer.reasons().getLast().isError()) {
+      refused.put(
+          map,
+          "%s refused %s: %s"
+              .formatted(
+                  link.name,
+                  what,
+                  MqttLink.describe(answer.reasons().getLast(), answer.properties())));
+    } else {
+      granted.add(map);
+      refused.remove(map);
+    }
+  }
+
+  void unsubscribeOthers(Collection<String> before) throws IOException, InterruptedException {
+    for (String filter : before) {
+      if (Stream.concat(granted.stream(), refused.keySet().stream())
+          .noneMatch(map -> map.filter().equals(filter))) {
+        asker.ask(
+            "the end of " + filter,
+            new Packet.Unsubscribe(REQUEST_ID, Properties.NONE, List.of(filter)));
+      }
+    }
+  }
+
+  void retryRefused() throws IOException, InterruptedException {
+    for (TopicMap map : List.copyOf(refused.keySet())) {
+      subscribe(map, ALWAYS);
+    }
+    List<String> before = granted.stream().map(TopicMap::filter).toList();
+    granted.retainAll(withoutCovered(granted()));
+    unsubscribeOthers(before);
+  }
+
+  List<TopicMap> granted() {
+    return List.copyOf(granted);
+  }
+
+  /// Why a filter is refused; null: none is.
+  @Nullable String problem() {
+    return refused.values().stream().findFirst().orElse(null);
+  }
+}

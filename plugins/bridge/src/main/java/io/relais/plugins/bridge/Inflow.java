@@ -1,0 +1,146 @@
+package io.relais.plugins.bridge;
+
+import io.relais.connectors.ConnectorThread;
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.ReasonCode;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The messages that come from the other broker.
+///
+/// Owner: its lock. Limits: a window of unacknowledged messages.
+final class Inflow implements Flow {
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /// A message whose sender waits for the acknowledgement.
+  private static final class Pending {
+    final int qos;
+    Packet.@Nullable Publish message; // null: the receiver has answered
+    @Nullable String refusal;
+    long sentAs; // its number at the link; 0: it waits for a retry
+
+    Pending(int qos, Packet.@Nullable Publish message) {
+      this.qos = qos;
+      this.message = message;
+    }
+  }
+
+  private final MqttLink from;
+  private final MqttLink to;
+  private final int window;
+  private final ConnectorThread thread;
+  private final SequencedMap<Integer, Pending> pending = new LinkedHashMap<>();
+  private long retriedNanos = System.nanoTime();
+  private long answeredNanos; // or when the first of the pending messages came
+
+  Inflow(MqttLink from, MqttLink to, int window, ConnectorThread thread) {
+    this.from = from;
+    this.to = to;
+    this.window = window;
+    this.thread = thread;
+  }
+
+  @Override
+  public void offer(Packet.Publish message) throws InterruptedException {
+    if (message.qos() > 0) {
+      track(message.packetId(), new Pending(message.qos(), message));
+    } else if (to.awaitRoom()) {
+      to.send(message);
+      thread.onReceived();
+    } else {
+      Flow.reject(thread, message, to.name + " is too slow for QoS 0");
+    }
+  }
+
+  @Override
+  public void dismiss(int qos, int packetId) throws InterruptedException {
+    track(packetId, new Pending(qos, null));
+  }
+
+  @Override
+  public void onRelease(int packetId) {
+    to.send(new Packet.Pubrel(packetId, ReasonCode.SUCCESS, Properties.NONE));
+  }
+
+  @Override
+  public void onComplete(int packetId) {
+    from.send(new Packet.Pubcomp(packetId, ReasonCode.SUCCESS, Properties.NONE));
+  }
+
+  private synchronized void track(int packetId, Pending one) throws InterruptedException {
+    while (pending.size() >= window) {
+      wait(); // MQTT 3 has no way to tell the sender about the window
+    }
+    if (pending.isEmpty()) {
+      answeredNanos = System.nanoTime();
+    }
+    if (pending.putIfAbsent(packetId, one) == null && one.message != null) {
+      one.sentAs = to.send(one.message);
+    }
+    acknowledge();
+  }
+
+  @Override
+  public synchronized void onAnswer(int packetId, ReasonCode reason, Properties properties) {
+    Pending one = pending.get(packetId);
+    if (one == null || one.message == null) {
+      return; // some brokers repeat PUBREC after a reconnect
+    }
+    if (!to.hasLeft(one.sentAs)) {
+      return; // or else a broker that never reads could fill the memory with unsent messages
+    }
+    answeredNanos = System.nanoTime();
+    if (reason == ReasonCode.QUOTA_EXCEEDED) {
+      one.refusal = to.name + " has no room for messages: " + MqttLink.describe(reason, properties);
+      one.sentAs = 0;
+      return;
+    }
+    if (reason.isError()) {
+      Flow.reject(
+          thread, one.message, to.name + " refused it: " + MqttLink.describe(reason, properties));
+    } else {
+      thread.onReceived();
+    }
+    one.message = null;
+    acknowledge();
+  }
+
+  /// In the order of the messages. [MQTT-4.6.0-2]
+  private void acknowledge() {
+    while (!pending.isEmpty() && pending.firstEntry().getValue().message == null) {
+      Map.Entry<Integer, Pending> done = pending.pollFirstEntry();
+      from.send(Flow.acknowledgement(done.getValue().qos, done.getKey()));
+      notifyAll();
+    }
+  }
+
+  /// Once a second, sends the messages again for which the receiver had no room.
+  @Override
+  public synchronized @Nullable String tick(long patienceMillis) {
+    if (!pending.isEmpty()
+        && System.nanoTime() - answeredNanos > TimeUnit.MILLISECONDS.toNanos(patienceMillis)) {
+      to.fail("it did not acknowledge a message in time");
+    }
+    boolean isDue = System.nanoTime() - retriedNanos > RETRY_NANOS;
+    String why = null;
+    for (Pending one : pending.values()) {
+      if (one.message != null && one.refusal != null) {
+        why = one.refusal;
+        if (isDue && one.sentAs == 0) {
+          retriedNanos = System.nanoTime();
+          one.sentAs = to.send(one.message);
+        }
+      }
+    }
+    return why;
+  }
+
+  @Override
+  public synchronized boolean isIdle() {
+    return pending.isEmpty();
+  }
+}

@@ -1,0 +1,115 @@
+package io.relais.plugins.kafka;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.spi.Source;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps a consumer and the offsets of its group in step. An operator can move these at any time,
+/// because the consumer is no member of the group.
+///
+/// Owner: one run of the source.
+final class GroupOffsets {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupOffsets.class);
+
+  /// Kafka deletes offsets that nobody has committed for a while.
+  private static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(50);
+
+  private final KafkaConsumer<byte[], byte[]> consumer;
+  private final Source.Context context;
+  private final Map<TopicPartition, Long> known = new HashMap<>();
+  private long renewedNanos = System.nanoTime();
+
+  GroupOffsets(KafkaConsumer<byte[], byte[]> consumer, Source.Context context) {
+    this.consumer = consumer;
+    this.context = context;
+  }
+
+  /// Lets a new group begin behind what is there.
+  void skipIfNew() {
+    Set<TopicPartition> all = consumer.assignment();
+    if (consumer.committed(all).values().stream().allMatch(Objects::isNull)) {
+      consumer.endOffsets(all).forEach(this::seek);
+    }
+  }
+
+  /// Follows the offsets that somebody else has set, and commits the others. The first call fails
+  /// if the group has other members.
+  void commit() {
+    boolean renews = known.isEmpty() || System.nanoTime() - renewedNanos > RENEW_NANOS;
+    Map<TopicPartition, OffsetAndMetadata> stored = consumer.committed(consumer.assignment());
+    for (TopicPartition one : consumer.assignment()) {
+      follow(one, stored.get(one));
+    }
+    Map<TopicPartition, OffsetAndMetadata> changed = new HashMap<>();
+    for (TopicPartition one : consumer.assignment()) {
+      long position = consumer.position(one);
+      OffsetAndMetadata there = stored.get(one);
+      if (renews || there == null || there.offset() != position) {
+        changed.put(one, new OffsetAndMetadata(position));
+      }
+      known.put(one, position);
+    }
+    consumer.commitSync(changed);
+    if (renews) {
+      renewedNanos = System.nanoTime();
+    }
+  }
+
+  private void follow(TopicPartition partition, @Nullable OffsetAndMetadata stored) {
+    Long ours = known.get(partition);
+    if (stored == null) {
+      if (ours == null) {
+        consumer.seekToBeginning(List.of(partition));
+      }
+    } else if (ours == null || ours != stored.offset()) {
+      if (ours != null) {
+        LOG.info(
+            "The source {} continues at offset {} of {}, where its group was moved",
+            context.name(),
+            stored.offset(),
+            partition);
+      }
+      seek(partition, stored.offset());
+    }
+  }
+
+  private void seek(TopicPartition partition, long offset) {
+    consumer.seek(partition, offset);
+    known.put(partition, offset);
+  }
+
+  /// Kafka has deleted old records, has lost new ones, or has a new topic of this name.
+  void onOutOfRange(OffsetOutOfRangeException gap) {
+    Map<TopicPartition, Long> beginnings = consumer.beginningOffsets(gap.partitions());
+    gap.offsetOutOfRangePartitions()
+        .forEach(
+            (partition, wanted) -> {
+              long first = requireNonNull(beginnings.get(partition));
+              if (first > wanted) {
+                context.onLost(
+                    first - wanted,
+                    "Kafka deleted %d records of %s before Relais could read them"
+                        .formatted(first - wanted, partition));
+              }
+              OffsetAndMetadata divergent =
+                  gap instanceof LogTruncationException cut
+                      ? cut.divergentOffsets().get(partition)
+                      : null;
+              consumer.seek(partition, divergent == null ? first : divergent.offset());
+            });
+  }
+}

@@ -1,0 +1,106 @@
+package io.relais.plugins.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.relais.connectors.Remote;
+import io.relais.connectors.http.Endpoint;
+import io.relais.connectors.http.Requests;
+import io.relais.telemetry.sink.Secret;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.UnsupportedCallbackException;
+import javax.security.auth.login.AppConfigurationEntry;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
+import org.jspecify.annotations.Nullable;
+
+/// Gives Kafka's client its tokens for OAUTHBEARER. Kafka's own handler works only after a system
+/// property has allowed the URL, and an embedded broker must not set one.
+///
+/// Owner: Kafka's client creates it, and asks again before a token expires.
+public final class TokenLogin implements AuthenticateCallbackHandler {
+  /// The property of the client that holds the [Kafka]. Clients whose `sasl` properties are equal
+  /// share a login.
+  static final String SETTINGS = "sasl.relais.settings";
+
+  private static final long USUAL_SECONDS = 60;
+
+  private record Token(
+      String value, Set<String> scope, long lifetimeMs, String principalName, Long startTimeMs)
+      implements OAuthBearerToken {
+    @Override
+    public String toString() {
+      return "(token)";
+    }
+  }
+
+  private @Nullable Kafka kafka;
+
+  @Override
+  public void configure(
+      Map<String, ?> properties, String mechanism, List<AppConfigurationEntry> entries) {
+    kafka = (Kafka) properties.get(SETTINGS);
+  }
+
+  @Override
+  public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
+    for (Callback one : callbacks) {
+      if (!(one instanceof OAuthBearerTokenCallback asked)) {
+        throw new UnsupportedCallbackException(one);
+      }
+      try {
+        asked.token(fetch(requireNonNull(kafka).remote(), kafka.keys()));
+      } catch (IOException e) {
+        asked.error("no_token", "cannot get a token: " + e.getMessage(), null);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        asked.error("no_token", "the client stops", null);
+      }
+    }
+  }
+
+  /// The grant of client credentials. [RFC 6749, section 4.4]
+  private static Token fetch(Remote remote, KafkaKeys keys)
+      throws IOException, InterruptedException {
+    String client = requireNonNull(remote.username());
+    String secret = remote.password().read();
+    if (keys.tokenUrl() == null) {
+      return token(secret, client, USUAL_SECONDS);
+    }
+    URI url = URI.create(keys.tokenUrl());
+    var login =
+        new Endpoint.Basic(
+            URLEncoder.encode(client, UTF_8), new Secret(URLEncoder.encode(secret, UTF_8), null));
+    String form =
+        "grant_type=client_credentials"
+            + (keys.tokenScope() == null
+                ? ""
+                : "&scope=" + URLEncoder.encode(keys.tokenScope(), UTF_8));
+    try (var requests =
+        new Requests(new Endpoint(url, List.of(login), keys.tokenCa(), remote.timeout()))) {
+      Requests.Answer answer =
+          requests.post(url, "application/x-www-form-urlencoded", form.getBytes(UTF_8));
+      String value = answer.json().path("access_token").asString("");
+      if (!answer.isSuccess() || value.isEmpty()) {
+        throw new IOException(
+            requests.describe(answer) + (answer.isSuccess() ? " without an access_token" : ""));
+      }
+      return token(value, client, answer.json().path("expires_in").asLong(USUAL_SECONDS));
+    }
+  }
+
+  private static Token token(String value, String client, long seconds) {
+    long now = System.currentTimeMillis();
+    return new Token(value, Set.of(), now + 1_000 * seconds, client, now);
+  }
+
+  @Override
+  public void close() {}
+}

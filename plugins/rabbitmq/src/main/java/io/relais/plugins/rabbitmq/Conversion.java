@@ -1,0 +1,128 @@
+package io.relais.plugins.rabbitmq;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.LongString;
+import io.relais.connectors.message.Envelope;
+import io.relais.connectors.message.SourceRecords;
+import io.relais.spi.Message;
+import io.relais.spi.Violations;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Date;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Converts topics and properties between MQTT and AMQP.
+///
+/// @param dot what stands in a routing key for a dot in a topic; null: the dot itself
+record Conversion(@Nullable String dot) {
+  static final String DOT =
+      "What stands in a routing key for a dot in a topic, like `%2E`. Without it, the level `v1.2` is two words.";
+
+  // RabbitMQ's own MQTT plugin uses these headers.
+  private static final String REPLY_TOPIC = "x-reply-to-topic";
+  private static final String CORRELATION = "x-correlation-id";
+
+  private static final int SHORT_BYTES_MAX = 255;
+  private static final int PERSISTENT = 2;
+  private static final int HEADER_BYTES_MAX = 100_000;
+  private static final int OTHER_PROPERTIES_BYTES = 1_500;
+
+  static void check(Violations violations, @Nullable String dot) {
+    violations.require(
+        dot == null || dot.matches("[^./]{1,8}"),
+        "dot",
+        "must have 1 to 8 characters, and neither a dot nor a slash, like %2E");
+  }
+
+  String key(String topic) {
+    return (dot == null ? topic : topic.replace(".", dot)).replace('/', '.');
+  }
+
+  String topic(String key) {
+    String topic = key.replace('.', '/');
+    return dot == null ? topic : topic.replace(dot, ".");
+  }
+
+  /// @param frameBytes all properties must fit into one frame; 0: it has no limit
+  AMQP.BasicProperties properties(Envelope one, int frameBytes) {
+    Message message = one.message();
+    Map<String, Object> headers = new LinkedHashMap<>();
+    long room =
+        frameBytes == 0
+            ? HEADER_BYTES_MAX
+            : Math.min(HEADER_BYTES_MAX, frameBytes - OTHER_PROPERTIES_BYTES);
+    for (Message.UserProperty header : one.headers()) {
+      String name = header.name();
+      long bytes = 6L + (name + header.value()).getBytes(UTF_8).length;
+      // RabbitMQ acts on these headers.
+      boolean isReserved = name.equals("CC") || name.equals("BCC") || name.startsWith("x-");
+      if (!isReserved && isShort(name) && bytes <= room) {
+        headers.put(name, header.value());
+        room -= bytes;
+      }
+    }
+    String responseTopic = message.responseTopic();
+    String replyTo = responseTopic == null ? null : ifShort(key(responseTopic));
+    if (replyTo != null) {
+      headers.put(REPLY_TOPIC, replyTo);
+    }
+    byte[] correlation = message.correlationData();
+    String correlationId = ifShort(SourceRecords.text(correlation));
+    if (correlation != null && correlationId == null && correlation.length <= room) {
+      headers.put(CORRELATION, correlation);
+    }
+    return new AMQP.BasicProperties.Builder()
+        .deliveryMode(PERSISTENT)
+        .messageId(one.id())
+        .contentType(ifShort(one.contentType()))
+        // RabbitMQ closes the channel for the name of its direct replies.
+        .replyTo("amq.rabbitmq.reply-to".equals(replyTo) ? null : replyTo)
+        .correlationId(correlationId)
+        .timestamp(Date.from(Instant.ofEpochMilli(one.timeMillis())))
+        .headers(headers)
+        .build();
+  }
+
+  /// The headers of a record for Relais.
+  Map<String, String> headers(AMQP.BasicProperties properties) {
+    Map<String, Object> given = requireNonNullElse(properties.getHeaders(), Map.of());
+    Map<String, String> headers = new TreeMap<>();
+    given.forEach(
+        (name, value) -> {
+          if (value instanceof LongString || value instanceof Number || value instanceof Boolean) {
+            headers.put(name, value.toString());
+          }
+        });
+    String replyTo = headers.getOrDefault(REPLY_TOPIC, properties.getReplyTo());
+    if (replyTo != null) {
+      headers.put(Envelope.RESPONSE_TOPIC, topic(replyTo));
+    }
+    byte[] correlation =
+        switch (properties.getCorrelationId() == null
+            ? given.get(CORRELATION)
+            : properties.getCorrelationId()) {
+          case String text -> text.getBytes(UTF_8);
+          case LongString text -> text.getBytes();
+          case byte[] bytes -> bytes;
+          case null, default -> null;
+        };
+    if (correlation != null) {
+      headers.put(Envelope.CORRELATION_DATA, Base64.getEncoder().encodeToString(correlation));
+    }
+    return headers;
+  }
+
+  static boolean isShort(String text) {
+    return text.getBytes(UTF_8).length <= SHORT_BYTES_MAX;
+  }
+
+  private static @Nullable String ifShort(@Nullable String text) {
+    return text != null && isShort(text) && text.indexOf(0) < 0 ? text : null;
+  }
+}

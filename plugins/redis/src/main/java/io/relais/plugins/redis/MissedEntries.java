@@ -1,0 +1,92 @@
+package io.relais.plugins.redis;
+
+import io.relais.spi.Source;
+import java.io.IOException;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/// Counts the entries that were trimmed or deleted before a source has read them. IDs have gaps, so
+/// it compares what the source has read with all that was ever added. Redis knows that since
+/// version 7.
+///
+/// Owner: one run of the source.
+final class MissedEntries {
+  private static final Logger LOG = LoggerFactory.getLogger(MissedEntries.class);
+
+  private final Jedis redis;
+  private final String stream;
+  private final String prefix;
+  private final Source.Context context;
+  private boolean canCount = true;
+  private long accounted = Long.MAX_VALUE; // read, counted as missed, or from before the source
+  private long added;
+  private long removed;
+
+  MissedEntries(Jedis redis, String stream, String group, Source.Context context) {
+    this.redis = redis;
+    this.stream = stream;
+    this.context = context;
+    prefix = stream + "\n" + group + "\n";
+    String saved = context.position();
+    if (saved != null && saved.startsWith(prefix)) {
+      accounted = Long.parseLong(saved.substring(prefix.length()));
+    }
+  }
+
+  /// A group that reads from the beginning has all entries ahead that are there now.
+  void onNewGroup(boolean fromBeginning) {
+    beforeRead();
+    accounted = fromBeginning ? removed : added;
+  }
+
+  void beforeRead() {
+    if (!canCount) {
+      return;
+    }
+    try {
+      Map<String, Object> now =
+          Redis.fields(redis.sendCommand(Protocol.Command.XINFO, "STREAM", stream));
+      if (now.get("entries-added") instanceof Long ever
+          && now.get("length") instanceof Long length) {
+        added = ever;
+        removed = ever - length;
+        accounted = Math.min(accounted, added);
+      } else {
+        giveUp("that needs Redis 7");
+      }
+    } catch (JedisDataException e) {
+      if (!String.valueOf(e.getMessage()).matches("(NOPERM|ERR unknown).*")) {
+        throw e;
+      }
+      giveUp("its user needs the permission +xinfo");
+    }
+  }
+
+  private void giveUp(String why) {
+    canCount = false;
+    LOG.warn(
+        "The source {} cannot count entries that Redis trims before they are read: {}",
+        context.name(),
+        why);
+  }
+
+  /// @param isAtEnd whether Redis had no further entries
+  void afterRead(int entries, boolean isAtEnd) throws IOException, InterruptedException {
+    if (!canCount) {
+      return;
+    }
+    long missed = Math.max(0, Math.max(removed, isAtEnd ? added - entries : 0) - accounted);
+    if (missed > 0) {
+      context.onLost(
+          missed,
+          "%d entries of %s were trimmed, deleted or skipped before Relais could read them"
+              .formatted(missed, stream));
+    }
+    accounted += missed + entries;
+    context.savePosition(prefix + accounted);
+  }
+}

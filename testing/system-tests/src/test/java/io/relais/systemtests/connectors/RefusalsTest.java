@@ -1,0 +1,199 @@
+package io.relais.systemtests.connectors;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The HTTP sink and a webhook, with a service that says no.
+class RefusalsTest {
+  private static final Pattern NUMBER = Pattern.compile("\"(?:value|payload)\":\"?(-?\\d+)");
+
+  private final HttpServer service =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+  private final String url = "http://127.0.0.1:" + service.getAddress().getPort();
+  private final List<Integer> taken = new CopyOnWriteArrayList<>();
+  private volatile ToIntFunction<List<Integer>> status = _ -> 204;
+  private EmbeddedRelais relais;
+  private Api api;
+
+  RefusalsTest() throws IOException {
+    service.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            List<Integer> numbers =
+                NUMBER
+                    .matcher(new String(exchange.getRequestBody().readAllBytes(), UTF_8))
+                    .results()
+                    .map(one -> Integer.valueOf(one.group(1)))
+                    .toList();
+            int answer = numbers.isEmpty() ? 204 : status.applyAsInt(numbers);
+            if (answer == 204) {
+              taken.addAll(numbers);
+            }
+            exchange.sendResponseHeaders(answer, -1);
+          }
+        });
+    service.start();
+  }
+
+  @AfterEach
+  void stop() {
+    relais.close();
+    service.stop(0);
+  }
+
+  private MqttSocket start(String list) {
+    relais = EmbeddedRelais.start();
+    api = Api.ready(relais);
+    if (list.equals("sinks")) {
+      Flows.change(
+          api,
+          "telemetry.sinks.s",
+          "{'type': 'http', 'url': '%s', 'batch-points': 100, 'batch-time': '100ms'}"
+              .formatted(url));
+      Flows.change(api, "telemetry.rules.r", "{'filter': 'p/{device}', 'to': ['s']}");
+    } else {
+      hook(url);
+    }
+    return relais.clients().connected(MQTT_5);
+  }
+
+  private void hook(String to) {
+    Flows.change(
+        api,
+        "webhooks",
+        "[{'name': 's', 'url': '%s', 'events': ['message.published'], 'topics': ['p/#'], 'retry-wait': '50ms'}]"
+            .formatted(to));
+  }
+
+  private void awaitEnd(String list, int numbers, int dropped) {
+    soon(() -> assertThat(taken).isEqualTo(Flows.numbers(numbers)));
+    Flows.awaitState(
+        api,
+        list,
+        (list.equals("sinks") ? "'failed':%d,'backlog':0" : "'droppedRefused':%d,")
+            .formatted(dropped));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sinks, 409", "webhooks, 400", "webhooks, 413"})
+  void one_refused_message_among_a_thousand_is_kept_and_the_others_arrive_once(
+      String list, int code) {
+    status = numbers -> numbers.contains(-1) ? code : 204;
+    start(list);
+
+    Flows.publishAround(relais, "p/bad", "-1");
+
+    awaitEnd(list, 999, 1);
+    assertThat(api.get("/api/v1/" + list + "/s/failures").is(200).body())
+        .contains("p/bad", "refused", "" + code);
+    api.post("/api/v1/" + list + "/s/skip", "").is(409);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sinks", "webhooks"})
+  void a_backlog_waits_while_everything_is_refused(String list) {
+    Set<Integer> refusedAlone = ConcurrentHashMap.newKeySet();
+    status =
+        numbers -> {
+          if (numbers.size() == 1) {
+            refusedAlone.addAll(numbers);
+          }
+          return 422;
+        };
+    Flows.publish(start(list), "p/good", 1, 0, 30);
+    soon(() -> assertThat(refusedAlone).hasSize(30));
+
+    status = _ -> 204;
+
+    soon(() -> assertThat(taken).containsExactlyInAnyOrderElementsOf(Flows.numbers(30)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sinks", "webhooks"})
+  void a_good_message_is_found_behind_more_than_a_batch_of_bad_ones(String list) {
+    status = numbers -> numbers.getFirst() < 0 ? 400 : 204;
+    MqttSocket client = start(list);
+
+    Flows.publish(client, "p/bad", 1, -210, 0);
+    Flows.publish(client, "p/good", 1, 0, 5);
+
+    awaitEnd(list, 5, 210);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sinks", "webhooks"})
+  void a_skip_drops_the_message_that_makes_the_batch_fail(String list) {
+    status = numbers -> numbers.contains(-1) ? 500 : 204;
+    start(list)
+        .publish("p/good", "0", 1)
+        .publish("p/good", "1", 1)
+        .publish("p/bad", "-1", 1)
+        .publish("p/good", "2", 1);
+
+    soon(() -> api.post("/api/v1/" + list + "/s/skip", "").is(200));
+
+    soon(() -> assertThat(taken).containsExactly(0, 1, 2));
+    assertThat(api.get("/api/v1/" + list + "/s/failures").body()).contains("p/bad", "skipped");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sinks", "webhooks"})
+  void the_parts_of_a_batch_that_were_taken_are_not_repeated(String list) {
+    var parts = new AtomicInteger();
+    status = numbers -> numbers.size() > 10 ? 413 : parts.incrementAndGet() % 3 == 0 ? 429 : 204;
+
+    Flows.publish(start(list), "p/good", 1, 0, 40);
+
+    awaitEnd(list, 40, 0);
+  }
+
+  @Test
+  void a_changed_webhook_keeps_its_events_and_a_removed_one_loses_its_metrics() {
+    MqttSocket client = start("webhooks");
+    hook("http://127.0.0.1:" + ServerProcess.freePort());
+    Flows.publish(client, "p/good", 1, 0, 5);
+    Flows.awaitState(api, "webhooks", "nothing is listening");
+
+    hook(url);
+
+    awaitEnd("webhooks", 5, 0);
+    soon(() -> assertThat(api.get("/metrics").body()).contains("webhook=\"s\""));
+    Flows.change(api, "webhooks", "null");
+    soon(() -> assertThat(api.get("/metrics").body()).doesNotContain("webhook=\"s\""));
+  }
+
+  @Test
+  @Tag("slow")
+  void a_webhook_that_is_refused_raises_an_alarm() {
+    status = _ -> 401;
+
+    start("webhooks").publish("p/good", "0", 1);
+
+    soon(() -> assertThat(api.get("/api/v1/alarms").body()).contains("webhook-failing", "401"));
+  }
+}

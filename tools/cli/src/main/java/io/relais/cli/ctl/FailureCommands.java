@@ -1,0 +1,76 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.ApiClient;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// The subcommands that sinks, bridges, sources and webhooks share.
+final class FailureCommands {
+  private FailureCommands() {}
+
+  /// The parent command has the name of its list in the API.
+  private static String path(CommandSpec command, Map<String, ?> query, String name) {
+    return ApiClient.path("/api/v1/{}/{}/{}", query, command.parent().name(), name, command.name());
+  }
+
+  @Command(
+      name = "failures",
+      mixinStandardHelpOptions = true,
+      description = "Lists the last messages that it has given up.")
+  static final class Last implements Callable<Integer> {
+    @Spec CommandSpec command = CommandSpec.create();
+    @Mixin ApiOptions options = new ApiOptions();
+
+    @Parameters(paramLabel = "NAME", description = "Its name.")
+    String name = "";
+
+    @Override
+    public Integer call() throws IOException {
+      return options.list(
+          path(command, Map.of(), name),
+          Map.of(),
+          Lists.ALL,
+          "time",
+          "reason",
+          "topic",
+          "detail",
+          "payload");
+    }
+  }
+
+  @Command(
+      name = "skip",
+      mixinStandardHelpOptions = true,
+      description = "Drops the message that holds up the others, if it fails once more.")
+  static final class Skip implements Callable<Integer> {
+    @Spec CommandSpec command = CommandSpec.create();
+    @Mixin ApiOptions options = new ApiOptions();
+
+    @Parameters(paramLabel = "NAME", description = "Its name.")
+    String name = "";
+
+    @Option(
+        names = "--count",
+        paramLabel = "N",
+        description = "How many such messages to drop. Default: 1.")
+    int count = 1;
+
+    @Override
+    public Integer call() throws IOException {
+      return options.run(
+          api -> {
+            api.call("POST", path(command, Map.of("count", count), name), null);
+            options.say(
+                "skipping; `relais ctl %s failures %s` shows what is dropped"
+                    .formatted(command.parent().name(), name));
+          });
+    }
+  }
+}
