@@ -109,6 +109,7 @@ export const telemetry = {
   unreadable: "Unreadable messages",
   sinceStart: "since the node started",
   reasons: {
+    lost: "Lost",
     refused: "Refused",
     skipped: "Skipped",
     binary: "Not text",

@@ -113,6 +113,7 @@ export const telemetry: Text["telemetry"] = {
   unreadable: "Mensajes ilegibles",
   sinceStart: "desde que arrancó el nodo",
   reasons: {
+    lost: "Perdido",
     refused: "Rechazado",
     skipped: "Omitido",
     binary: "Contenido binario",

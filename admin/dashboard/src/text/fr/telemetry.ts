@@ -113,6 +113,7 @@ export const telemetry: Text["telemetry"] = {
   unreadable: "Messages illisibles",
   sinceStart: "depuis le démarrage du nœud",
   reasons: {
+    lost: "Perdu",
     refused: "Refusé",
     skipped: "Ignoré",
     binary: "Contenu binaire",

@@ -181,7 +181,7 @@ public final class ConnectorThread {
 
   /// The same for messages that Relais could not read.
   public void onLost(long messages, String why) {
-    failures.onRefused("", new byte[0], Remote.oneLine(why));
+    failures.onLost(Remote.oneLine(why));
     count(messages, why);
   }
 

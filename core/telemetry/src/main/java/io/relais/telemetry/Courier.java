@@ -54,6 +54,9 @@ public final class Courier {
   private boolean isRefused;
   private long failedNanos;
   private long skipWidth = 1;
+  private long aheadWidth = Integer.MAX_VALUE;
+  private boolean hasSkipped; // and has not tried the next message yet
+
   private long failedBelow; // a skip applies only to what was waiting at the last failure
   private volatile long outageNanos;
 
@@ -65,6 +68,7 @@ public final class Courier {
 
   public boolean isDue() {
     return retry.isDue()
+        || hasSkipped
         || isSkipping()
         || (isRefused
             && refusedBelow < backlog.end()
@@ -76,10 +80,13 @@ public final class Courier {
   /// @return why its first message still waits; null: it does not
   public @Nullable String step() throws InterruptedException {
     if (isSkipping()) {
-      skip();
-      onProgress();
+      hasSkipped = skip();
+      if (!hasSkipped || proof != null || backlog.first() >= failedBelow) {
+        onProgress();
+      }
       return null;
     }
+    hasSkipped = false;
     String why;
     try {
       why = send();
@@ -95,6 +102,9 @@ public final class Courier {
     if (why == null) {
       onProgress();
     } else {
+      if (failedBelow == 0) {
+        failures.cancelSkip(); // it was meant for an earlier outage
+      }
       failedNanos = System.nanoTime();
       failedBelow = backlog.end();
       failures.setWaiting(true);
@@ -140,7 +150,10 @@ public final class Courier {
     if (!isAgain) {
       refusedBelow = head.next;
     } else if (refusedBelow < backlog.end()) {
-      Sent later = backlog.send(refusedBelow, backlog.end());
+      long width = aheadWidth;
+      aheadWidth = 1; // if this fails, because one message can make a batch of good ones fail
+      Sent later = backlog.send(refusedBelow, Math.min(backlog.end(), refusedBelow + width));
+      aheadWidth = Math.min(Integer.MAX_VALUE, 2 * width);
       if (later.isTaken) {
         proof = later;
         return null;
@@ -156,11 +169,13 @@ public final class Courier {
 
   /// The message that makes a batch fail need not be its first. So this sends growing batches, and
   /// gives up only a message that fails alone.
-  private void skip() throws InterruptedException {
+  ///
+  /// @return false if it has delivered something
+  private boolean skip() throws InterruptedException {
     long first = backlog.first();
     long below = Math.min(first + skipWidth, proof == null ? backlog.end() : refusedBelow);
     if (below <= first) {
-      return;
+      return false;
     }
     String why;
     try {
@@ -169,7 +184,7 @@ public final class Courier {
       if (why == null) {
         sent.settle.run();
         skipWidth = Math.max(1, 2 * (sent.next - first));
-        return;
+        return false;
       }
     } catch (IOException e) {
       why = String.valueOf(e.getMessage());
@@ -178,6 +193,7 @@ public final class Courier {
       backlog.skipFirst(why);
     }
     skipWidth = 1;
+    return true;
   }
 
   /// Whether the last step has failed because everything was refused.

@@ -1,6 +1,7 @@
 package io.relais.telemetry;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -19,6 +20,11 @@ public final class Failures {
     add(topic, payload, "refused", why);
   }
 
+  /// Relais has never had these messages.
+  public void onLost(String why) {
+    add("", new byte[0], "lost", why);
+  }
+
   public void onSkipped(String topic, byte[] payload, String why) {
     add(topic, payload, "skipped", why);
   }
@@ -27,7 +33,9 @@ public final class Failures {
     if (last.size() == KEPT) {
       last.removeLast();
     }
-    last.addFirst(RuleErrors.Unread.cut(Instant.now(), topic, payload, reason, why));
+    last.addFirst(
+        RuleErrors.Unread.cut(
+            Instant.now().truncatedTo(ChronoUnit.MILLIS), topic, payload, reason, why));
   }
 
   /// Newest first.

@@ -90,6 +90,20 @@ public final class Requests implements AutoCloseable {
 
   public Answer post(URI url, String contentType, byte[] body)
       throws IOException, InterruptedException {
+    boolean isReused = client != null;
+    try {
+      return postOnce(url, contentType, body);
+    } catch (IOException e) {
+      // A server of HTTP/1.0 closes each connection, and the JDK's client still uses it again.
+      if (isReused && e.getCause() instanceof ExecutionException) {
+        return postOnce(url, contentType, body);
+      }
+      throw e;
+    }
+  }
+
+  private Answer postOnce(URI url, String contentType, byte[] body)
+      throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(reachable(url))
             .header("Content-Type", contentType)

@@ -92,7 +92,13 @@ final class BridgeConnection {
     try {
       // A packet that was cut off is still too large after its topic has lost a prefix.
       line =
-          new Dialer(bridge, connectPacket(windowIn), packetBytesHere() + (1 << 17), thread).dial();
+          new Dialer(
+                  bridge,
+                  connectPacket(windowIn),
+                  packetBytesHere() + (1 << 17),
+                  thread,
+                  !lessons.isWary())
+              .dial();
     } catch (IOException e) {
       lessons.forget();
       thread.failures().setWaiting(false);

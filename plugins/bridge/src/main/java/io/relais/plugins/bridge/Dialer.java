@@ -31,7 +31,13 @@ import org.slf4j.LoggerFactory;
 /// that is not retained, without a will, in MQTT 3.1.1, and without the bridge bit.
 ///
 /// @param wanted the CONNECT that the settings ask for
-record Dialer(Bridge bridge, Packet.Connect wanted, int packetBytesMax, ConnectorThread thread) {
+/// @param logs whether to say that it has fallen back
+record Dialer(
+    Bridge bridge,
+    Packet.Connect wanted,
+    int packetBytesMax,
+    ConnectorThread thread,
+    boolean logs) {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
 
   /// @param connect what the broker has accepted
@@ -61,15 +67,17 @@ record Dialer(Bridge bridge, Packet.Connect wanted, int packetBytesMax, Connecto
       trial.disconnect();
     }
     Line line = fallBack(address);
-    if (!isWanted(line.connect)) {
+    if (!isWanted(line.connect) && logs) {
       Packet.Connect used = line.connect;
       LOG.warn(
-          "{} refuses what the bridge {} asks for. It takes MQTT {}{}{}",
+          "{} refuses the usual CONNECT, so the bridge {} uses MQTT {}{}{}",
           address,
           thread.name(),
           used.version().label(),
           used.version().isV5() || used.bridge() ? "" : " without the bridge bit",
-          Objects.equals(used.will(), wanted.will()) ? "" : ", and no retained state-topic");
+          Objects.equals(used.will(), wanted.will())
+              ? ""
+              : ", and does not retain its state-topic");
     }
     return new Line(line.link, line.connect, first.hadSession);
   }

@@ -208,7 +208,7 @@ final class Outflow implements Flow {
       boolean hangsUp = !lessons.isEmpty() && lessons.refuses(one.name());
       if (hangsUp && !lessons.isLastTry(one.name())) {
         unsent.remove(one.number);
-        hold(one, to.name + " closes the connection because of it");
+        hold(one, hangUpAt(one));
         continue;
       }
       boolean goesAlone =
@@ -317,6 +317,11 @@ final class Outflow implements Flow {
     }
   }
 
+  private String hangUpAt(Pending one) {
+    return "%s closes the connection at a message of %d bytes"
+        .formatted(to.name, one.message.payload().length);
+  }
+
   private void hold(Pending one, String why) {
     if (held.isEmpty()) {
       heldNanos = System.nanoTime();
@@ -397,7 +402,7 @@ final class Outflow implements Flow {
     }
     Pending one = unanswered.firstEntry().getValue();
     if (lessons.refuses(one.name())) {
-      onRefused(one, to.name + " closes the connection because of it");
+      onRefused(one, hangUpAt(one));
       return lessons.onHangUp(null, 1);
     }
     boolean returns = lessons.onHangUp(requireNonNullElse(newFeature(one), one.name()), 1);

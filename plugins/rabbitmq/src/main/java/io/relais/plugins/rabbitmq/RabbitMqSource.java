@@ -103,6 +103,8 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion) implem
         throw channel.getCloseReason();
       }
       if (inbox.cancelled.get()) {
+        offset.onQueueMissing(); // it may be created again before the next attempt
+
         throw new IOException("the queue %s is gone".formatted(queue));
       }
       if (first != null) {

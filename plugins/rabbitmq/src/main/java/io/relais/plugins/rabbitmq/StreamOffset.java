@@ -48,7 +48,7 @@ record StreamOffset(String queue, Source.Context context) {
     if (arguments().get(HEADER) instanceof Long expected && first > expected) {
       context.onLost(
           first - expected,
-          "RabbitMQ deleted %d messages of the stream %s before Relais could read them"
+          "RabbitMQ deleted up to %d messages of the stream %s before Relais could read them"
               .formatted(first - expected, queue));
     }
     save(last + 1);

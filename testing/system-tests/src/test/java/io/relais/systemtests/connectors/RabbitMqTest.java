@@ -266,4 +266,23 @@ class RabbitMqTest {
           .contains("has the exchange");
     }
   }
+
+  @Test
+  void a_source_misses_nothing_of_a_stream_that_was_created_again() throws Exception {
+    try (Connection connection = connect();
+        var relais =
+            EmbeddedRelais.start(
+                keys("telemetry.sources.s. type=rabbitmq queue=anew to=a url=%s", server.url()))) {
+      Api api = Api.ready(relais);
+      Flows.awaitState(api, "sources", "NOT_FOUND");
+
+      for (int round = 1; round <= 2; round++) {
+        Channel channel = connection.createChannel();
+        channel.queueDeclare("anew", true, false, false, Map.of("x-queue-type", "stream"));
+        channel.basicPublish("", "anew", null, new byte[1]);
+        Flows.awaitState(api, "sources", "'received':" + round + ",");
+        channel.queueDelete("anew");
+      }
+    }
+  }
 }

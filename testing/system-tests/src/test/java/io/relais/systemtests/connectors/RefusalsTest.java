@@ -196,4 +196,16 @@ class RefusalsTest {
 
     soon(() -> assertThat(api.get("/api/v1/alarms").body()).contains("webhook-failing", "401"));
   }
+
+  @Test
+  void a_message_that_makes_a_batch_fail_does_not_hide_the_good_ones_behind_refused_ones() {
+    status = numbers -> numbers.contains(99) ? 500 : numbers.getFirst() < 0 ? 400 : 204;
+    MqttSocket client = start("sinks").publish("p/bad", "-1", 1);
+    Flows.awaitState(api, "sinks", "answered 400");
+
+    Flows.publish(client, "p/good", 1, 0, 100);
+
+    Flows.awaitState(api, "sinks", "'failed':1,");
+    soon(() -> assertThat(taken).startsWith(0));
+  }
 }

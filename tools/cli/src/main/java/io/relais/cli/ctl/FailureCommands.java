@@ -34,14 +34,7 @@ final class FailureCommands {
     @Override
     public Integer call() throws IOException {
       return options.list(
-          path(command, Map.of(), name),
-          Map.of(),
-          Lists.ALL,
-          "time",
-          "reason",
-          "topic",
-          "detail",
-          "payload");
+          path(command, Map.of(), name), Map.of(), Lists.ALL, "time", "reason", "topic", "detail");
     }
   }
 
