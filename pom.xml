@@ -28,6 +28,7 @@
     <module>plugins/rocksdb</module>
     <module>plugins/raft</module>
     <module>plugins/history</module>
+    <module>plugins/payloads</module>
     <module>plugins/http</module>
     <module>plugins/sql</module>
     <module>plugins/bridge</module>
@@ -67,6 +68,10 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <ratis.version>3.3.0</ratis.version>
     <duckdb.version>2.0.0.1</duckdb.version>
+    <jsonata.version>0.9.10</jsonata.version>
+    <json-schema.version>3.0.9</json-schema.version>
+    <msgpack.version>0.9.12</msgpack.version>
+    <wire.version>7.2.2</wire.version>
     <postgresql.version>42.7.14</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
     <unboundid.version>7.0.5</unboundid.version>
@@ -323,6 +328,31 @@
         <groupId>io.relais</groupId>
         <artifactId>relais-ldap</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-payloads</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.dashjoin</groupId>
+        <artifactId>jsonata</artifactId>
+        <version>${jsonata.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.msgpack</groupId>
+        <artifactId>msgpack-core</artifactId>
+        <version>${msgpack.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.wire</groupId>
+        <artifactId>wire-schema-jvm</artifactId>
+        <version>${wire.version}</version>
       </dependency>
       <dependency>
         <groupId>io.relais</groupId>

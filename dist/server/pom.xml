@@ -59,6 +59,10 @@
       <artifactId>relais-ldap</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-payloads</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>runtime</scope>

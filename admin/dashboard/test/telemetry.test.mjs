@@ -1,59 +1,13 @@
-// Proposed rules, the address of a view, the lines of a chart, and the form of a rule.
+// Filters, the address of a view, the lines of a chart, and the form of a rule.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { close, load } from "./load.mjs";
 
 after(close);
-const { propose, matched } = await load("/src/pages/telemetry/proposal.ts");
+const { matched } = await load("/src/pages/telemetry/filter.ts");
 const { addressOf, viewOf, scaled } = await load("/src/pages/telemetry/view.ts");
 const { drawingOf } = await load("/src/pages/telemetry/lines.ts");
 const { draftOf, definitionOf } = await load("/src/pages/telemetry/draft.ts");
-
-const OBJECT = '{"temperature": 21}';
-
-for (const [topics, payload, filter] of [
-  ["plant/boiler", OBJECT, "plant/{machine}"],
-  ["plant/lyon/press", OBJECT, "plant/{site}/{machine}"],
-  ["zigbee2mqtt/bedroom", OBJECT, "zigbee2mqtt/{device}"],
-  ["tele/plug/SENSOR", OBJECT, "tele/{device}/SENSOR"],
-  ["plant/lyon/m1", OBJECT, "plant/{site}/{machine}"],
-  ["plant/lyon/press plant/nantes/robot", OBJECT, "plant/{site}/{machine}"],
-  ["plant/lyon/press plant/nantes/press", OBJECT, "plant/{site}/{machine}"],
-  ["tele/plug/SENSOR tele/lamp/SENSOR tele/lamp/STATE", OBJECT, "tele/{device}/SENSOR"],
-  ["acme/meters/east acme/meters/west", OBJECT, "acme/meters/{meter}"],
-  ["acme/line1/line2", OBJECT, "acme/{line}/{line2}"],
-  ["home/kitchen/light home/hall/noise", "21", "home/{room}/{field}"],
-  ["home/temperature/kitchen home/humidity/hall", "21", "home/{field}/{room}"],
-  ["garage/sensor/distance/state", "21", "{device}/sensor/{field}/state"],
-  ["garage/sensor/temperature/state attic/sensor/humidity/state", "21", "{device}/sensor/{field}/state"],
-  ["home/garage/distance/state", "21", "home/{room}/{field}/state"],
-  ["temperature/north temperature/south", "21", "temperature/{device}"],
-  ["/sensors/17", "21", "/sensors/{sensor}"],
-  ["alone", "ON", "alone"],
-  ["a/{b", OBJECT, "a/{device}"],
-]) {
-  test(`${topics} gives the filter ${filter}`, () => {
-    const seen = topics.split(" ").map((topic) => ({ topic, payload }));
-
-    assert.equal(propose(seen[0], seen, []).filter, filter);
-    assert.ok(matched(filter, seen[0].topic));
-  });
-}
-
-test("topics with other payloads do not widen a filter", () => {
-  const seen = [OBJECT, '{"command": 1}', "on"].map((payload, index) => ({ topic: `plant/${"abc"[index]}`, payload }));
-
-  assert.equal(propose(seen[0], seen, []).filter, "plant/a");
-});
-
-test("a proposed name is plain and not taken", () => {
-  const name = (topic, ...taken) => propose({ topic, payload: OBJECT }, [], taken).name;
-
-  assert.equal(name("Île Nord/a"), "ile-nord");
-  assert.equal(name("工場/a"), "values");
-  assert.equal(name("plant/m1/state", "plant"), "plant-state");
-  assert.equal(name("plant/m1", "plant", "plant-2"), "plant-3");
-});
 
 test("a filter gives the tags and the field of a topic", () => {
   assert.deepEqual(matched("home/{room}/{field}", "home/hall/noise"), { tags: ["room:hall"], field: "noise" });
@@ -139,10 +93,26 @@ test("the form changes nothing in a rule, and does not turn a typing error into 
     filter: "a/{b}",
     to: ["db"],
     retentionSeconds: 90_000,
-    fields: [{ from: "t", name: "celsius", scale: 0.1, offset: 0 }],
+    fields: [{ from: "t", name: "celsius", scale: 0.1, offset: 0, type: "number", map: ["a,b=1"] }],
     otherFields: true,
     timeField: "ts",
     timeUnit: "ms",
+    timeZone: "Europe/Paris",
+    format: "cbor",
+    tags: ["id"],
+    condition: "t > 1",
+    summaryRetentionSeconds: 900_000,
+    computed: [{ name: "twice", expression: "2 * t" }],
+    republish: {
+      topic: "c/{b}",
+      split: true,
+      addTime: false,
+      addPublisher: true,
+      onChange: false,
+      expirySeconds: 60,
+      qos: 0,
+      retain: false,
+    },
     alarms: [
       { name: "warm", field: "celsius", tags: ["b:x,y", "c:z"], above: 8, below: 0, durationSeconds: 300 },
       { name: "silent", silenceSeconds: 3_600 },

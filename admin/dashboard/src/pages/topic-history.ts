@@ -2,6 +2,9 @@
 export type Recorded = {
   payload: string;
   encoding: "text" | "base64";
+  /** If the payload is the JSON of a binary one: its format, and the payload as it was sent. */
+  format?: string;
+  original?: Pick<Recorded, "payload" | "encoding">;
   /** Of the payload as it was told, in characters. */
   length: number;
   qos: number;

@@ -8,6 +8,7 @@ import { A, Badge, Button, Card, CheckField, CopyButton, cut, Empty, Facts, Icon
 import { Chart, type Zoom, ZoomNote } from "../ui/Chart";
 import { Payload } from "../ui/Payload";
 import { PublishDialog } from "./publish";
+import { formatName } from "./telemetry/payload-form";
 import { StoredTopic } from "./telemetry/topic";
 import type { Recorded, TopicHistory } from "./topic-history";
 import { ShortValue } from "./topic-rows";
@@ -140,6 +141,7 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
               ]}
             />
             <Payload payload={shown.payload} encoding={shown.encoding} />
+            {shown.format && <p class="quiet small">{t().payloads.decoded(formatName(shown.format))}</p>}
             {shown.cut && <p class="quiet small">{words.valueCut}</p>}
             {past && (
               <div>

@@ -9,6 +9,8 @@ export type Told = {
   retain: boolean;
   time: string;
   clientId?: string | null;
+  decoded?: string;
+  format?: string;
 };
 
 /** The last message of a topic. */
@@ -145,13 +147,15 @@ export class TopicTree {
     if (told.retain && node.last && node.at > 0) {
       return; // told again by a stream that was connected again; what came live is newer
     }
-    const isCut = told.payload.length > VALUE_MAX;
-    const payload = isCut ? copied(told.payload.slice(0, VALUE_MAX - (VALUE_MAX % 4))) : told.payload;
+    const shown = told.decoded ?? told.payload;
+    const isCut = shown.length > VALUE_MAX;
+    const payload = isCut ? copied(shown.slice(0, VALUE_MAX - (VALUE_MAX % 4))) : shown;
     const clientId = told.clientId ?? null;
     const recorded: Recorded = {
       payload,
-      encoding: told.encoding,
-      length: told.payload.length,
+      encoding: told.decoded ? "text" : told.encoding,
+      ...(told.decoded && { format: told.format, original: { payload: told.payload, encoding: told.encoding } }),
+      length: shown.length,
       qos: told.qos,
       retain: told.retain,
       clientId: clientId && clientId.length > CLIENT_ID_MAX ? copied(clientId.slice(0, CLIENT_ID_MAX + 1)) : clientId,
@@ -341,12 +345,14 @@ export class TopicTree {
   }
 
   #keep(node: TopicNode, last: Last): void {
-    this.#values -= node.last?.payload.length ?? 0;
-    if (last.payload.length > VALUE_SHORT && this.#values + last.payload.length > VALUES_MAX) {
+    const size = (of: Last | null) => (of?.payload.length ?? 0) + (of?.original?.payload.length ?? 0);
+    this.#values -= size(node.last);
+    if (size(last) > VALUE_SHORT && this.#values + size(last) > VALUES_MAX) {
+      delete last.original;
       last.payload = copied(last.payload.slice(0, VALUE_SHORT));
       last.cut = true;
     }
-    this.#values += last.payload.length;
+    this.#values += size(last);
     node.last = last;
     node.searched = "";
     this.version++;

@@ -82,7 +82,7 @@ function useTree(filter: string, running: boolean): { tree: TopicTree } & Listen
     let isDrawn = true;
     const stream = follow({
       name: "GET /subscribe",
-      query: { filter },
+      query: { filter, decode: "true" },
       onEvent(event, data) {
         if (event === "message") {
           tree.take(data as Told, Date.now());

@@ -14,6 +14,7 @@ import { SeriesDialog } from "./series";
 import { DownloadMenu } from "./shared";
 import {
   addressOf,
+  aggregating,
   between,
   bounds,
   CHARTS_MAX,
@@ -219,7 +220,7 @@ function ChartCard({
   const change = (part: Partial<Choice>) => onChange({ charts: charts.with(index, { ...chart, ...part }) });
   const download = useAction(async (format: string) => {
     const response = await send("GET /history/export", {
-      query: { ...queryOf(chart), ...bounds(range), aggregate, format },
+      query: { ...queryOf(chart), ...bounds(range), ...aggregating(aggregate, range), format },
     });
     save(await response.blob(), `${chart.measurement}-${chart.field}.${format}`);
   });

@@ -6,7 +6,7 @@ import { dateTime, duration, millis, value } from "../../text/format";
 import { cut, Loading, Notice, Problem } from "../../ui";
 import { Chart } from "../../ui/Chart";
 import { drawingOf, LINES_MAX } from "./lines";
-import { between, bounds, type Choice, durationText, millisOf, type Range } from "./view";
+import { aggregating, between, bounds, type Choice, durationText, millisOf, type Range } from "./view";
 
 /** The history is always a moment behind. More than this is worth telling. */
 const LAG_MILLIS = 10_000;
@@ -50,7 +50,7 @@ export function Curve({
   onEnd?(millis: number): void;
 }) {
   const words = t().telemetry;
-  const query = { ...queryOf(choice), ...bounds(range), aggregate };
+  const query = { ...queryOf(choice), ...bounds(range), ...aggregating(aggregate, range) };
   const asked = useAsked(
     async (signal) => {
       const now = await call("GET /history/query", { query, signal });
@@ -103,7 +103,7 @@ export function Curve({
           times={drawing.times}
           lines={lines}
           format={states ? (place) => cut(states[place] ?? "", 30) : value}
-          stepped={states !== null}
+          stepped={states !== null || aggregate === "increase"}
           height={states ? Math.min(height, 70 + 30 * states.length) : height}
           range={[Date.parse(now.from) / 1_000, Date.parse(now.to) / 1_000]}
           onZoom={onZoom && ((from, to) => onZoom(between(from * 1_000, to * 1_000)))}

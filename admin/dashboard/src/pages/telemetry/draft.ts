@@ -4,7 +4,25 @@ import { durationText, millisOf } from "./view";
 /** The seconds that the configuration writes as `never`. */
 export const NEVER = 0xffff_ffff;
 
-export type FieldDraft = { from: string; name: string; scale: string; offset: string };
+export type FieldDraft = { from: string; name: string; scale: string; offset: string; type: string; map: string[] };
+
+export type RepublishDraft = Record<"topic" | "payload" | "throttle" | "expiry" | "qos" | "retain", string> &
+  Record<"split" | "addTime" | "addPublisher" | "onChange", boolean>;
+
+/** The keys of a rule that are optional texts. */
+const TEXTS = [
+  "format",
+  "proto",
+  "protoMessage",
+  "readings",
+  "nameField",
+  "valueField",
+  "timeZone",
+  "timeFormat",
+  "schema",
+  "condition",
+] as const;
+export type TextKey = (typeof TEXTS)[number];
 
 export type AlarmDraft = {
   name: string;
@@ -17,7 +35,7 @@ export type AlarmDraft = {
 };
 
 /** A rule as it is typed. */
-export type Draft = {
+export type Draft = Record<TextKey, string> & {
   filter: string;
   to: string[];
   retention: string;
@@ -26,13 +44,37 @@ export type Draft = {
   timeField: string;
   timeUnit: string;
   alarms: AlarmDraft[];
+  tags: string[];
+  ignore: string[];
+  summaryRetention: string;
+  computed: { name: string; expression: string }[];
+  /** Without a topic, the rule does not republish. */
+  republish: RepublishDraft;
 };
 
 export function draftOf(rule: RuleDefinition): Draft {
-  const text = (value: string | number | null | undefined) => String(value ?? "");
+  const text = (value: unknown) => String(value ?? "");
   const time = (seconds: number | null | undefined) =>
     seconds === NEVER ? "never" : seconds ? durationText(seconds * 1_000) : "";
+  const to = rule.republish ?? { topic: "" };
   return {
+    ...(Object.fromEntries(TEXTS.map((key) => [key, text(rule[key])])) as Record<TextKey, string>),
+    tags: rule.tags ?? [],
+    ignore: rule.ignore ?? [],
+    summaryRetention: time(rule.summaryRetentionSeconds),
+    computed: rule.computed ?? [],
+    republish: {
+      topic: to.topic,
+      payload: text(to.payload),
+      throttle: time(to.throttleSeconds),
+      expiry: time(to.expirySeconds),
+      qos: text(to.qos),
+      retain: text(to.retain),
+      split: !!to.split,
+      addTime: !!to.addTime,
+      addPublisher: !!to.addPublisher,
+      onChange: !!to.onChange,
+    },
     filter: rule.filter,
     to: rule.to ?? ["history"],
     retention: time(rule.retentionSeconds),
@@ -41,6 +83,8 @@ export function draftOf(rule: RuleDefinition): Draft {
       name: text(one.name),
       scale: text(one.scale),
       offset: text(one.offset),
+      type: text(one.type),
+      map: one.map ?? [],
     })),
     otherFields: rule.otherFields ?? false,
     timeField: text(rule.timeField),
@@ -69,11 +113,14 @@ export function secondsOf(text: string): number | null {
 
 /** Null if a number or duration cannot be read: JSON would turn it into the default. The node checks the rest. */
 export function definitionOf(draft: Draft): RuleDefinition | null {
+  const unlessEmpty = <T>(list: T[]) => (list.length > 0 ? list : null);
   const fields = draft.fields.map((one) => ({
     from: one.from,
     name: one.name || null,
     scale: numberOf(one.scale),
     offset: numberOf(one.offset),
+    type: one.type || null,
+    map: unlessEmpty(one.map),
   }));
   const alarms = draft.alarms.map(({ kind, ...one }) => ({
     name: one.name,
@@ -85,7 +132,22 @@ export function definitionOf(draft: Draft): RuleDefinition | null {
     durationSeconds: kind === "silence" ? null : secondsOf(one.duration),
     silenceSeconds: kind === "silence" ? secondsOf(one.duration) : null,
   }));
+  const { throttle, expiry, ...to } = draft.republish;
+  const republish = {
+    ...to,
+    payload: to.payload || null,
+    throttleSeconds: secondsOf(throttle),
+    expirySeconds: secondsOf(expiry),
+    qos: numberOf(to.qos),
+    retain: to.retain ? to.retain === "true" : null,
+  };
   const rule = {
+    ...Object.fromEntries(TEXTS.map((key) => [key, draft[key] || null])),
+    tags: unlessEmpty(draft.tags),
+    ignore: unlessEmpty(draft.ignore),
+    summaryRetentionSeconds: secondsOf(draft.summaryRetention),
+    computed: unlessEmpty(draft.computed),
+    republish: to.topic ? republish : null,
     filter: draft.filter,
     to: draft.to,
     retentionSeconds: secondsOf(draft.retention),
@@ -95,5 +157,5 @@ export function definitionOf(draft: Draft): RuleDefinition | null {
     timeUnit: (draft.timeField && draft.timeUnit) || null,
     alarms: alarms.length > 0 ? alarms : null,
   };
-  return [rule, ...fields, ...alarms].some((part) => Object.values(part).some(Number.isNaN)) ? null : rule;
+  return [rule, republish, ...fields, ...alarms].some((part) => Object.values(part).some(Number.isNaN)) ? null : rule;
 }

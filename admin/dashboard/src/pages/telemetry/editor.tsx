@@ -1,27 +1,15 @@
-import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { Plus, Trash2 } from "lucide";
 import { call } from "../../api/call";
 import type { RuleDefinition } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
-import {
-  Button,
-  CheckField,
-  cut,
-  Dialog,
-  FormActions,
-  Loading,
-  Problem,
-  SelectField,
-  TextField,
-  toast,
-} from "../../ui";
-import { type AlarmDraft, definitionOf, type Draft, draftOf, numberOf, secondsOf } from "./draft";
+import { CheckField, Dialog, FormActions, Loading, Problem, SelectField, TextField, toast } from "../../ui";
+import { type AlarmDraft, definitionOf, type Draft, draftOf, secondsOf } from "./draft";
+import { DurationField, Entries, ListField, More, NumberField, type Part } from "./form-parts";
+import { ComputedFields, Conditions, PayloadLayout } from "./payload-form";
 import { namesIn, Preview, type Sample, usePreview } from "./preview";
+import { Republishing } from "./republish-form";
 import { allRules, allSinks, HISTORY, UnknownFields, useRetention, useStoredFields } from "./shared";
-
-type Part = { draft: Draft; change(part: Partial<Draft>): void; fields: readonly string[] };
 
 export function RuleEditor({
   title,
@@ -49,7 +37,14 @@ export function RuleEditor({
   const rule = definitionOf(draft);
   // Alarms and fields without a name change no row, and are incomplete while somebody types them.
   const preview = usePreview(
-    definitionOf({ ...draft, retention: "", alarms: [], fields: draft.fields.filter((one) => one.from) }),
+    definitionOf({
+      ...draft,
+      retention: "",
+      summaryRetention: "",
+      alarms: [],
+      fields: draft.fields.filter((one) => one.from),
+      computed: draft.computed.filter((one) => one.name && one.expression),
+    }),
     seen,
     example,
   );
@@ -69,7 +64,7 @@ export function RuleEditor({
   // Once a field is listed, the preview no longer has the others.
   const [sources, setSources] = useState(stored);
   useEffect(() => {
-    if (draft.fields.length === 0) {
+    if (draft.fields.length === 0 || draft.otherFields) {
       setSources(stored);
     }
   }, [preview.messages]);
@@ -134,7 +129,10 @@ export function RuleEditor({
               />
             </div>
           </More>
+          <Republishing {...part} />
           <Destinations {...part} />
+          <PayloadLayout {...part} />
+          <Conditions {...part} />
           <Fields {...part} />
           <TimeSource {...part} />
           <Alarms {...part} fields={[...new Set([...stored, ...earlier])]} />
@@ -142,74 +140,16 @@ export function RuleEditor({
         {saving.failure && <Problem of={saving.failure} />}
         <FormActions
           onCancel={onClose}
-          verb={isNew ? words.startRecording : t().common.save}
+          verb={isNew && draft.to.length > 0 ? words.startRecording : t().common.save}
           busy={saving.busy}
-          disabled={!rule || draft.to.length === 0}
+          disabled={!rule || (draft.to.length === 0 && !draft.republish.topic)}
         />
       </form>
     </Dialog>
   );
 }
 
-/** A section that most rules do not need. While it is closed, `state` tells what it holds. */
-function More({ title, state, children }: { title: string; state?: string; children: ComponentChildren }) {
-  return (
-    <details class="telemetry-more" onInvalidCapture={(event) => (event.currentTarget.open = true)}>
-      <summary>
-        {title} <span class="quiet">{cut(state ?? "")}</span>
-      </summary>
-      <div class="stack">{children}</div>
-    </details>
-  );
-}
-
-type Typed = Parameters<typeof TextField>[0];
-
-function NumberField(props: Typed) {
-  return <TextField {...props} error={Number.isNaN(numberOf(props.value)) ? t().telemetry.notNumber : undefined} />;
-}
-
-function DurationField(props: Typed) {
-  return <TextField {...props} error={Number.isNaN(secondsOf(props.value)) ? t().telemetry.notDuration : undefined} />;
-}
-
-/** A list in which each entry is a line of inputs. */
-function Entries<T>({
-  of,
-  add,
-  blank,
-  onChange,
-  children,
-}: {
-  of: T[];
-  add: string;
-  blank: T;
-  onChange(entries: T[]): void;
-  children(entry: T, set: (part: Partial<T>) => void): ComponentChildren;
-}) {
-  return (
-    <>
-      {of.map((entry, index) => (
-        <div class="telemetry-entry">
-          <div>{children(entry, (part) => onChange(of.with(index, { ...entry, ...part })))}</div>
-          <Button
-            kind="plain"
-            icon={Trash2}
-            label={t().common.remove}
-            onClick={() => onChange(of.toSpliced(index, 1))}
-          />
-        </div>
-      ))}
-      <div>
-        <Button small icon={Plus} onClick={() => onChange([...of, blank])}>
-          {add}
-        </Button>
-      </div>
-    </>
-  );
-}
-
-function Destinations({ draft: { to, retention }, change }: Part) {
+function Destinations({ draft: { to, retention, summaryRetention, republish }, change }: Part) {
   const words = t().telemetry;
   const sinks = useAsked(allSinks, []);
   const names = new Set([HISTORY, ...(sinks.data ?? []).map((one) => one.name), ...to]);
@@ -229,13 +169,19 @@ function Destinations({ draft: { to, retention }, change }: Part) {
               />
             ))}
           </div>
-          {to.length === 0 && <p class="field-error">{words.noDestination}</p>}
+          {to.length === 0 && !republish.topic && <p class="field-error">{words.noDestination}</p>}
         </fieldset>
         <DurationField
           label={words.retention}
           hint={words.retentionHint}
           value={retention}
           onInput={(text) => change({ retention: text })}
+        />
+        <DurationField
+          label={t().payloads.summaries}
+          hint={t().payloads.summariesHint}
+          value={summaryRetention}
+          onInput={(text) => change({ summaryRetention: text })}
         />
       </div>
     </More>
@@ -244,13 +190,15 @@ function Destinations({ draft: { to, retention }, change }: Part) {
 
 function Fields({ draft, change, fields }: Part) {
   const words = t().telemetry;
+  const listed = draft.fields.map((one) => one.name || one.from).join(", ");
+  const others = draft.otherFields ? ` ${words.andOthers}` : "";
   return (
-    <More title={words.fields} state={draft.fields.map((one) => one.name || one.from).join(", ") || words.allFields}>
+    <More title={words.fields} state={listed ? listed + others : words.allFields}>
       <p class="quiet small">{words.fieldsHint}</p>
       <Entries
         of={draft.fields}
         add={words.addField}
-        blank={{ from: "", name: "", scale: "", offset: "" }}
+        blank={{ from: "", name: "", scale: "", offset: "", type: "", map: [] }}
         onChange={(next) => change({ fields: next })}
       >
         {(one, set) => (
@@ -275,6 +223,18 @@ function Fields({ draft, change, fields }: Part) {
               value={one.offset}
               onInput={(offset) => set({ offset })}
             />
+            <SelectField
+              label={words.type}
+              value={one.type}
+              options={[["", words.automatic], ...Object.entries(t().payloads.types)]}
+              onChange={(type) => set({ type })}
+            />
+            <ListField
+              label={t().payloads.map}
+              placeholder="ON=1, OFF=0"
+              of={one.map}
+              onChange={(map) => set({ map })}
+            />
           </>
         )}
       </Entries>
@@ -285,6 +245,7 @@ function Fields({ draft, change, fields }: Part) {
           onChange={(otherFields) => change({ otherFields })}
         />
       )}
+      <ComputedFields draft={draft} change={change} fields={fields} />
     </More>
   );
 }
@@ -313,6 +274,20 @@ function TimeSource({ draft, change, fields }: Part) {
             ["ns", "ns"],
           ]}
           onChange={(timeUnit) => change({ timeUnit })}
+        />
+        <TextField
+          label={t().payloads.timeZone}
+          hint={t().payloads.timeZoneHint}
+          list={Intl.supportedValuesOf("timeZone")}
+          value={draft.timeZone}
+          onInput={(timeZone) => change({ timeZone })}
+        />
+        <TextField
+          label={t().payloads.timeFormat}
+          hint={t().payloads.timeFormatHint}
+          value={draft.timeFormat}
+          onInput={(timeFormat) => change({ timeFormat })}
+          mono
         />
       </div>
     </More>

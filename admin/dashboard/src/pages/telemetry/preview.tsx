@@ -5,7 +5,7 @@ import type { RuleDefinition, RulePreview } from "../../api/types";
 import { useAsked } from "../../api/use";
 import { t } from "../../text";
 import { Badge, Card, cut, Name, Notice, Table, Time, visible } from "../../ui";
-import { matched, mqttFilter } from "./proposal";
+import { matched, mqttFilter } from "./filter";
 import { Reading } from "./shared";
 
 export type Sample = { topic: string; payload: string; encoding: "text" | "base64" };
@@ -25,8 +25,10 @@ export function usePreview(rule: RuleDefinition | null, seen: readonly Sample[],
   const filter = rule?.filter ?? "";
   const samples = useMemo(() => {
     const matching = [...seen, ...heard].filter((one) => matched(filter, one.topic));
-    return [...new Map(matching.map((one) => [one.topic, one])).values()].slice(0, SAMPLES_MAX);
-  }, [filter, heard]);
+    // With tags from the payload, one topic has several devices.
+    const keyOf = (one: Sample) => one.topic + (rule?.tags ? one.payload : "");
+    return [...new Map(matching.map((one) => [keyOf(one), one])).values()].slice(0, SAMPLES_MAX);
+  }, [filter, heard, !rule?.tags]);
 
   const typed = rule && filter ? { rule, messages: example.topic ? [example, ...samples] : samples } : null;
   const [body, setBody] = useState(typed);
@@ -83,6 +85,7 @@ export function namesIn(messages: readonly RulePreview[], part: "tags" | "fields
 export function Preview({ messages }: { messages: readonly RulePreview[] }) {
   const words = t().telemetry;
   const rows = messages.flatMap((one) => one.rows).slice(0, ROWS_MAX);
+  const published = messages.flatMap((one) => one.published ?? []).slice(0, ROWS_MAX);
   type Row = (typeof rows)[number];
   const columns = (part: "tags" | "fields") =>
     namesIn(messages, part).map((name) => ({
@@ -124,13 +127,30 @@ export function Preview({ messages }: { messages: readonly RulePreview[] }) {
           />
         </Card>
       )}
-      {messages
-        .filter((one) => one.error || !one.matches)
-        .map((one) => (
-          <Notice tone="warn">
-            <Name of={one.topic} mono />: {one.error ? <span lang="en">{visible(one.error)}</span> : words.noMatch}
-          </Notice>
-        ))}
+      {published.length > 0 && (
+        <Card flush>
+          <Table
+            label={t().payloads.republished}
+            rows={published}
+            rowKey={(one) => published.indexOf(one)}
+            columns={[
+              { key: "topic", title: t().payloads.newTopic, cell: (one) => <Name of={one.topic} mono /> },
+              { key: "payload", title: t().common.payload, cell: (one) => <Name of={one.payload} mono /> },
+            ]}
+          />
+        </Card>
+      )}
+      {messages.map(({ topic, error, warning, skipped, matches }) => {
+        const problem = error ?? warning;
+        const remark = skipped ? t().payloads.skipped : !matches && words.noMatch;
+        return (
+          (problem ?? remark) && (
+            <Notice tone="warn">
+              <Name of={topic} mono />: {problem ? <span lang="en">{visible(problem)}</span> : remark}
+            </Notice>
+          )
+        );
+      })}
     </>
   );
 }

@@ -26,6 +26,7 @@ import {
 } from "../../ui";
 import { FailedMessages, reasonName } from "../failures";
 import { RuleEditor } from "./editor";
+import { formatName } from "./payload-form";
 import {
   allRules,
   destinations,
@@ -87,6 +88,9 @@ export default function Rule({ name = "" }: Record<string, string>) {
               unit={t().common.perSecond}
               note={words.totals(num(rule.received), num(rule.written))}
             />
+            {typeof rule.republished === "number" && (
+              <Stat label={t().payloads.republished} value={num(rule.republished)} />
+            )}
             <Stat label={words.backlog} value={num(rule.backlog)} note={bytes(rule.backlogBytes)} />
             <Stat label={words.failed} value={num(rule.failed)} note={words.failedNote} />
             <Stat label={words.lost} value={num(rule.lost)} note={words.lostNote} />
@@ -147,7 +151,11 @@ function Definition({ of, setIn }: { of: RuleDefinition; setIn: string | null | 
       <Facts
         of={[
           [t().common.filter, <Name of={of.filter} mono />],
-          [words.destinations, <A href="/sinks">{destinations(of).join(", ")}</A>],
+          !!of.condition && [t().payloads.onlyIf, <Name of={of.condition} mono />],
+          !!of.republish && [t().payloads.republish, <Name of={of.republish.topic} mono />],
+          !!of.format && [t().payloads.format, formatName(of.format)],
+          !!of.tags && [t().payloads.tags, <Name of={of.tags.join(", ")} mono />],
+          destinations(of).length > 0 && [words.destinations, <A href="/sinks">{destinations(of).join(", ")}</A>],
           destinations(of).includes(HISTORY) && [words.retention, retention],
           [words.fields, fields.length > 0 ? [fields, of.otherFields && words.andOthers] : words.allFields],
           [

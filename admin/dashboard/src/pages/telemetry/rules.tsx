@@ -57,7 +57,7 @@ export default function Rules() {
               title: words.destinations,
               width: "9rem",
               wide: true,
-              cell: (one) => destinations(one.definition).join(", "),
+              cell: ({ definition }) => [...destinations(definition), definition.republish?.topic].filter(Boolean).join(", "),
             },
             { key: "rate", title: words.messageRate, width: "5rem", end: true, cell: rateOf },
             ...(["backlog", "failed", "lost"] as const).map((key) => ({

@@ -1,58 +1,74 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { ChartLine, Hourglass } from "lucide";
+import { ChartLine, Hourglass, Split } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
-import type { TelemetryRule } from "../../api/types";
-import { useAsked } from "../../api/use";
+import type { ProposedRule, TelemetryRule } from "../../api/types";
+import { useAction, useAsked } from "../../api/use";
 import { at } from "../../route";
 import { t } from "../../text";
 import { A, Button, cut, Empty, Notice, Problem, Select, Unanswered, visible } from "../../ui";
 import type { Last, TopicTree } from "../topic-tree";
 import { Curve, fittingRange, mostTelling } from "./curve";
 import { RuleEditor } from "./editor";
+import { matched, splitTopic } from "./filter";
 import type { Sample } from "./preview";
-import { matched, propose } from "./proposal";
 import { allRules, destinations, HISTORY, REFRESH_MILLIS } from "./shared";
-import { addressOf, type Choice, LENGTHS } from "./view";
+import { addressOf, type Choice, LENGTHS, localZone } from "./view";
 
-/** The stored curve of a topic, or the offer to store it. */
+/** What a request for a proposal can carry. */
+const SAMPLES_MAX = 500;
+const SAMPLE_CHARS_MAX = 300_000;
+
+/** The stored curve of a topic, and the offers to store or split its messages. */
 export function StoredTopic({ tree, topic, last }: { tree: TopicTree; topic: string; last: Last | null }) {
   const words = t().telemetry;
   const rules = useAsked(allRules, [], 5_000);
-  const [offer, setOffer] = useState<{ name: string; filter: string; seen: Sample[] } | null>(null);
+  const [offer, setOffer] = useState<(ProposedRule & { seen: Sample[] }) | null>(null);
   const [isNew, setNew] = useState(false);
+  const proposing = useAction(async (splits: boolean) => {
+    const seen = lastMessages(tree, topic);
+    const messages: Sample[] = seen[0]?.topic === topic ? seen : [{ topic, payload: "{}", encoding: "text" }];
+    const { name, rule } = await call("POST /rules/proposal", { body: { messages, timeZone: localZone() } });
+    const republish = { topic: splitTopic(rule.filter, rule.tags ?? []), split: true };
+    setOffer({ name, seen, rule: splits ? { ...rule, to: [], fields: [], republish } : rule });
+  });
   if (!rules.data) {
     return rules.failure && <Problem of={rules.failure} onRetry={rules.refresh} />;
   }
-  const taken = rules.data.map((one) => one.name);
-  const rule = rules.data.find(
-    (one) => destinations(one.definition).includes(HISTORY) && matched(one.definition.filter, topic),
-  );
-  if (rule) {
-    return <Stored key={rule.name} rule={rule} topic={topic} isNew={isNew} />;
-  }
-  if (!last || topic.startsWith("$")) {
-    return null;
-  }
-  const open = () => {
-    const seen = lastMessages(tree, topic);
-    setOffer({ ...propose({ topic, payload: last.payload }, seen, taken), seen });
-  };
+  const matching = rules.data.filter((one) => matched(one.definition.filter, topic));
+  const rule = matching.find((one) => destinations(one.definition).includes(HISTORY));
+  const republishing = matching.find((one) => one.definition.republish);
+  const isOpen = last !== null && !topic.startsWith("$");
+  const splits = isOpen && !republishing && may("administrator") && /^\s*[[{]/.test(last.payload);
   return (
     <>
-      <div class="history-offer">
-        <p class="quiet">{may("administrator") ? words.notStored : words.notStoredAsk}</p>
-        {may("administrator") && (
-          <Button kind="primary" icon={ChartLine} onClick={open}>
-            {words.keepHistory}
-          </Button>
-        )}
-      </div>
+      {rule && <Stored key={rule.name} rule={rule} topic={topic} isNew={isNew} />}
+      {isOpen && (!rule || splits || republishing) && (
+        <div class="history-offer">
+          {!rule && <p class="quiet">{may("administrator") ? words.notStored : words.notStoredAsk}</p>}
+          {!rule && may("administrator") && (
+            <Button kind="primary" icon={ChartLine} onClick={() => proposing.run(false)}>
+              {words.keepHistory}
+            </Button>
+          )}
+          {splits && (
+            <Button icon={Split} onClick={() => proposing.run(true)}>
+              {t().payloads.splitIntoTopics}
+            </Button>
+          )}
+          {republishing && (
+            <A class="small" href={at("/rules/:name", { name: republishing.name })}>
+              {t().payloads.republishedBy(republishing.name)}
+            </A>
+          )}
+          {proposing.failure && <Problem of={proposing.failure} />}
+        </div>
+      )}
       {offer && (
         <RuleEditor
-          title={words.keepHistory}
+          title={offer.rule.republish ? t().payloads.splitIntoTopics : words.keepHistory}
           name={offer.name}
-          definition={{ filter: offer.filter }}
+          definition={offer.rule}
           seen={offer.seen}
           isNew
           onClose={() => setOffer(null)}
@@ -66,17 +82,22 @@ export function StoredTopic({ tree, topic, last }: { tree: TopicTree; topic: str
   );
 }
 
-/** The last message of each topic with the same first level. That of the topic itself comes first. */
+/** The recent messages of a topic, and then the last one of each other topic with the same first level. */
 function lastMessages(tree: TopicTree, topic: string): Sample[] {
   const nodes = new Set([tree.find(topic)!, tree.find(topic.split("/", 1)[0]!)!]);
   for (const node of nodes) {
     node.children.forEach((child) => nodes.add(child));
   }
-  return [...nodes].flatMap((node) =>
-    node.last && !node.last.cut
-      ? { topic: node.topic(), payload: node.last.payload, encoding: node.last.encoding }
-      : [],
-  );
+  let room = SAMPLE_CHARS_MAX;
+  return [...nodes]
+    .flatMap((node) => {
+      const earlier = node.topic() === topic ? (tree.history(topic)?.messages.slice(-20, -1) ?? []) : [];
+      return [...earlier, node.last].flatMap((one): Sample[] =>
+        one && !one.cut ? [{ topic: node.topic(), payload: one.payload, encoding: one.encoding, ...one.original }] : [],
+      );
+    })
+    .slice(0, SAMPLES_MAX)
+    .filter((one) => (room -= JSON.stringify(one).length) > 0);
 }
 
 function Stored({ rule, topic, isNew }: { rule: TelemetryRule; topic: string; isNew: boolean }) {

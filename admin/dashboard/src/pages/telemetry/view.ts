@@ -89,3 +89,17 @@ export function scaled(range: Range, factor: number): Range {
 export function tagList(tags: Record<string, string>): string[] {
   return Object.entries(tags).map(([name, value]) => `${name}:${value}`);
 }
+
+/** The time zone of this browser; null: it does not know one. */
+export function localZone(): string | null {
+  const zone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return zone && zone !== "Etc/Unknown" ? zone : null;
+}
+
+/** What a query needs besides its aggregate. Consumption is told by local hours and days, and a state lasts. */
+export function aggregating(aggregate: string, { length }: Range) {
+  if (aggregate === "increase") {
+    return { aggregate, step: length > 3 * UNITS.d ? "1d" : length > UNITS.h ? "1h" : "1m", timeZone: localZone() };
+  }
+  return { aggregate, previous: aggregate === "last" || null };
+}

@@ -15,6 +15,7 @@ export const diagnostics = {
   publishVerdicts: {
     delivered: "It would be delivered.",
     queued: "Nobody would receive it now. It would wait for offline clients.",
+    republished: "republished",
     "no-subscriber": "Nobody would receive it, because no subscription matches.",
     denied: "It would be refused.",
     dropped: "It would be dropped.",
@@ -58,6 +59,7 @@ export const diagnostics = {
   },
   steps: {
     client: "Client",
+    "data-rule": "Data rule",
     groups: "Groups",
     rewrite: "Topic rewrite",
     authorization: "Authorization",

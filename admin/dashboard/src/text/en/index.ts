@@ -9,6 +9,7 @@ import { learn } from "./learn";
 import { messages } from "./messages";
 import { nodes } from "./nodes";
 import { overview } from "./overview";
+import { payloads } from "./payloads";
 import { queues } from "./queues";
 import { start } from "./start";
 import { system } from "./system";
@@ -16,4 +17,4 @@ import { telemetry } from "./telemetry";
 import { topics } from "./topics";
 import { websocket } from "./websocket";
 
-export const en = { access, clients, common, connectors, devices, diagnostics, frame, learn, messages, nodes, overview, queues, start, system, telemetry, topics, websocket };
+export const en = { access, clients, common, connectors, devices, diagnostics, frame, learn, messages, nodes, overview, payloads, queues, start, system, telemetry, topics, websocket };

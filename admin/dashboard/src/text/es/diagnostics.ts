@@ -19,6 +19,7 @@ export const diagnostics: typeof English = {
   publishVerdicts: {
     delivered: "Se entregaría.",
     queued: "Nadie lo recibiría ahora. Esperaría a los clientes desconectados.",
+    republished: "republicado",
     "no-subscriber": "Nadie lo recibiría, porque ninguna suscripción coincide.",
     denied: "Se rechazaría.",
     dropped: "Se descartaría.",
@@ -62,6 +63,7 @@ export const diagnostics: typeof English = {
   },
   steps: {
     client: "Cliente",
+    "data-rule": "Regla de datos",
     groups: "Grupos",
     rewrite: "Reescritura del topic",
     authorization: "Autorización",

@@ -19,6 +19,7 @@ export const diagnostics: typeof English = {
   publishVerdicts: {
     delivered: "Il serait distribué.",
     queued: "Personne ne le recevrait maintenant. Il attendrait les clients hors ligne.",
+    republished: "republié",
     "no-subscriber": "Personne ne le recevrait, car aucun abonnement ne correspond.",
     denied: "Il serait refusé.",
     dropped: "Il serait perdu.",
@@ -62,6 +63,7 @@ export const diagnostics: typeof English = {
   },
   steps: {
     client: "Client",
+    "data-rule": "Règle de données",
     groups: "Groupes",
     rewrite: "Réécriture du topic",
     authorization: "Autorisation",

@@ -10,6 +10,7 @@ import { learn } from "./learn";
 import { messages } from "./messages";
 import { nodes } from "./nodes";
 import { overview } from "./overview";
+import { payloads } from "./payloads";
 import { queues } from "./queues";
 import { start } from "./start";
 import { system } from "./system";
@@ -17,4 +18,4 @@ import { telemetry } from "./telemetry";
 import { topics } from "./topics";
 import { websocket } from "./websocket";
 
-export const fr: Text = { access, clients, common, connectors, devices, diagnostics, frame, learn, messages, nodes, overview, queues, start, system, telemetry, topics, websocket };
+export const fr: Text = { access, clients, common, connectors, devices, diagnostics, frame, learn, messages, nodes, overview, payloads, queues, start, system, telemetry, topics, websocket };

@@ -153,12 +153,19 @@ public final class ApiClient implements AutoCloseable {
   ///
   /// @throws ApiFailure if the node refuses, or gives no answer
   public JsonNode send(String method, String path, byte[] file) throws IOException {
+    return upload(method, path, BodyPublishers.ofByteArray(file));
+  }
+
+  /// The same for a file of any size.
+  public JsonNode upload(String method, String path, Path file) throws IOException {
+    return upload(method, path, BodyPublishers.ofFile(file));
+  }
+
+  private JsonNode upload(String method, String path, HttpRequest.BodyPublisher file)
+      throws IOException {
     HttpResponse<byte[]> response =
         send(
-            request(method, path, null)
-                .method(method, BodyPublishers.ofByteArray(file))
-                .timeout(LONG_PATIENCE)
-                .build(),
+            request(method, path, null).method(method, file).timeout(LONG_PATIENCE).build(),
             BodyHandlers.ofByteArray());
     if (response.statusCode() >= 300) {
       throw failure(response.statusCode(), response.body());

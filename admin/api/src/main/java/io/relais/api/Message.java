@@ -1,5 +1,8 @@
 package io.relais.api;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param encoding `text` where the payload is UTF-8, else `base64`
 /// @param time at which it came
 /// @param clientId of the publisher; null: the broker itself, or a caller of the API
+/// @param decoded a binary payload as JSON, if the caller has asked for that
+/// @param format from which it was decoded
 public record Message(
     String topic,
     String payload,
@@ -15,4 +20,17 @@ public record Message(
     int qos,
     boolean retain,
     Instant time,
-    @Nullable String clientId) {}
+    @Nullable String clientId,
+    @JsonInclude(NON_NULL) @Nullable String decoded,
+    @JsonInclude(NON_NULL) @Nullable String format) {
+  public Message(
+      String topic,
+      String payload,
+      Encoding encoding,
+      int qos,
+      boolean retain,
+      Instant time,
+      @Nullable String clientId) {
+    this(topic, payload, encoding, qos, retain, time, clientId, null, null);
+  }
+}

@@ -1,7 +1,11 @@
 package io.relais.api;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// A telemetry rule, as under `telemetry.rules` in the configuration. Null means the default.
 ///
@@ -11,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param otherFields whether fields that are not listed are kept too
 /// @param timeField the field with the time of a point; default: the time is the arrival
 /// @param timeUnit `s`, `ms`, `us` or `ns`; default: the size of the number tells
+/// @param schema a JSON Schema, or its text
 public record RuleDefinition(
     String filter,
     @Nullable List<String> to,
@@ -19,10 +24,91 @@ public record RuleDefinition(
     @Nullable Boolean otherFields,
     @Nullable String timeField,
     @Nullable String timeUnit,
-    @Nullable List<Condition> alarms) {
+    @Nullable List<Condition> alarms,
+    @JsonInclude(NON_NULL) @Nullable String format,
+    @JsonInclude(NON_NULL) @Nullable String proto,
+    @JsonInclude(NON_NULL) @Nullable String protoMessage,
+    @JsonInclude(NON_NULL) @Nullable String readings,
+    @JsonInclude(NON_NULL) @Nullable String nameField,
+    @JsonInclude(NON_NULL) @Nullable String valueField,
+    @JsonInclude(NON_NULL) @Nullable List<String> tags,
+    @JsonInclude(NON_NULL) @Nullable List<String> ignore,
+    @JsonInclude(NON_NULL) @Nullable String timeZone,
+    @JsonInclude(NON_NULL) @Nullable String timeFormat,
+    @JsonInclude(NON_NULL) @Nullable Long summaryRetentionSeconds,
+    @JsonInclude(NON_NULL) @Nullable JsonNode schema,
+    @JsonInclude(NON_NULL) @Nullable String condition,
+    @JsonInclude(NON_NULL) @Nullable List<Computed> computed,
+    @JsonInclude(NON_NULL) @Nullable Republish republish) {
+  public RuleDefinition(
+      String filter,
+      @Nullable List<String> to,
+      @Nullable Long retentionSeconds,
+      @Nullable List<Field> fields,
+      @Nullable Boolean otherFields,
+      @Nullable String timeField,
+      @Nullable String timeUnit,
+      @Nullable List<Condition> alarms) {
+    this(
+        filter,
+        to,
+        retentionSeconds,
+        fields,
+        otherFields,
+        timeField,
+        timeUnit,
+        alarms,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null);
+  }
+
   /// Stores the field `from` under `name`. A number becomes `number * scale + offset`.
+  ///
+  /// @param type `auto`, `number`, `integer` or `text`
+  /// @param map each like `ON=1`
   public record Field(
-      String from, @Nullable String name, @Nullable Double scale, @Nullable Double offset) {}
+      String from,
+      @Nullable String name,
+      @Nullable Double scale,
+      @Nullable Double offset,
+      @JsonInclude(NON_NULL) @Nullable String type,
+      @JsonInclude(NON_NULL) @Nullable List<String> map) {
+    public Field(
+        String from, @Nullable String name, @Nullable Double scale, @Nullable Double offset) {
+      this(from, name, scale, offset, null, null);
+    }
+  }
+
+  /// A field whose value is the result of a JSONata expression.
+  public record Computed(String name, String expression) {}
+
+  /// Publishes the result of a rule as a new message.
+  ///
+  /// @param payload a JSONata expression
+  public record Republish(
+      String topic,
+      @Nullable Boolean split,
+      @Nullable String payload,
+      @Nullable Boolean addTime,
+      @Nullable Boolean addPublisher,
+      @Nullable Boolean onChange,
+      @Nullable Long throttleSeconds,
+      @Nullable Long expirySeconds,
+      @Nullable Integer qos,
+      @Nullable Boolean retain) {}
 
   /// When a series raises an alarm. It has either thresholds or a time of silence.
   ///

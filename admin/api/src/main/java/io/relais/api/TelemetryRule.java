@@ -1,5 +1,8 @@
 package io.relais.api;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param lost messages that a destination has missed, because the backlog reached a limit
 /// @param failures how many messages could not be read since the node started, by reason
 /// @param lastError of reading or writing; null: none since the node started
+/// @param republished messages that the rule has published; null: it does not republish
 public record TelemetryRule(
     String name,
     RuleDefinition definition,
@@ -27,4 +31,34 @@ public record TelemetryRule(
     long lost,
     Map<String, Long> failures,
     @Nullable String lastError,
-    @Nullable Instant lastErrorAt) {}
+    @Nullable Instant lastErrorAt,
+    @JsonInclude(NON_NULL) @Nullable Long republished) {
+  public TelemetryRule(
+      String name,
+      RuleDefinition definition,
+      @Nullable String setIn,
+      long received,
+      long written,
+      long failed,
+      long backlog,
+      long backlogBytes,
+      long lost,
+      Map<String, Long> failures,
+      @Nullable String lastError,
+      @Nullable Instant lastErrorAt) {
+    this(
+        name,
+        definition,
+        setIn,
+        received,
+        written,
+        failed,
+        backlog,
+        backlogBytes,
+        lost,
+        failures,
+        lastError,
+        lastErrorAt,
+        null);
+  }
+}

@@ -15,6 +15,7 @@ import io.relais.admin.calls.DropCalls;
 import io.relais.admin.calls.ExplainCalls;
 import io.relais.admin.calls.FailureCalls;
 import io.relais.admin.calls.HistoryCalls;
+import io.relais.admin.calls.HistoryImportCalls;
 import io.relais.admin.calls.InsightCalls;
 import io.relais.admin.calls.MessageCalls;
 import io.relais.admin.calls.MetricsCalls;
@@ -168,7 +169,7 @@ public final class AdminServer implements AdminListener {
     new ClusterCalls(broker.store(), audit).addTo(operations);
     new ClientCalls(broker, audit).addTo(operations);
     new DeviceCalls(broker, audit, questions).addTo(operations);
-    new MessageCalls(broker, audit, audience).addTo(operations);
+    new MessageCalls(broker, audit, audience, telemetry).addTo(operations);
     new AccessCalls(
             broker, accounts, tokens, new Scopes(operations.all()), node.controls().rules(), audit)
         .addTo(operations);
@@ -184,13 +185,15 @@ public final class AdminServer implements AdminListener {
     new FailureCalls(node, audit).addTo(operations);
     new PluginCalls(node).addTo(operations);
     new HistoryCalls(telemetry, audit).addTo(operations);
+    new HistoryImportCalls(telemetry, audit).addTo(operations);
     new TimelineCalls(broker.history(), questions, watches).addTo(operations);
     new TraceCalls(traces, audit, questions).addTo(operations);
     new PastMessageCalls(broker.history(), questions).addTo(operations);
     var configuration = new ConfigurationCalls(node.running(), broker, audit);
     configuration.addTo(operations);
-    new RuleChangeCalls(node.running(), configuration).addTo(operations);
-    new ExplainCalls(node.controls().explainer(), audience).addTo(operations);
+    new RuleChangeCalls(node.running(), configuration, telemetry, broker.store().births())
+        .addTo(operations);
+    new ExplainCalls(node.controls().explainer(), audience, telemetry).addTo(operations);
     var topics = new TopicWatch(broker);
     new InsightCalls(broker, topics, alarms, alarmLog, audit, questions).addTo(operations);
     var watch =

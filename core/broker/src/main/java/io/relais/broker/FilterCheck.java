@@ -7,6 +7,7 @@ import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.StreamState;
 
 /// Rewrites and checks a filter that a client asks for. These checks need no session, so a
@@ -66,7 +67,7 @@ public final class FilterCheck {
       return invalid("the rewritten filter is too long");
     }
     var passed = new Passed(filter, Math.min(qos, settings.mqtt().maxQos())); // [MQTT-3.2.2-10]
-    boolean isOn = store.isFinalized();
+    boolean isOn = store.format() >= ClusterFormats.SECOND;
     return switch (filter.kind()) {
       case PLAIN, SHARED, EXCLUSIVE -> passed;
       case QUEUE -> isOn ? checkQueue(passed, noLocal, !filter.equals(asked)) : NOT_FINALIZED;

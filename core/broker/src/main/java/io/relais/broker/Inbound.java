@@ -406,6 +406,9 @@ final class Inbound {
     if (qos == 2) {
       acks.begin(packetId);
     }
+    if (route.isBirth()) {
+      loop.keepBirth(delivery.message());
+    }
     if (waits) {
       Owed owed = owe(delivery, route, packetId, survives);
       store(delivery, route, members, isComplete && route.isEmpty(), owed);

@@ -9,6 +9,8 @@ import io.relais.broker.count.Drops;
 import io.relais.broker.view.ControlCharacterUse;
 import io.relais.cluster.Lane;
 import io.relais.cluster.TimeCounts;
+import io.relais.formats.protobuf.Birth;
+import io.relais.formats.protobuf.Sparkplug;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
@@ -142,6 +144,20 @@ final class Loop {
     if (!lane().offer(new Command.RecordMessage(message, System.currentTimeMillis()), stored)) {
       dropped(DropReason.NOT_RECORDED, null, message, 0);
     }
+  }
+
+  /// Stores a Sparkplug birth before the data that follows it. Nobody waits for that.
+  void keepBirth(Message birth) {
+    Message certificate =
+        Message.of(Sparkplug.CERTIFICATES + birth.topic(), birth.payload(), birth.qos(), true);
+    lane()
+        .submitLater(
+            new Command.KeepBirth(birth.topic(), Birth.summary(birth.payload()), certificate),
+            outcome -> {
+              if (outcome instanceof Outcome.Refused refused) {
+                dropped(refused.cause(), null, certificate, certificate.qos());
+              }
+            });
   }
 
   /// Counts a message that was not delivered.

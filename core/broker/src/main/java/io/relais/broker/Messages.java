@@ -109,6 +109,9 @@ public final class Messages {
             () -> {
               loop.updateTime();
               Route route = distributor.routes().of(message.topic(), message.topicBytes());
+              if (route.isBirth()) {
+                loop.keepBirth(message);
+              }
               boolean keeps =
                   message.retain()
                       || route.isDurable(message.qos())

@@ -4,6 +4,7 @@ import io.relais.broker.Route.Refusal;
 import io.relais.broker.count.TopicMeter;
 import io.relais.broker.trace.Watch;
 import io.relais.broker.trace.Watches;
+import io.relais.formats.protobuf.Sparkplug;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
@@ -107,6 +108,7 @@ final class Router {
         remoteGroups,
         durableQosMax,
         durable.hasStream(topic),
+        Sparkplug.isBirth(topic),
         DelayedTopic.parse(topic),
         refusal(topic),
         ackLevel,

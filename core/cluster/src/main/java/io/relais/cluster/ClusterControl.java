@@ -154,7 +154,7 @@ public final class ClusterControl {
     if (!votes && log.external() != null) {
       throw new Refused("With cluster.log, no node votes. Add it as a normal member");
     }
-    if (!votes && roster.format() < ClusterFormats.OWN.newest()) {
+    if (!votes && roster.format() < ClusterFormats.SECOND) {
       throw new Refused("A non-voting member cannot be added: " + Store.NOT_FINALIZED);
     }
     if (roster.has(member)) {

@@ -59,7 +59,8 @@ final class DiskSpace {
     if (bytes == 0) {
       return true;
     }
-    if (submission.command instanceof Command.Claim) {
+    if (submission.command instanceof Command.Claim
+        || submission.command instanceof Command.KeepBirth) {
       return takesWill(bytes);
     }
     boolean hasRoom = takes(bytes) && !isFullElsewhere;
@@ -80,7 +81,7 @@ final class DiskSpace {
   }
 
   /// Wills may use half of the reserve, because clients that connect to empty their queues have
-  /// wills too.
+  /// wills too. So may Sparkplug births, because all later data of their device depends on them.
   private boolean takesWill(int bytes) {
     taken += bytes;
     return usable - taken >= reserveBytes / 2;

@@ -80,7 +80,7 @@ final class KnownMembers {
   }
 
   synchronized void set(Membership next) throws IOException {
-    if (next.roster().format() == ClusterFormats.OWN.newest()) {
+    if (next.roster().format() >= ClusterFormats.SECOND) {
       DataDirectory.raiseFormat(settings.data());
     }
     next.write(logFolder);

@@ -3,6 +3,7 @@ package io.relais.cluster;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.KeptState;
+import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
 import io.relais.storage.State;
@@ -190,6 +191,9 @@ final class Requests {
         case Command.RecordMessage recorded -> recorded.message().bytes();
         case Command.AdvanceReplay replay ->
             replay.messages().stream().mapToInt(one -> one.message().bytes()).sum();
+        case Command.Republish made -> made.messages().stream().mapToInt(Message::bytes).sum();
+        case Command.AddToStream added -> added.message().bytes();
+        case Command.KeepBirth birth -> birth.certificate().bytes() + birth.metrics().length();
         case Command.Delay delay -> delay.message().bytes();
         case Command.Claim claim -> claim.will() == null ? 0 : claim.will().message().bytes();
         default -> 0;

@@ -4,6 +4,7 @@ import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.peer.Bus;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Transfers;
+import io.relais.storage.Births;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Documents;
 import io.relais.storage.DurableSubscriptions;
@@ -253,7 +254,12 @@ public final class Store implements AutoCloseable {
   /// Whether the features of this version are switched on. After an upgrade of a cluster, an
   /// operator does that. Any thread.
   public boolean isFinalized() {
-    return control == null || control.format() == ClusterFormats.OWN.newest();
+    return format() == ClusterFormats.OWN.newest();
+  }
+
+  /// The cluster format whose features are switched on. Any thread.
+  public int format() {
+    return control == null ? ClusterFormats.OWN.newest() : control.format();
   }
 
   /// Whether this node sends its clients to the other nodes. Any thread.
@@ -285,6 +291,11 @@ public final class Store implements AutoCloseable {
   /// Any thread.
   public Streams streams() {
     return own.state.streams();
+  }
+
+  /// Any thread.
+  public Births births() {
+    return own.state.births();
   }
 
   /// The streams that clients can replay. Any thread.

@@ -21,7 +21,10 @@ import io.relais.server.config.Setting;
 import io.relais.server.config.Spelling;
 import io.relais.server.config.StoreLimitKeys;
 import io.relais.server.config.Stored;
+import io.relais.server.config.TelemetryRuleConfiguration;
+import io.relais.spi.InvalidSettings;
 import io.relais.spi.SetBy;
+import io.relais.spi.Violations;
 import io.relais.storage.Command;
 import io.relais.storage.StoreLimits;
 import io.relais.telemetry.rule.Rule;
@@ -258,7 +261,17 @@ final class LiveConfiguration implements RunningConfiguration {
   @Override
   public Rule rule(String name, JsonNode value) throws Unfit {
     try {
-      return ConfigurationLoader.rule(name, value).rule(name);
+      TelemetryRuleConfiguration rule = ConfigurationLoader.rule(name, value);
+      var violations = new Violations();
+      rule.check(
+          configuration().telemetry().libraries(), "telemetry.rules." + name + ".", violations);
+      violations.throwIfAny();
+      return rule.rule(name);
+    } catch (InvalidSettings e) {
+      throw new Unfit(
+          e.violations().stream()
+              .map(one -> new FieldError(one.key(), one.key() + " " + one.message()))
+              .toList());
     } catch (InvalidConfiguration e) {
       throw new Unfit(e.problems().stream().map(LiveConfiguration::error).toList());
     }
@@ -273,7 +286,7 @@ final class LiveConfiguration implements RunningConfiguration {
       Map<String, JsonNode> before = stored(schema, store).values();
       for (Map.Entry<String, JsonNode> one : values.entrySet()) {
         if (!one.getValue().equals(before.get(one.getKey()))) {
-          String key = schema.newKeyIn(one.getKey(), one.getValue()).orElse(null);
+          String key = schema.newKeyIn(one.getKey(), one.getValue(), store.format()).orElse(null);
           if (key != null) {
             throw new Unfit(List.of(new FieldError(key, "cannot be set: " + Store.NOT_FINALIZED)));
           }

@@ -218,7 +218,9 @@ public final class Settings {
             .toList(),
         Objects.requireNonNullElseGet(telemetry.history(), NoHistory::new),
         telemetry.backlogBytes(),
-        telemetry.backlogAge());
+        telemetry.backlogAge(),
+        telemetry.libraries(),
+        configuration.limits().payloadBytes());
   }
 
   static SlowLimits slow(Configuration configuration) {

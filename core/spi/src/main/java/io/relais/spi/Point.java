@@ -13,7 +13,16 @@ public record Point(long timeNanos, SortedMap<String, String> tags, List<Field> 
   /// A finite number or a text.
   ///
   /// @param text null: the value is the number
-  public record Field(String name, double number, @Nullable String text) {
+  /// @param integer the exact number, if the rule gives the field the type `integer`
+  public record Field(String name, double number, @Nullable String text, @Nullable Long integer) {
+    public Field(String name, double number, @Nullable String text) {
+      this(name, number, text, null);
+    }
+
+    public static Field ofInteger(String name, long integer) {
+      return new Field(name, (double) integer, null, integer);
+    }
+
     public static Field of(String name, double number) {
       return new Field(name, number, null);
     }

@@ -277,6 +277,19 @@ public sealed interface Command {
       long stream, String follower, long offset, long unread, long written, long rejected)
       implements Command {}
 
+  /// Publishes what a follower has made of a message, and moves its offset. Nothing happens unless
+  /// the follower is at `from`, so a second attempt publishes nothing.
+  record Republish(long from, Followed followed, List<Message> messages) implements Command {}
+
+  /// Adds a message to one stream, whatever its filter is.
+  record AddToStream(long stream, Message message) implements Command {}
+
+  /// Publishes the retained copy of a Sparkplug birth, and keeps its metrics in [Births].
+  ///
+  /// @param topic of the birth
+  /// @param metrics the state only compares this text; empty: there are none
+  record KeepBirth(String topic, String metrics, Message certificate) implements Command {}
+
   /// Deletes messages that all followers have passed, and those beyond the limits. If there are
   /// many, it deletes only some.
   ///

@@ -57,6 +57,9 @@ public final class CommandCodec {
   private static final int WANT_REPLAY_STREAMS = 36;
   private static final int TRIM_REPLAY_STREAMS = 37;
   private static final int ADVANCE_REPLAY = 38;
+  private static final int REPUBLISH = 39;
+  private static final int ADD_TO_STREAM = 40;
+  private static final int KEEP_BIRTH = 41;
 
   // The flags of an APPEND. Most messages have a publisher and nothing else.
   private static final int BY_PUBLISHER = 1; // its client is the publisher of the message
@@ -173,14 +176,16 @@ public final class CommandCodec {
         Records.writeMessage(to.u1(RECORD_MESSAGE), c.message());
         to.variable(c.arrivalMillis());
       }
-      case Command.Followed c ->
-          to.u1(FOLLOWED)
-              .u8(c.stream())
-              .sized(c.follower())
-              .variable(c.offset())
-              .variable(c.unread())
-              .variable(c.written())
-              .variable(c.rejected());
+      case Command.Followed c -> followed(to.u1(FOLLOWED), c);
+      case Command.Republish c -> {
+        followed(to.u1(REPUBLISH).variable(c.from()), c.followed());
+        list(to, c.messages(), Records::writeMessage);
+      }
+      case Command.AddToStream c ->
+          Records.writeMessage(to.u1(ADD_TO_STREAM).u8(c.stream()), c.message());
+      case Command.KeepBirth c ->
+          Records.writeMessage(
+              to.u1(KEEP_BIRTH).sized(c.topic()).sized(c.metrics()), c.certificate());
       case Command.TrimStreams c ->
           to.u1(TRIM_STREAMS).variable(c.bytesMax()).variable(c.oldestMillis());
       case Command.OpenQueue c ->
@@ -258,14 +263,12 @@ public final class CommandCodec {
       case WANT_STREAMS ->
           new Command.WantStreams(from.string(), list(from, CommandCodec::wantedStream));
       case RECORD_MESSAGE -> new Command.RecordMessage(Records.readMessage(from), from.variable());
-      case FOLLOWED ->
-          new Command.Followed(
-              from.u8(),
-              from.string(),
-              from.variable(),
-              from.variable(),
-              from.variable(),
-              from.variable());
+      case FOLLOWED -> followed(from);
+      case REPUBLISH ->
+          new Command.Republish(from.variable(), followed(from), list(from, Records::readMessage));
+      case ADD_TO_STREAM -> new Command.AddToStream(from.u8(), Records.readMessage(from));
+      case KEEP_BIRTH ->
+          new Command.KeepBirth(from.string(), from.string(), Records.readMessage(from));
       case TRIM_STREAMS -> new Command.TrimStreams(from.variable(), from.variable());
       case OPEN_QUEUE -> new Command.OpenQueue(filterOf(Kind.QUEUE, from), from.variableInt());
       case DROP_QUEUE -> new Command.DropQueue(filterOf(Kind.QUEUE, from));
@@ -387,6 +390,21 @@ public final class CommandCodec {
         (flags & 4) != 0 ? Records.readWill(from) : null);
   }
 
+  private static void followed(ByteWriter to, Command.Followed c) {
+    to.u8(c.stream()).sized(c.follower()).variable(c.offset());
+    to.variable(c.unread()).variable(c.written()).variable(c.rejected());
+  }
+
+  private static Command.Followed followed(ByteReader from) {
+    return new Command.Followed(
+        from.u8(),
+        from.string(),
+        from.variable(),
+        from.variable(),
+        from.variable(),
+        from.variable());
+  }
+
   private static Command.Parting parting(int ordinal) {
     Command.Parting[] all = Command.Parting.values();
     if (ordinal >= all.length) {
@@ -433,7 +451,8 @@ public final class CommandCodec {
   ///
   /// @param first the first byte of the written command
   public static int formatOf(byte first) {
-    return Byte.toUnsignedInt(first) < OPEN_QUEUE ? 1 : 2;
+    int kind = Byte.toUnsignedInt(first);
+    return kind < OPEN_QUEUE ? 1 : kind < REPUBLISH ? 2 : 3;
   }
 
   private static SubscriptionFilter filterOf(Kind kind, ByteReader from) {

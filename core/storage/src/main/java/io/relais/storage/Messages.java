@@ -75,6 +75,23 @@ final class Messages {
   /// everybody else.
   void publish(Message message) {
     publishedBytes += message.bytes();
+    publishGiven(message);
+  }
+
+  Outcome republish(Command.Republish c) {
+    if (!streams.isAt(c.followed().stream(), c.followed().follower(), c.from())) {
+      return new Outcome.Found(false);
+    }
+    for (Message message : c.messages()) {
+      relief.run();
+      publishGiven(message);
+    }
+    streams.move(c.followed());
+    return new Outcome.Found(true);
+  }
+
+  /// Like [#publish], for a message that a command has brought, which counts for its batch already.
+  void publishGiven(Message message) {
     Outcome outcome = keep(message, List.of(), 0);
     if (outcome instanceof Outcome.Refused refused) {
       effects.dropped("", message, refused.cause());

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// stored as safely as the [Tables] can.
 ///
 /// Owner: the applier's thread. Any thread may call [#hasSession], [#clientIds], [#durable],
-/// [#users], [#documents], [#streams], [#replayStreams] and [#sizes]. Limits: [StoreLimits], set by
-/// a command.
+/// [#users], [#documents], [#births], [#streams], [#replayStreams] and [#sizes]. Limits:
+/// [StoreLimits], set by a command.
 public final class State implements KeptState, AutoCloseable {
   private final Tables tables;
   private final Batch batch;
@@ -44,6 +44,7 @@ public final class State implements KeptState, AutoCloseable {
   private final SessionLifecycle lifecycle;
   private final Users users;
   private final Documents documents;
+  private final Births births;
   private final StateSizes sizes = new StateSizes();
   private long syncedPosition; // as of the last sync that returned
   private long wallMillis;
@@ -96,6 +97,7 @@ public final class State implements KeptState, AutoCloseable {
             effects);
     users = new Users(batch, usage, effects);
     documents = new Documents(batch, effects);
+    births = new Births(documents, streams, progress);
   }
 
   /// Restores the state from the tables.
@@ -211,6 +213,13 @@ public final class State implements KeptState, AutoCloseable {
         yield Outcome.DONE;
       }
       case Command.Followed c -> streams.onFollowed(c);
+      case Command.Republish c -> messages.republish(c);
+      case Command.AddToStream c -> streams.add(c);
+      case Command.KeepBirth c -> {
+        births.keep(c.topic(), c.metrics());
+        messages.publishGiven(c.certificate());
+        yield Outcome.DONE;
+      }
       case Command.TrimStreams c -> streams.trim(c);
       case Command.WantReplayStreams c -> replayStreams.want(c.node(), c.streams());
       case Command.TrimReplayStreams c -> replayStreams.trim(c);
@@ -443,6 +452,10 @@ public final class State implements KeptState, AutoCloseable {
 
   public Documents documents() {
     return documents;
+  }
+
+  public Births births() {
+    return births;
   }
 
   public Streams streams() {

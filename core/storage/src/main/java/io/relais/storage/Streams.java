@@ -1,5 +1,7 @@
 package io.relais.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.storage.table.ByteReader;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,6 +46,7 @@ public final class Streams {
   private final Set<StoredStream> changed = new LinkedHashSet<>();
   private final Map<Long, StreamState> published = new ConcurrentHashMap<>();
   private volatile long bytesMax = Long.MAX_VALUE;
+  private volatile Runnable listener = () -> {};
   private long wallMillis;
 
   Streams(Batch batch, Progress progress, DurableSubscriptions subscriptions, boolean forReplay) {
@@ -77,6 +80,11 @@ public final class Streams {
   /// The limit for all streams together.
   public long bytesMax() {
     return bytesMax;
+  }
+
+  /// @param quick runs on the applier's thread after each batch that has changed a stream
+  public void whenChanged(Runnable quick) {
+    listener = quick;
   }
 
   void restore(Restoration from) {
@@ -154,6 +162,34 @@ public final class Streams {
       stream.add(message, arrivalMillis == 0 ? wallMillis : arrivalMillis, progress.nowMillis());
       changed.add(stream);
     }
+  }
+
+  Outcome add(Command.AddToStream c) {
+    StoredStream stream = byId.get(c.stream());
+    if (stream == null || stream.hasEnded()) {
+      return new Outcome.Found(false);
+    }
+    stream.add(c.message(), wallMillis, progress.nowMillis());
+    changed.add(stream);
+    return new Outcome.Found(true);
+  }
+
+  /// Unlike [#all], this includes the changes of the current batch.
+  List<StreamState> current() {
+    return byId.values().stream().filter(one -> !one.hasEnded()).map(StoredStream::state).toList();
+  }
+
+  boolean isAt(long id, String follower, long offset) {
+    StoredStream stream = byId.get(id);
+    StreamState.Position at = stream == null ? null : stream.state().followers().get(follower);
+    return at != null && at.offset() == offset;
+  }
+
+  /// Like [#onFollowed] for a stream that exists, but it leaves the deleting to a later command.
+  void move(Command.Followed c) {
+    StoredStream stream = requireNonNull(byId.get(c.stream()));
+    stream.onFollowed(c);
+    changed.add(stream);
   }
 
   Outcome onFollowed(Command.Followed c) {
@@ -255,6 +291,7 @@ public final class Streams {
       }
     }
     changed.clear();
+    listener.run();
     return true;
   }
 }

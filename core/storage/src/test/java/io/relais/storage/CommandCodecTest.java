@@ -81,7 +81,11 @@ class CommandCodecTest {
             9,
             SubscriptionFilter.parse("$replay/1h/t"),
             List.of(new Command.Replayed(3, MESSAGE)),
-            new ReplayPosition(7, 4, 5)));
+            new ReplayPosition(7, 4, 5)),
+        new Command.Republish(
+            3, new Command.Followed(7, "a", 4, 3, 2, 1), List.of(MESSAGE, MESSAGE)),
+        new Command.AddToStream(7, MESSAGE),
+        new Command.KeepBirth("spBv1.0/g/NBIRTH/e", "metrics", MESSAGE));
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.relais.storage.Command;
 import io.relais.storage.StreamBlock;
 import io.relais.storage.StreamState;
 import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.PointReader;
 import io.relais.telemetry.rule.Unreadable;
 import io.relais.telemetry.sink.StreamBatch;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -42,7 +42,6 @@ final class Follower {
   private static final long PAGE_BYTES = 1 << 20;
   private static final long BATCH_BYTES = 6 << 20;
   private static final long IDLE_MILLIS = 50;
-  private static final long NANOS_PER_MILLI = 1_000_000;
 
   /// @param name of the sink
   /// @param key its name in streams
@@ -60,7 +59,7 @@ final class Follower {
   private final class Place implements Courier.Backlog {
     final long stream;
     final ActiveRule active;
-    final PointReader reader;
+    final EntryReader reader;
     final NamedFilter filter;
     final Courier courier = new Courier(this, new Retry(), failures);
     final ArrayDeque<StreamBlock.Entry> page = new ArrayDeque<>(); // only during its turn
@@ -73,7 +72,7 @@ final class Follower {
     Place(long stream, ActiveRule active) {
       this.stream = stream;
       this.active = active;
-      this.reader = new PointReader(active.rule());
+      this.reader = new EntryReader(active, stream, sink, store.births());
       this.filter = new NamedFilter(active.rule().filter());
     }
 
@@ -123,6 +122,7 @@ final class Follower {
   private final Thread thread;
   private final Map<Long, Long> endsAtStart = new HashMap<>(); // by stream
   private final Map<String, Place> places = new ConcurrentHashMap<>(); // by rule
+  private final BlockingQueue<Boolean> wakes = new ArrayBlockingQueue<>(1);
   private final Retry upkeep = new Retry();
   private volatile List<ActiveRule> rules;
   private volatile @Nullable LastError lastError;
@@ -157,10 +157,15 @@ final class Follower {
 
   private void run() {
     try (sink) {
+      boolean wasWoken = false;
       while (!stopped) {
-        if (!turn()) {
-          TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
+        if (turn()) {
+          continue;
         }
+        if (wasWoken) {
+          Thread.sleep(task.batchTime); // until the next batch is due
+        }
+        wasWoken = !wasWoken && wakes.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS) != null;
       }
     } catch (InterruptedException _) {
       LOG.debug("The sink {} stops", task.name);
@@ -316,13 +321,11 @@ final class Follower {
         && count < task.batchPoints
         && bytes < BATCH_BYTES) {
       last = entries.remove();
-      // The offset makes the time unique, and the same at each attempt and on each node.
-      long nanos = last.arrivalMillis() * NANOS_PER_MILLI + last.offset() % NANOS_PER_MILLI;
       try {
-        List<Point> read =
-            sink.needsPoints()
-                ? place.reader.read(last.message().topic(), last.message().payload(), nanos)
-                : List.of();
+        List<Point> read = place.reader.read(last);
+        if (read == null) {
+          continue;
+        }
         messages.add(new StreamBatch.Recorded(last, place.filter, read));
         count += sink.needsPoints() ? read.size() : 1;
         for (Point point : read) {
@@ -393,6 +396,11 @@ final class Follower {
   }
 
   // ---- for other threads
+
+  /// Lets a follower with a short batch time look for new messages at once.
+  void wake() {
+    var _ = wakes.offer(true);
+  }
 
   List<ActiveRule> rules() {
     return rules;

@@ -5,6 +5,7 @@ import io.relais.telemetry.rule.Unreadable;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,14 +33,14 @@ public final class RuleErrors {
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final ArrayDeque<Unread> unread = new ArrayDeque<>();
-  private long countedBelow;
+  private final Map<String, Long> countedBelow = new HashMap<>(); // by reason
   private @Nullable LastError last;
 
   synchronized void onUnreadable(StreamBlock.Entry entry, Unreadable why) {
-    if (entry.offset() < countedBelow) {
+    if (entry.offset() < countedBelow.getOrDefault(why.reason(), 0L)) {
       return;
     }
-    countedBelow = entry.offset() + 1;
+    countedBelow.put(why.reason(), entry.offset() + 1);
     counts.merge(why.reason(), 1L, Long::sum);
     if (unread.size() == KEPT) {
       unread.removeLast();

@@ -80,6 +80,9 @@ final class StreamKeeper {
     if (!rule.alarms().isEmpty()) {
       names.add(ValueAlarms.NAME);
     }
+    if (rule.republish() != null) {
+      names.add(Republisher.KEY);
+    }
     return List.copyOf(names);
   }
 

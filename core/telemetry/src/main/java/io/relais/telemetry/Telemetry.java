@@ -8,6 +8,7 @@ import io.relais.telemetry.TelemetrySettings.NamedSink;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.Queries;
 import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.imports.Import;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,13 +28,14 @@ import org.slf4j.LoggerFactory;
 
 /// The telemetry of a node. Each rule has a stream in the store, and each sink has a [Follower].
 /// Every node of a cluster writes its own history, and [HistoryRepair] fills its gaps. The leader
-/// writes to the other sinks, and watches the values. Without rules, nothing runs.
+/// writes to the other sinks, republishes, and watches the values. Without rules, nothing runs.
 ///
 /// Owner: its lock for changes. Any thread may ask.
 public final class Telemetry implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Telemetry.class);
   private static final int BATCH_POINTS = 20_000;
   private static final Duration BATCH_TIME = Duration.ofMillis(250);
+  private static final Duration REPUBLISH_TIME = Duration.ofMillis(10);
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
 
   private record Running(NamedSink settings, Follower follower) {}
@@ -45,13 +47,14 @@ public final class Telemetry implements AutoCloseable {
   private final Follower historyFollower;
   private final ValueAlarms alarms;
   private final Follower alarmFollower;
+  private final Follower republisher;
   private final Map<String, Running> sinks = new ConcurrentSkipListMap<>();
   private final Map<String, ActiveRule> rules = new ConcurrentSkipListMap<>();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("relais-telemetry").factory());
   private volatile List<Trouble> backlogs = List.of();
-  private TelemetrySettings settings;
+  private volatile TelemetrySettings settings;
   private boolean hasBegun;
   private boolean isLooking;
 
@@ -84,6 +87,12 @@ public final class Telemetry implements AutoCloseable {
                 ValueAlarms.NAME, ValueAlarms.NAME, BATCH_POINTS, BATCH_TIME, store::leads),
             alarms,
             store);
+    republisher =
+        new Follower(
+            new Follower.Task(
+                Republisher.NAME, Republisher.KEY, BATCH_POINTS, REPUBLISH_TIME, store::leads),
+            new Republisher(store, rules),
+            store);
   }
 
   /// When this returns, the store records messages for the rules. Sinks and rules that have not
@@ -101,7 +110,12 @@ public final class Telemetry implements AutoCloseable {
     for (Rule rule : settings.rules()) {
       rules.compute(
           rule.name(),
-          (_, before) -> new ActiveRule(rule, before == null ? new RuleErrors() : before.errors()));
+          (_, before) ->
+              new ActiveRule(
+                  rule,
+                  before == null ? new RuleErrors() : before.errors(),
+                  settings.libraries(),
+                  settings.payloadBytesMax()));
     }
     List<ActiveRule> kept = rulesOf(Rule.HISTORY);
     history.change(settings.history(), kept.stream().map(ActiveRule::rule).toList());
@@ -109,6 +123,7 @@ public final class Telemetry implements AutoCloseable {
       historyFollower.follow(kept);
     }
     watchValues();
+    republish();
     changeSinks();
     try {
       keeper.want(settings);
@@ -134,6 +149,15 @@ public final class Telemetry implements AutoCloseable {
     if (!watched.equals(alarmFollower.rules())) {
       alarms.watch(watched.stream().map(ActiveRule::rule).toList());
       alarmFollower.follow(watched);
+    }
+  }
+
+  private void republish() {
+    List<ActiveRule> wanted =
+        rules.values().stream().filter(one -> one.rule().republish() != null).toList();
+    if (!wanted.equals(republisher.rules())) {
+      republisher.follow(wanted);
+      store.streams().whenChanged(wanted.isEmpty() ? () -> {} : republisher::wake);
     }
   }
 
@@ -213,7 +237,22 @@ public final class Telemetry implements AutoCloseable {
       return historyFollower.failures;
     }
     Running running = sinks.get(sink);
-    return running == null ? null : running.follower.failures;
+    if (running == null) {
+      return sink.equals(Republisher.NAME) ? republisher.failures : null;
+    }
+    return running.follower.failures;
+  }
+
+  public TelemetrySettings settings() {
+    return settings;
+  }
+
+  /// @return null if no rule of this name writes to the history
+  public @Nullable Import importTo(String rule) {
+    ActiveRule active = rules.get(rule);
+    return active == null || !active.rule().to().contains(Rule.HISTORY)
+        ? null
+        : new Import(active.rule(), store, history, keeper.ownHistory(), historyFollower::problem);
   }
 
   public Queries queries() {
@@ -285,7 +324,7 @@ public final class Telemetry implements AutoCloseable {
 
   private List<Follower> followers() {
     return Stream.concat(
-            Stream.of(historyFollower, alarmFollower),
+            Stream.of(historyFollower, alarmFollower, republisher),
             sinks.values().stream().map(Running::follower))
         .toList();
   }

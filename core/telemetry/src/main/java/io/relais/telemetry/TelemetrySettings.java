@@ -2,6 +2,7 @@ package io.relais.telemetry;
 
 import io.relais.spi.Sink;
 import io.relais.telemetry.history.History;
+import io.relais.telemetry.rule.Libraries;
 import io.relais.telemetry.rule.Rule;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,9 @@ public record TelemetrySettings(
     List<NamedSink> sinks,
     History.Settings history,
     long backlogBytes,
-    Duration backlogAge) {
+    Duration backlogAge,
+    Libraries libraries,
+    int payloadBytesMax) {
   /// A configured sink.
   ///
   /// @param type as in the configuration

@@ -160,6 +160,11 @@ final class ValueAlarms implements Sink {
       series.seenMillis = now;
       watch.series.put(key, series);
     }
+    if (field.text() != null
+        && series.pointNanos != 0
+        && (condition.field() != null || field.name().equals("value"))) {
+      return; // a probe that sends an error in place of its number is silent
+    }
     series.seenMillis = Math.max(series.seenMillis, now);
     // A late point says nothing about the present. One from the future must not make all others
     // late.

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.DoubleStream;
@@ -48,6 +49,7 @@ final class Sensors implements AutoCloseable {
   private final AtomicLongArray dueNanos = new AtomicLongArray(WINDOW);
   private volatile DoubleStream.Builder ackMillis = DoubleStream.builder();
   private volatile String failure = "no answer";
+  private final AtomicLong received = new AtomicLong();
   private int slot;
   private long sent;
 
@@ -66,19 +68,44 @@ final class Sensors implements AutoCloseable {
 
   private void readAcks(DataInputStream in) {
     try {
-      for (int next = 0; ; next = (next + 1) % WINDOW) {
+      int next = 0;
+      while (true) {
         int type = in.readUnsignedByte();
-        byte[] body = in.readNBytes(in.readUnsignedByte());
-        if (type != 0x40 || (body.length > 2 && body[2] < 0)) {
+        int length = in.readUnsignedByte();
+        byte[] body =
+            in.readNBytes(length < 128 ? length : length - 128 + 128 * in.readUnsignedByte());
+        if (type == 0x30) {
+          received.incrementAndGet();
+          continue;
+        }
+        if ((type != 0x40 && type != 0x90) || (body.length > 2 && body[2] < 0)) {
           throw new IOException(
               "the broker sent %02x %s".formatted(type, HexFormat.of().formatHex(body)));
         }
         ackMillis.add((System.nanoTime() - dueNanos.get(next)) / 1e6);
+        next = (next + 1) % WINDOW;
         window.release();
       }
     } catch (IOException e) {
       failure = e.toString();
     }
+  }
+
+  /// For a connection that publishes nothing: counts the messages of a short filter, up to 16 KiB
+  /// each.
+  void subscribe(String filter) throws IOException, InterruptedException {
+    window.acquire();
+    byte[] text = filter.getBytes(UTF_8);
+    out.writeBytes(
+        new byte[] {(byte) 0x82, (byte) (text.length + 6), 0, 1, 0, 0, (byte) text.length});
+    out.writeBytes(text);
+    out.write(0);
+    flush();
+    awaitAcks();
+  }
+
+  long received() {
+    return received.get();
   }
 
   /// Publishes at a fixed rate, with one write a millisecond. If the broker is too slow, it sends

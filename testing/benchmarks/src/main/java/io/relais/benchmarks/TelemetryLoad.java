@@ -20,7 +20,7 @@ final class TelemetryLoad {
       testing/benchmarks/telemetry [OPTION]...
       Stores and queries sensor values with Relais, and with mosquitto, a forwarder and InfluxDB.
 
-        --only PART           ingest, visible, charts, dead-sink or rules; several with commas
+        --only PART           ingest, republish, visible, charts, dead-sink or rules; several with commas
         --seconds S           measured time of a load (default 10); dead-sink and rules use a part of it
         --warm S              time before it (default 8)
         --save                also writes the output to testing/benchmarks/results/telemetry.txt
@@ -30,7 +30,7 @@ final class TelemetryLoad {
       """;
 
   private static final List<String> PARTS =
-      List.of("ingest", "visible", "charts", "dead-sink", "rules");
+      List.of("ingest", "republish", "visible", "charts", "dead-sink", "rules");
   private static final String RELAIS = "relais";
   private static final List<String> PIPELINES = List.of(RELAIS, "mosquitto+influxd");
 
@@ -53,6 +53,10 @@ final class TelemetryLoad {
       }
       return new Asked(parts, seconds, warmSeconds);
     }
+  }
+
+  private interface Counter {
+    long count() throws IOException, InterruptedException;
   }
 
   private record Load(int perSecond, int fields, int qos) {}
@@ -96,6 +100,7 @@ final class TelemetryLoad {
     for (String part : asked.parts()) {
       switch (part) {
         case "ingest" -> ingest();
+        case "republish" -> republish();
         case "visible" -> visible();
         case "charts" -> charts();
         case "dead-sink" -> deadSink();
@@ -142,7 +147,7 @@ final class TelemetryLoad {
     double resident = Footprint.of(pipeline.pids()).residentMiB();
     long messages = sensors.sent() - before;
     long behind = sensors.sent() - pipeline.count();
-    long stored = awaitRows(pipeline, sensors.sent());
+    long stored = awaitRows(pipeline::count, sensors.sent());
     failed |= name.equals(RELAIS) && stored != sensors.sent();
     row(
         "%,d/s, %s, QoS %d"
@@ -161,16 +166,51 @@ final class TelemetryLoad {
   }
 
   /// Gives up when no row has arrived for ten seconds.
-  private static long awaitRows(Pipeline pipeline, long expected)
+  private static long awaitRows(Counter arrived, long expected)
       throws IOException, InterruptedException {
     long stored = 0;
     for (int idle = 0; stored < expected && idle < 10; ) {
       Thread.sleep(1000);
-      long now = pipeline.count();
+      long now = arrived.count();
       idle = now > stored ? 0 : idle + 1;
       stored = now;
     }
     return stored;
+  }
+
+  private void republish() throws IOException, InterruptedException {
+    String rule = "telemetry.rules.plant.";
+    for (int qos = 0; qos <= 1; qos++) {
+      try (Pipeline.Node node =
+              node(
+                  rule + "filter=plant/{site}/{machine}",
+                  rule + "to=",
+                  rule + "condition=pressure > 0",
+                  rule + "republish.topic=out/{machine}");
+          var sensors = new Sensors(node.broker(), "sensors");
+          var reader = new Sensors(node.broker(), "reader")) {
+        reader.subscribe("out/#");
+        sensors.run(20_000, 10, qos, asked.warmSeconds());
+        long before = reader.received();
+        long cpuBefore = Footprint.of(node.pids()).cpu().toNanos();
+        long begun = System.nanoTime();
+        sensors.run(20_000, 10, qos, asked.seconds());
+        double nanos = (double) (System.nanoTime() - begun);
+        double cpu = (double) (Footprint.of(node.pids()).cpu().toNanos() - cpuBefore);
+        long messages = reader.received() - before;
+        long lost = sensors.sent() - awaitRows(reader::received, sensors.sent());
+        failed |= lost != 0;
+        row("QoS " + qos, messages * 1e9 / nanos, cpu / nanos, cpu / 1000 / messages, lost);
+      }
+    }
+    table(
+        "10 fields through a condition and a republish, to a subscriber at QoS 0",
+        1,
+        "publisher",
+        "messages/s",
+        "cores",
+        "us CPU/message",
+        "lost");
   }
 
   private void visible() throws IOException, InterruptedException {
@@ -257,7 +297,7 @@ final class TelemetryLoad {
     long from = to - chart.steps() * chart.stepMillis();
     long expected = (long) chart.machines() * chart.steps();
     sensors.fill(chart.machines(), from, chart.stepMillis(), chart.steps());
-    long stored = awaitRows(pipeline, expected);
+    long stored = awaitRows(pipeline::count, expected);
     double[] millis = new double[21];
     String answer = "";
     for (int i = 0; i < millis.length; i++) {

@@ -8,13 +8,16 @@ import io.relais.api.ExplainSubscribe;
 import io.relais.api.Explanation;
 import io.relais.api.Role;
 import io.relais.broker.control.Explainer;
+import io.relais.telemetry.Telemetry;
 
 /// API calls that explain what would happen to a PUBLISH, SUBSCRIBE or CONNECT.
 public final class ExplainCalls {
   private final Explainer explainer;
   private final ClusterAudience audience;
+  private final Telemetry telemetry;
 
-  public ExplainCalls(Explainer explainer, ClusterAudience audience) {
+  public ExplainCalls(Explainer explainer, ClusterAudience audience, Telemetry telemetry) {
+    this.telemetry = telemetry;
     this.explainer = explainer;
     this.audience = audience;
   }
@@ -29,7 +32,12 @@ public final class ExplainCalls {
         .looks()
         .gives(Explanation.class)
         .of(new NodeScope.OfClient(call -> call.body(ExplainPublish.class).clientId()))
-        .by(call -> explainer.publish(call.body(ExplainPublish.class), audience::of));
+        .by(
+            call ->
+                explainer.publish(
+                    call.body(ExplainPublish.class),
+                    audience::of,
+                    topic -> RuleSteps.of(telemetry.settings().rules(), topic)));
     operations
         .post(
             "/api/v1/explain/subscribe", Role.OPERATOR, "Explain whether a client could subscribe")

@@ -31,6 +31,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,6 +52,8 @@ public final class HistoryCalls {
   private static final String TAG_IS =
       "Only series with this tag, like `site:lyon`. Repeat it for other tags, or for more values of one";
   private static final String FORMAT_IS = "`csv` (default) or `parquet`";
+  private static final String RAW_IS =
+      "Whether CSV has texts as they are, even those that a spreadsheet runs as formulas";
 
   private interface Asking<T extends @Nullable Object> {
     T ask(Queries queries) throws IOException;
@@ -99,6 +103,7 @@ public final class HistoryCalls {
                 Role.VIEWER,
                 "Download the values of a field, or without a field all points"))
         .query("format", String.class, FORMAT_IS)
+        .query("raw", boolean.class, RAW_IS)
         .givesOther("application/octet-stream")
         .by(this::export);
     operations
@@ -119,6 +124,7 @@ public final class HistoryCalls {
         .looks()
         .unbounded()
         .query("format", String.class, FORMAT_IS)
+        .query("raw", boolean.class, RAW_IS)
         .takes(SqlQuery.class)
         .givesOther("application/octet-stream")
         .by(this::exportSql);
@@ -145,8 +151,14 @@ public final class HistoryCalls {
         .query(
             "aggregate",
             String.class,
-            "`mean` (default), `min`, `max`, `last`, `count`, `sum`, `p1` to `p99`, or `none` for raw points")
-        .query("step", String.class, "Like `10s`; by default, about 600 points");
+            "`mean` (default), `min`, `max`, `last`, `count`, `sum`, `increase` for a counter, `p1` to `p99`, or `none` for raw points")
+        .query("step", String.class, "Like `10s`; by default, about 600 points")
+        .query(
+            "timeZone", String.class, "Like `Europe/Paris`: dates and steps begin at its midnight")
+        .query(
+            "previous",
+            boolean.class,
+            "Whether each series begins with its last value before the range");
   }
 
   private <T extends @Nullable Object> T ask(Asking<T> question) {
@@ -276,19 +288,29 @@ public final class HistoryCalls {
         "field",
         "is missing; GET /api/v1/history/measurements lists the fields");
     Instant now = Instant.now();
+    ZoneId zone = Times.zone("timeZone", call.query("timeZone"));
     long from =
-        Times.instant("from", call.query("from"), now.minus(Duration.ofHours(1)), now, check)
-            .toEpochMilli();
-    long below = Times.instant("to", call.query("to"), now, now, check).toEpochMilli();
+        millis(
+            call.query("from"),
+            zone,
+            Times.instant("from", call.query("from"), now.minus(Duration.ofHours(1)), now, check));
+    long below =
+        millis(call.query("to"), zone, Times.instant("to", call.query("to"), now, now, check));
     check.require(from < below, "from", "must be earlier than to");
     String aggregate =
         Objects.requireNonNullElse(call.query("aggregate"), field == null ? "none" : "mean");
     check.require(
         Query.isAggregate(aggregate),
         "aggregate",
-        "is '%s'; use mean, min, max, last, count, sum, p1 to p99, or none".formatted(aggregate));
+        "is '%s'; use mean, min, max, last, count, sum, increase, p1 to p99, or none"
+            .formatted(aggregate));
     check.require(
         needsField || field != null || aggregate.equals("none"), "aggregate", "needs a field");
+    boolean previous = call.flag("previous");
+    check.require(
+        !previous || (field != null && !aggregate.matches("count|sum|increase")),
+        "previous",
+        "needs a field, and another aggregate than count, sum or increase");
     String given = call.query("step");
     long step =
         given == null
@@ -296,7 +318,15 @@ public final class HistoryCalls {
             : Objects.requireNonNullElse(Times.duration(given), Duration.ZERO).toMillis();
     check.require(step > 0, "step", "is '" + given + "'; write it like 10s, 5m or 1h");
     check.throwIfAny();
-    return new Query(measurement, field, tags(call), from, below, aggregate, step);
+    return new Query(measurement, field, tags(call), from, below, aggregate, step, zone, previous);
+  }
+
+  /// A date alone means its midnight in the zone.
+  private static long millis(@Nullable String written, @Nullable ZoneId zone, Instant inUtc) {
+    return zone != null && written != null && written.matches("\\d+-\\d+-\\d+")
+        ? Math.max(
+            0, inUtc.atZone(ZoneOffset.UTC).withZoneSameLocal(zone).toInstant().toEpochMilli())
+        : inUtc.toEpochMilli();
   }
 
   private Object curves(Call call) {
@@ -352,7 +382,7 @@ public final class HistoryCalls {
   private static ExportFormat format(Call call) {
     String name = Objects.requireNonNullElse(call.query("format"), "csv");
     return switch (name) {
-      case "csv" -> ExportFormat.CSV;
+      case "csv" -> call.flag("raw") ? ExportFormat.RAW_CSV : ExportFormat.CSV;
       case "parquet" -> ExportFormat.PARQUET;
       default -> throw ApiException.invalid("format", "is '" + name + "'; use csv or parquet");
     };
@@ -360,7 +390,7 @@ public final class HistoryCalls {
 
   private static void send(Call call, String name, Queries.Export export) throws IOException {
     try (export) {
-      boolean isCsv = format(call) == ExportFormat.CSV;
+      boolean isCsv = format(call) != ExportFormat.PARQUET;
       Exchange exchange = call.exchange();
       exchange
           .getResponseHeaders()

@@ -30,6 +30,9 @@ import io.relais.protocol.Property;
 import io.relais.protocol.Topics;
 import io.relais.storage.Message;
 import io.relais.storage.State.RetainedPage;
+import io.relais.telemetry.Telemetry;
+import io.relais.telemetry.rule.Decoded;
+import io.relais.telemetry.rule.Trees;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,9 +60,12 @@ public final class MessageCalls {
   private final Administration broker;
   private final AuditLog audit;
   private final ClusterAudience audience;
+  private final Telemetry telemetry;
   private final EventStream.Slots places = new EventStream.Slots(100, "streams are already open");
 
-  public MessageCalls(Administration broker, AuditLog audit, ClusterAudience audience) {
+  public MessageCalls(
+      Administration broker, AuditLog audit, ClusterAudience audience, Telemetry telemetry) {
+    this.telemetry = telemetry;
     this.audience = audience;
     this.broker = broker;
     this.audit = audit;
@@ -77,6 +83,7 @@ public final class MessageCalls {
         .get("/api/v1/subscribe", Role.OPERATOR, "Receive messages as server-sent events")
         .query("filter", String.class, "Topic filter; required")
         .query("qos", int.class, "Highest QoS; default 2")
+        .query("decode", boolean.class, "Whether binary payloads also come as JSON, in `decoded`")
         .givesOther("text/event-stream")
         .by(this::subscribe);
     operations
@@ -255,6 +262,8 @@ public final class MessageCalls {
 
   private void send(Call call, String filter, int qosMax, Stream stream)
       throws IOException, InterruptedException {
+    PayloadViewer viewer =
+        call.flag("decode") ? new PayloadViewer(telemetry, broker.store().births()) : null;
     try (EventStream events = EventStream.begin(call, "listening to " + filter)) {
       String after = null;
       int left = RETAINED_AT_ONCE;
@@ -262,7 +271,7 @@ public final class MessageCalls {
         RetainedPage retained =
             BrokerAnswers.await(broker.messages().retained(filter, after, left));
         for (Message message : retained.messages()) {
-          events.send("message", told(message, true, qosMax));
+          events.send("message", told(message, true, qosMax, viewer));
         }
         left -= retained.messages().size();
         after = retained.next();
@@ -270,7 +279,7 @@ public final class MessageCalls {
       events.flush();
       for (Message message = stream.next(); events.goesOn(); message = stream.next()) {
         if (message != null) {
-          events.send("message", told(message, false, qosMax));
+          events.send("message", told(message, false, qosMax, viewer));
         }
         events.tellDropped(stream.dropped.get());
         if (stream.waiting.isEmpty()) {
@@ -280,7 +289,9 @@ public final class MessageCalls {
     }
   }
 
-  private static io.relais.api.Message told(Message message, boolean retain, int qosMax) {
+  private static io.relais.api.Message told(
+      Message message, boolean retain, int qosMax, @Nullable PayloadViewer viewer) {
+    Decoded decoded = viewer == null ? null : viewer.decode(message);
     Payloads.Told payload = Payloads.tell(message.payload());
     return new io.relais.api.Message(
         message.topic(),
@@ -289,7 +300,9 @@ public final class MessageCalls {
         Math.min(message.qos(), qosMax),
         retain,
         Instant.now(),
-        message.publisher());
+        message.publisher(),
+        decoded == null ? null : Trees.json(decoded.tree()),
+        decoded == null ? null : decoded.format().word());
   }
 
   // ---- retained

@@ -1,11 +1,11 @@
 package io.relais.admin.calls;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.relais.admin.rest.Call;
 import io.relais.admin.rest.Operations;
-import io.relais.api.Encoding;
+import io.relais.admin.rest.Times;
 import io.relais.api.Problem.FieldError;
+import io.relais.api.ProposalRequest;
+import io.relais.api.ProposedRule;
 import io.relais.api.Role;
 import io.relais.api.RuleDefinition;
 import io.relais.api.RulePreview;
@@ -13,35 +13,41 @@ import io.relais.api.RuleSamples;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
 import io.relais.node.RunningConfiguration;
-import io.relais.spi.Point;
-import io.relais.telemetry.rule.NamedFilter;
-import io.relais.telemetry.rule.PointReader;
+import io.relais.protocol.Topics;
+import io.relais.storage.Births;
+import io.relais.telemetry.Telemetry;
+import io.relais.telemetry.TelemetrySettings;
+import io.relais.telemetry.proposal.RuleProposal;
+import io.relais.telemetry.rule.Arrival;
 import io.relais.telemetry.rule.Rule;
-import io.relais.telemetry.rule.Unreadable;
-import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 
-/// API calls that try, set and delete telemetry rules. Rules are part of the configuration, so each
-/// change is a revision.
+/// API calls that propose, try, set and delete telemetry rules. Rules are part of the
+/// configuration, so each change is a revision.
 public final class RuleChangeCalls {
   private static final String RULES = "telemetry.rules.";
   private static final int SAMPLES_MAX = 100;
 
-  /// A preview shows no further points of a message after this many tags and fields.
-  private static final int VALUES_MAX = 200;
+  private static final int PROPOSAL_SAMPLES_MAX = 1_000;
 
   private final RunningConfiguration running;
   private final ConfigurationCalls configuration;
+  private final Telemetry telemetry;
+  private final Births births;
 
-  public RuleChangeCalls(RunningConfiguration running, ConfigurationCalls configuration) {
+  public RuleChangeCalls(
+      RunningConfiguration running,
+      ConfigurationCalls configuration,
+      Telemetry telemetry,
+      Births births) {
+    this.telemetry = telemetry;
+    this.births = births;
     this.running = running;
     this.configuration = configuration;
   }
@@ -51,12 +57,21 @@ public final class RuleChangeCalls {
         .post(
             "/api/v1/rules/preview",
             Role.OPERATOR,
-            "Show the points that a data rule would read from some messages")
+            "Show what a data rule would store and publish for some messages")
         .query("name", String.class, "The name of the rule. It only matters for line protocol")
         .looks()
         .takes(RuleSamples.class)
         .givesArrayOf(RulePreview.class)
         .by(this::preview);
+    operations
+        .post(
+            "/api/v1/rules/proposal",
+            Role.OPERATOR,
+            "Propose a data rule that stores some messages")
+        .looks()
+        .takes(ProposalRequest.class)
+        .gives(ProposedRule.class)
+        .by(this::propose);
     operations
         .put("/api/v1/rules/{name}", Role.ADMINISTRATOR, "Create or replace a data rule")
         .unbounded()
@@ -71,7 +86,8 @@ public final class RuleChangeCalls {
         .by(this::delete);
   }
 
-  private Object preview(Call call) {
+  /// One at a time, because an expression may take much memory.
+  private synchronized Object preview(Call call) {
     RuleSamples samples = call.body(RuleSamples.class);
     new FieldCheck()
         .require(samples.rule() != null, "rule", "is missing")
@@ -85,61 +101,38 @@ public final class RuleChangeCalls {
             Objects.requireNonNullElse(call.query("name"), "preview"),
             RuleDefinitions.setting(samples.rule()),
             "rule.");
-    var filter = new NamedFilter(rule.filter());
-    var reader = new PointReader(rule);
-    List<RulePreview> previews = new ArrayList<>();
-    for (RuleSamples.Sample sample : samples.messages()) {
-      byte[] payload = payload(sample, "messages[" + previews.size() + "]");
-      previews.add(
-          filter.matches(sample.topic())
-              ? read(reader, sample.topic(), payload)
-              : new RulePreview(sample.topic(), false, List.of(), null));
-    }
-    return previews;
+    return RulePreviews.arrivals(samples.messages(), births).stream()
+        .map(new RulePreviews(rule, telemetry.settings())::of)
+        .toList();
   }
 
-  private static byte[] payload(RuleSamples.@Nullable Sample sample, String field) {
-    if (sample == null
-        || sample.topic() == null
-        || sample.topic().isEmpty()
-        || sample.payload() == null) {
-      throw ApiException.invalid(field, "needs a topic and a payload");
+  private synchronized Object propose(Call call) {
+    ProposalRequest request = call.body(ProposalRequest.class);
+    if (request.messages() == null
+        || request.messages().isEmpty()
+        || request.messages().size() > PROPOSAL_SAMPLES_MAX) {
+      throw ApiException.invalid("messages", "must be a list of 1 to 1,000 messages");
     }
+    List<Arrival> messages = RulePreviews.arrivals(request.messages(), births);
+    String topic = messages.getFirst().topic();
+    new FieldCheck()
+        .none(
+            "messages[0].topic",
+            topic.length() > 1_000
+                ? "has more than 1,000 characters"
+                : Topics.problemWithName(topic))
+        .throwIfAny();
+    ZoneId zone = Times.zone("timeZone", request.timeZone());
+    TelemetrySettings settings = telemetry.settings();
+    List<String> taken =
+        settings.rules().stream().map(one -> one.name().toLowerCase(Locale.ROOT)).toList();
     try {
-      return sample.encoding() == Encoding.BASE64
-          ? Base64.getDecoder().decode(sample.payload())
-          : sample.payload().getBytes(UTF_8);
+      Rule rule = RuleProposal.of(messages, zone, taken, settings.libraries());
+      return new ProposedRule(rule.name(), RuleDefinitions.of(rule));
     } catch (IllegalArgumentException e) {
-      throw ApiException.invalid(field + ".payload", "is not base64: " + e.getMessage());
+      throw ApiException.invalid(
+          "messages[0].topic", "cannot have a rule, because a filter " + e.getMessage());
     }
-  }
-
-  private static RulePreview read(PointReader reader, String topic, byte[] payload) {
-    List<RulePreview.Row> rows = new ArrayList<>();
-    try {
-      int values = 0;
-      for (Point point : reader.read(topic, payload, System.currentTimeMillis() * 1_000_000)) {
-        rows.add(row(point));
-        values += point.tags().size() + point.fields().size();
-        if (values >= VALUES_MAX) {
-          break;
-        }
-      }
-      return new RulePreview(topic, true, rows, null);
-    } catch (Unreadable e) {
-      return new RulePreview(topic, true, List.of(), e.getMessage());
-    }
-  }
-
-  private static RulePreview.Row row(Point point) {
-    Map<String, JsonNode> fields = new LinkedHashMap<>();
-    JsonNodeFactory nodes = JsonNodeFactory.instance;
-    for (Point.Field field : point.fields()) {
-      fields.put(
-          field.name(),
-          field.text() == null ? nodes.numberNode(field.number()) : nodes.stringNode(field.text()));
-    }
-    return new RulePreview.Row(Instant.EPOCH.plusNanos(point.timeNanos()), point.tags(), fields);
   }
 
   private @Nullable Object put(Call call) {

@@ -95,7 +95,8 @@ public final class TelemetryCalls {
         one.lost(),
         one.errors().counts(),
         error == null ? null : error.message(),
-        error == null ? null : error.at());
+        error == null ? null : error.at(),
+        one.rule().republish() == null ? null : one.republished());
   }
 
   private Object failures(Call call) {

@@ -28,6 +28,7 @@ import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.FieldCheck;
 import io.relais.cluster.Store;
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import java.util.ArrayList;
@@ -221,7 +222,7 @@ public final class UserCalls {
 
   /// Nodes of the version before cannot check a verifier, so they would refuse its user.
   private boolean allowsVerifiers() {
-    return broker.store().isFinalized();
+    return broker.store().format() >= ClusterFormats.SECOND;
   }
 
   private static ApiException noUser(String username) {

@@ -3,6 +3,7 @@ package io.relais.admin.calls;
 import io.relais.api.ImportedUser;
 import io.relais.api.Json;
 import io.relais.broker.control.ApiException;
+import io.relais.formats.CsvReader;
 import io.relais.formats.SavedText;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -306,7 +306,7 @@ final class HttpConnection implements Runnable {
     waits = true;
   }
 
-  /// Waits for the rest of a request after `100 Continue`.
+  /// Waits for the rest of a request after `100 Continue`, or after a large part of it.
   void awaitRequest() {
     await(REQUEST_SECONDS, Reason.TIME);
   }

@@ -10,12 +10,16 @@ final class RequestBody extends InputStream {
   private static final int TRAILERS_MAX = 100;
   private static final int HEX_DIGITS_MAX = 15;
 
+  /// After this much, the time for the request begins again. Only a file can be that large.
+  private static final int PACE_BYTES = 2 << 20;
+
   private final HttpConnection connection;
   private final boolean chunked;
   private boolean waitsForContinue;
   private boolean begun;
   private long left;
   private boolean ended;
+  private long unpaced;
 
   RequestBody(HttpConnection connection, RequestHead head) {
     this.connection = connection;
@@ -61,6 +65,11 @@ final class RequestBody extends InputStream {
       throw new EOFException("The body ended before it was whole");
     }
     left -= read;
+    unpaced += read;
+    if (unpaced >= PACE_BYTES) {
+      unpaced = 0;
+      connection.awaitRequest();
+    }
     if (left == 0 && !chunked) {
       end();
     }

@@ -114,6 +114,10 @@ public final class ApiRouter implements WebServer.Handler {
       throw ApiException.unauthorized(
           "Other websites cannot sign in here; if you use a proxy, let it pass on the Host header");
     }
+    if (called.body() instanceof Operation.Body.File) {
+      answer(exchange, called, path, caller, new byte[0]);
+      return;
+    }
     int most = open ? OPEN_BODY_BYTES_MAX : BODY_BYTES_MAX;
     long large = announced(exchange, most);
     if (large <= SMALL_BYTES_MAX) {

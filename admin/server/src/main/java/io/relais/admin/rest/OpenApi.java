@@ -130,6 +130,8 @@ public final class OpenApi {
       switch (operation.body()) {
         case Operation.Body.Json(Class<?> type) ->
             content.putObject(JSON).set("schema", schema(type));
+        case Operation.Body.File() ->
+            content.putObject("application/octet-stream").putObject("schema").put("type", "string");
         case Operation.Body.Text(Class<?> json, List<String> types) -> {
           content.putObject(JSON).set("schema", schema(json));
           types.forEach(type -> content.putObject(type).putObject("schema").put("type", "string"));

@@ -47,6 +47,9 @@ public record Operation(
   sealed interface Body {
     record Json(Class<?> type) implements Body {}
 
+    /// The handler reads it from the connection, and limits its size.
+    record File() implements Body {}
+
     /// The handler reads the body itself.
     ///
     /// @param json the type of its contents, if it is JSON

@@ -65,6 +65,11 @@ public final class Operations {
       return this;
     }
 
+    public Draft takesFile() {
+      body = new Body.File();
+      return this;
+    }
+
     /// Changes nothing, although it is a POST.
     public Draft looks() {
       looks = true;

@@ -1,8 +1,11 @@
 package io.relais.admin.rest;
 
+import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
+import io.relais.telemetry.rule.PayloadTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,6 +51,14 @@ public final class Times {
       return Instant.parse(text.contains("T") ? text : text + "T00:00:00Z");
     } catch (DateTimeParseException _) {
       return null;
+    }
+  }
+
+  public static @Nullable ZoneId zone(String field, @Nullable String name) {
+    try {
+      return name == null ? null : PayloadTime.zone(name);
+    } catch (IllegalArgumentException e) {
+      throw ApiException.invalid(field, String.valueOf(e.getMessage()));
     }
   }
 

@@ -250,6 +250,14 @@ public final class Explainer {
 
   /// @param audience finds the subscribers of a topic
   public Explanation publish(ExplainPublish asked, Function<String, Audience> audience) {
+    return publish(asked, audience, _ -> List.of());
+  }
+
+  /// @param further what else happens to a message on a topic
+  public Explanation publish(
+      ExplainPublish asked,
+      Function<String, Audience> audience,
+      Function<String, List<Step>> further) {
     var check = new FieldCheck();
     String topic = check.present("topic", asked.topic(), "");
     check.none("topic", asked.topic() == null ? null : Topics.problemWithName(topic));
@@ -296,8 +304,9 @@ public final class Explainer {
       steps.add(new Step("retain", "kept", "stored as the retained message of '" + meant + "'"));
     }
     Audience recipients = audience.apply(meant);
-    return new Explanation(
-        deliver(recipients, meant, qos, client, steps), steps, recipients.missing());
+    String outcome = deliver(recipients, meant, qos, client, steps);
+    steps.addAll(further.apply(meant));
+    return new Explanation(outcome, steps, recipients.missing());
   }
 
   private static @Nullable String problemWith(String topic) {

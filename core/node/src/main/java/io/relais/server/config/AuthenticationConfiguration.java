@@ -37,12 +37,14 @@ public record AuthenticationConfiguration(
                 "How Relais hashes new passwords of users. `sha512-pbkdf2` is far quicker, but"
                     + " protects only passwords that nobody can guess.",
             defaultValue = "argon2id")
+        @NewKey(3)
         HashAlgorithm passwordHash,
     @Key(
             value =
                 "Replaces other hashes with `password-hash` when their user logs in. It leaves"
                     + " password files, SCRAM verifiers and generated passwords as they are.",
             defaultValue = "false")
+        @NewKey(3)
         boolean rehash) {
 
   public AuthenticationConfiguration {

@@ -22,6 +22,7 @@ public record AuthorizationConfiguration(
                 "What happens if a client subscribes to a filter of which it may not read all topics. `refuse` refuses the subscription. `narrow` grants it, and delivers what the client may read.",
             defaultValue = "refuse")
         @Applies(Effect.CONNECT)
+        @NewKey(3)
         WideFilters wideFilters,
     @Embedded(fileOnly = true) Map<String, Authorizer.Settings> authorizers) {
   static final int RULES_MAX = 10_000;

@@ -56,7 +56,7 @@ public record Configuration(
         List<RewriteConfiguration> rewrite,
     @Key("Connections to other MQTT brokers. At most 16. See [bridges.md](bridges.md).")
         @Applies(Effect.NOW)
-        @NewKey
+        @NewKey(2)
         Map<String, Connector.Settings> bridges,
     @Key("Services that receive events over HTTP. At most 16.") @Applies(Effect.NOW)
         List<WebhookConfiguration> webhooks,
@@ -65,12 +65,12 @@ public record Configuration(
     @Key(
             "Queues that keep messages even before the first client subscribes to `$queue/<name>/<filter>`. At most 1000. See [queues.md](queues.md).")
         @Applies(Effect.NOW)
-        @NewKey
+        @NewKey(2)
         Map<String, QueueConfiguration> queues,
     @Key(
             "Messages that clients can read again with `$replay/<from>/<filter>`. At most 100 streams. See [queues.md](queues.md#replay).")
         @Applies(Effect.NOW)
-        @NewKey
+        @NewKey(2)
         Map<String, StreamConfiguration> streams,
     @Key("MQTT options.") MqttConfiguration mqtt,
     @Key("Metrics, and where to send them.") MetricsConfiguration metrics,

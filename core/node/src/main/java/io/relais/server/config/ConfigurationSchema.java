@@ -125,7 +125,7 @@ public final class ConfigurationSchema {
         entry.secret(),
         entry.effect(),
         setBy,
-        entry.isNew());
+        entry.format());
   }
 
   private static @Nullable String unit(Schema schema) {
@@ -227,12 +227,14 @@ public final class ConfigurationSchema {
 
   /// The first key in a value of the API that is a [NewKey], or has a type that is. The API stores
   /// a list or a named entry as one value, so this looks at every key within.
-  public Optional<String> newKeyIn(String key, JsonNode value) {
-    return newKeyIn(key, value, null);
+  ///
+  /// @param format the one that the cluster has switched on
+  public Optional<String> newKeyIn(String key, JsonNode value, int format) {
+    return newKeyIn(key, value, null, format);
   }
 
-  private Optional<String> newKeyIn(String key, JsonNode value, @Nullable String type) {
-    if (key(key, _ -> type).filter(KnownKey::isNew).isPresent()) {
+  private Optional<String> newKeyIn(String key, JsonNode value, @Nullable String type, int format) {
+    if (key(key, _ -> type).filter(known -> known.format() > format).isPresent()) {
       return Optional.of(key);
     }
     String own = value.path(Schema.Section.TYPE).asString(type);
@@ -242,7 +244,7 @@ public final class ConfigurationSchema {
       within.put(Integer.toString(i), value.get(i));
     }
     return within.entrySet().stream()
-        .flatMap(one -> newKeyIn(key + "." + one.getKey(), one.getValue(), own).stream())
+        .flatMap(one -> newKeyIn(key + "." + one.getKey(), one.getValue(), own, format).stream())
         .findFirst();
   }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param type as in `docs/configuration.md`
 /// @param unit `bytes` or `seconds`, that of plain numbers; null: it has none
 /// @param standard the default as it would be written, or in words; null: there is none
-/// @param isNew see [NewKey]
+/// @param format see [NewKey]
 public record KnownKey(
     String key,
     @Nullable String list,
@@ -21,4 +21,4 @@ public record KnownKey(
     boolean secret,
     Effect effect,
     SetBy setBy,
-    boolean isNew) {}
+    int format) {}

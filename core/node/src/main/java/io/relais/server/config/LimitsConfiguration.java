@@ -45,7 +45,7 @@ public record LimitsConfiguration(
             defaultValue = "100",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
-        @NewKey
+        @NewKey(2)
         int queues,
     @Key(
             value =
@@ -53,7 +53,7 @@ public record LimitsConfiguration(
             defaultValue = "10GiB",
             setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
-        @NewKey
+        @NewKey(2)
         long streamBytes,
     @Key(value = "Subscriptions of one session.", defaultValue = "50000", setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)

@@ -73,18 +73,20 @@ public record ListenerConfiguration(
         @Nullable Acknowledge acknowledge,
     @Key(
             "Name in access rules, logs and metrics: up to 64 letters, digits, `_` and `-`. Default: like `tcp://127.0.0.1:1883`.")
+        @NewKey(3)
         @Nullable String name,
-    @Key(value = "Accepts WebSocket clients on every URL path.", defaultValue = "false")
+    @Key(value = "Accepts WebSocket clients on every URL path.", defaultValue = "false") @NewKey(3)
         boolean anyPath,
-    @Key(value = "Answers only on this version of IP.", defaultValue = "any")
+    @Key(value = "Answers only on this version of IP.", defaultValue = "any") @NewKey(3)
         SocketDomain socketDomain,
-    @Key("Answers only on this network interface, like `wg0`. Needs Linux.")
+    @Key("Answers only on this network interface, like `wg0`. Needs Linux.") @NewKey(3)
         @Nullable String bindInterface,
     @Key(
             value =
                 "Sources of users that count on this listener: `all`, or `users` and names of sections in `authentication`, like `jwt`. With `[]`, it ignores user names and passwords.",
             defaultValue = "all")
         @Applies(Effect.CONNECT)
+        @NewKey(3)
         List<String> userSources,
     @Key(
             value = "Users of this listener alone. On it, they replace the source `users`.",

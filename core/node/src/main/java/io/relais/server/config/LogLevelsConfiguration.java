@@ -14,6 +14,6 @@ public record LogLevelsConfiguration(
     @Key("Data rules, history and sinks. Default: `log.level`.") @Nullable LogLevel telemetry,
     @Key(
             "Bridges and sources. With `debug`, the client libraries of Kafka, RabbitMQ and Redis log too. Default: `log.level`.")
-        @NewKey
+        @NewKey(2)
         @Nullable LogLevel connectors,
     @Key("The API and alarms. Default: `log.level`.") @Nullable LogLevel admin) {}

@@ -56,6 +56,7 @@ public record MqttConfiguration(
                 "Control characters, like a line break, in topics, wills and properties. Many clients fail when they receive them. `allow` raises an alarm. `refuse` disconnects the publisher.",
             defaultValue = "allow")
         @Applies(Effect.CONNECT)
+        @NewKey(3)
         ControlCharacters controlCharacters)
     implements BrokerSettings.Mqtt {
   static final int ACKNOWLEDGE_TOPICS_MAX = 1_000;

@@ -183,7 +183,7 @@ sealed interface Schema {
   /// @param defaultValue empty: it has none
   /// @param derived in words, a default that [DerivedDefaults] computes; empty: it has none
   /// @param setBy who may set it through the API
-  /// @param isNew see [NewKey]
+  /// @param format see [NewKey]
   /// @param optional whether it is null if nothing is written
   record Entry(
       String name,
@@ -195,7 +195,7 @@ sealed interface Schema {
       boolean mustExist,
       SetBy setBy,
       Effect effect,
-      boolean isNew,
+      int format,
       boolean optional,
       Schema schema) {
     /// The part of an environment variable's name that stands for this key.

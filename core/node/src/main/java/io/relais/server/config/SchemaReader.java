@@ -49,14 +49,15 @@ final class SchemaReader {
       };
 
   /// What a key takes over from those around it.
-  private record Around(Effect effect, boolean isFileOnly, boolean isNew) {
+  private record Around(Effect effect, boolean isFileOnly, int format) {
     Around with(AnnotatedElement element) {
       Applies applies = element.getAnnotation(Applies.class);
       Embedded embedded = element.getAnnotation(Embedded.class);
+      NewKey added = element.getAnnotation(NewKey.class);
       return new Around(
           applies == null ? effect : applies.value(),
           isFileOnly || embedded != null && embedded.fileOnly(),
-          isNew || element.isAnnotationPresent(NewKey.class));
+          added == null ? format : Math.max(format, added.value()));
     }
   }
 
@@ -68,7 +69,7 @@ final class SchemaReader {
 
   /// @throws IllegalArgumentException if a record cannot be part of a configuration
   Schema.Section read(Class<? extends Record> type) {
-    return section(type, new Around(Effect.RESTART, false, false));
+    return section(type, new Around(Effect.RESTART, false, 1));
   }
 
   private Schema.Section section(Class<? extends Record> type, Around around) {
@@ -136,7 +137,7 @@ final class SchemaReader {
     return new Around(
         own.effect,
         own.isFileOnly,
-        own.isNew || !plugins.ownerOf(extension.settings()).isBuiltIn());
+        plugins.ownerOf(extension.settings()).isBuiltIn() ? own.format : 3);
   }
 
   static List<RecordComponent> components(Class<?> record) {
@@ -159,7 +160,7 @@ final class SchemaReader {
         false,
         here.isFileOnly ? SetBy.FILE : SetBy.ADMINISTRATOR,
         here.effect,
-        here.isNew,
+        here.format,
         true,
         new Schema.Section(
             extension.settings(),
@@ -195,7 +196,7 @@ final class SchemaReader {
         key.mustExist(),
         here.isFileOnly || key.secret() ? SetBy.FILE : key.setBy(),
         here.effect,
-        here.isNew,
+        here.format,
         isOptional,
         schema);
   }

@@ -1,9 +1,13 @@
 package io.relais.server.config;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.NoHistory;
+import io.relais.telemetry.rule.Libraries;
+import io.relais.telemetry.rule.NoLibraries;
 import io.relais.telemetry.rule.Rule;
 import java.time.Duration;
 import java.util.Collections;
@@ -30,11 +34,13 @@ public record TelemetryConfiguration(
         Map<String, SinkSection> sinks,
     @Key(
             "Kafka topics, RabbitMQ queues, Redis streams and other sources whose records Relais publishes as MQTT messages. At most 16. See [kafka-rabbitmq-redis.md](kafka-rabbitmq-redis.md).")
-        @NewKey
+        @NewKey(2)
         Map<String, SourceSection> sources,
     @Key(
             "Data rules, which turn messages into points. The name of a rule is also the name of its measurement. At most 100. See [data-rules.md](data-rules.md).")
-        Map<String, TelemetryRuleConfiguration> rules) {
+        Map<String, TelemetryRuleConfiguration> rules,
+    @Key("Binary payloads, expressions and schemas in data rules.") @NewKey(3)
+        @Nullable Libraries payloads) {
 
   private static final int SINKS_MAX = 16;
   private static final int SOURCES_MAX = 16;
@@ -63,6 +69,8 @@ public record TelemetryConfiguration(
     }
     rules.forEach(
         (name, rule) -> {
+          rule.check(
+              requireNonNullElse(payloads, new NoLibraries()), "rules." + name + ".", violations);
           for (String to : rule.to()) {
             violations.require(
                 destinations.contains(to),
@@ -74,6 +82,20 @@ public record TelemetryConfiguration(
           }
         });
     violations.throwIfAny();
+  }
+
+  public TelemetryConfiguration(
+      History.@Nullable Settings history,
+      long backlogBytes,
+      Duration backlogAge,
+      Map<String, SinkSection> sinks,
+      Map<String, SourceSection> sources,
+      Map<String, TelemetryRuleConfiguration> rules) {
+    this(history, backlogBytes, backlogAge, sinks, sources, rules, null);
+  }
+
+  public Libraries libraries() {
+    return requireNonNullElse(payloads, new NoLibraries());
   }
 
   private static void checkLevels(

@@ -1,14 +1,22 @@
 package io.relais.server.config;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
+import io.relais.telemetry.rule.Format;
+import io.relais.telemetry.rule.Libraries;
 import io.relais.telemetry.rule.NamedFilter;
+import io.relais.telemetry.rule.NoLibraries;
 import io.relais.telemetry.rule.Rule;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +25,10 @@ public record TelemetryRuleConfiguration(
     @Key(
             "Topic filter. Named levels become tags: `plant/{site}/{machine}`. The level `{field}` names the field. `+` and `#` give the tag `topic`.")
         String filter,
-    @Key(value = "Where the points go: `history`, or names of sinks.", defaultValue = "history")
+    @Key(
+            value =
+                "Where the points go: `history`, or names of sinks. A rule that only republishes has `[]`.",
+            defaultValue = "history")
         List<String> to,
     @Key(
             "When the history deletes the points. `never` keeps them. Default: `telemetry.history.retention`.")
@@ -30,7 +41,23 @@ public record TelemetryRuleConfiguration(
         @Nullable String timeField,
     @Key("The unit of a time that is a number. Default: guessed from its size.")
         @Nullable Unit timeUnit,
-    @Key("Alarms on values or on silence. At most 20.") List<Alarm> alarms) {
+    @Key("Alarms on values or on silence. At most 20.") List<Alarm> alarms,
+    @Embedded @NewKey(3) LayoutConfiguration layout,
+    @Key(
+            "When the history deletes the summaries of numbers, one for each quarter of an hour. Default: with the points.")
+        @NewKey(3)
+        @Nullable Duration summaryRetention,
+    @Key("The text of a JSON Schema. A payload that does not fit is a failure.") @NewKey(3)
+        @Nullable String schema,
+    @Key(
+            "A JSONata expression, like `temp > 30`. The rule takes only messages for which it is true.")
+        @NewKey(3)
+        @Nullable String condition,
+    @Key("Fields from expressions. At most 20.") @NewKey(3) List<Computed> computed,
+    @Key("Publishes the result as a new message. See [republishing.md](republishing.md).")
+        @NewKey(3)
+        @Nullable RepublishConfiguration republish) {
+  private static final int COMPUTED_MAX = 20;
 
   private static final int ALARMS_MAX = 20;
 
@@ -38,13 +65,28 @@ public record TelemetryRuleConfiguration(
     to = to.stream().distinct().toList();
     fields = List.copyOf(fields);
     alarms = List.copyOf(alarms);
+    computed = List.copyOf(computed);
     Violations violations = new Violations();
     try {
       var _ = new NamedFilter(filter);
     } catch (IllegalArgumentException e) {
       violations.add("filter", String.valueOf(e.getMessage()));
     }
-    violations.require(!to.isEmpty(), "to", "is empty; name a sink or history");
+    violations.require(
+        !to.isEmpty() || republish != null,
+        "to",
+        "is empty; name a sink or history, or republish",
+        "republish");
+    if (summaryRetention != null) {
+      violations.range(
+          "summary-retention",
+          summaryRetention,
+          requireNonNullElse(retention, Duration.ofSeconds(1)),
+          LimitsConfiguration.NEVER);
+    }
+    violations.entries("computed", computed.size(), COMPUTED_MAX);
+    List<String> made = computed.stream().map(Computed::name).toList();
+    checkUnique("computed.%d.name", made, violations);
     if (retention != null) {
       violations.range("retention", retention, Duration.ofSeconds(1), LimitsConfiguration.NEVER);
     }
@@ -58,11 +100,79 @@ public record TelemetryRuleConfiguration(
     for (int i = 0; i < alarms.size(); i++) {
       String field = alarms.get(i).field();
       violations.require(
-          field == null || kept.isEmpty() || otherFields || kept.contains(field),
+          field == null
+              || kept.isEmpty()
+              || otherFields
+              || kept.contains(field)
+              || made.contains(field),
           "alarms." + i + ".field",
           "is '%s', but the rule stores no field with this name".formatted(field));
     }
     violations.throwIfAny();
+  }
+
+  /// A rule that detects the format, and has no expressions.
+  public TelemetryRuleConfiguration(
+      String filter,
+      List<String> to,
+      @Nullable Duration retention,
+      List<Field> fields,
+      boolean otherFields,
+      @Nullable String timeField,
+      @Nullable Unit timeUnit,
+      List<Alarm> alarms) {
+    this(
+        filter,
+        to,
+        retention,
+        fields,
+        otherFields,
+        timeField,
+        timeUnit,
+        alarms,
+        LayoutConfiguration.DEFAULT,
+        null,
+        null,
+        null,
+        List.of(),
+        null);
+  }
+
+  /// Checks the texts that only a library can read.
+  ///
+  /// @param prefix comes before the keys
+  public void check(Libraries libraries, String prefix, Violations violations) {
+    violations.require(
+        !(libraries instanceof NoLibraries)
+            || !Set.of(Format.CBOR, Format.MSGPACK).contains(layout.format()),
+        prefix + "format",
+        NoLibraries.MISSING);
+    check(
+        prefix + "proto",
+        layout.proto(),
+        text -> libraries.protobuf(text, layout.protoMessage()),
+        violations);
+    check(prefix + "schema", schema, libraries::schema, violations);
+    check(prefix + "condition", condition, libraries::expression, violations);
+    check(
+        prefix + "republish.payload",
+        republish == null ? null : republish.payload(),
+        libraries::expression,
+        violations);
+    for (int i = 0; i < computed.size(); i++) {
+      check(
+          prefix + "computed." + i + ".expression",
+          computed.get(i).expression,
+          libraries::expression,
+          violations);
+    }
+  }
+
+  private static void check(
+      String key, @Nullable String text, Consumer<String> parser, Violations violations) {
+    if (text != null) {
+      violations.parses(key, () -> parser.accept(text));
+    }
   }
 
   public Rule rule(String name) {
@@ -75,10 +185,16 @@ public record TelemetryRuleConfiguration(
         otherFields,
         timeField,
         timeUnit == null ? null : timeUnit.unit,
-        alarms.stream().map(Alarm::condition).toList());
+        alarms.stream().map(Alarm::condition).toList(),
+        layout.layout(),
+        summaryRetention,
+        schema,
+        condition,
+        computed.stream().map(one -> new Rule.Computed(one.name, one.expression)).toList(),
+        republish == null ? null : republish.republish());
   }
 
-  private static void checkName(String key, @Nullable String name, Violations violations) {
+  static void checkName(String key, @Nullable String name, Violations violations) {
     violations.require(
         name == null || Rule.isName(name),
         key,
@@ -111,20 +227,56 @@ public record TelemetryRuleConfiguration(
 
   /// An entry of `fields`.
   public record Field(
-      @Key("The name in the payload, like `ENERGY.Power`.") String from,
+      @Key("The name in the payload, like `ENERGY.Power`. An object stands for all values in it.")
+          String from,
       @Key("The name to store. Default: the same.") @Nullable String name,
       @Key(value = "Multiplies the number.", defaultValue = "1") double scale,
-      @Key(value = "Is added after scaling.", defaultValue = "0") double offset) {
-
+      @Key(value = "Is added after scaling.", defaultValue = "0") double offset,
+      @Key(value = "What its values become.", defaultValue = "auto") @NewKey(3) Rule.Type type,
+      @Key("The numbers that texts stand for, like `[ON=1, OFF=0]`. Case does not matter.")
+          @NewKey(3)
+          List<String> map) {
     public Field {
+      map = List.copyOf(map);
       Violations violations = new Violations();
       checkName("from", from, violations);
+      for (String entry : map) {
+        violations.require(
+            entry.matches(".*\\S *= *[-+]?\\d{1,15}(\\.\\d{1,15})?"),
+            "map",
+            "has '%s'; write each entry like ON=1".formatted(entry));
+      }
+      violations.require(
+          type != Rule.Type.TEXT || (map.isEmpty() && scale == 1 && offset == 0),
+          "type",
+          "is text, which has no scale, offset or map");
       checkName("name", name, violations);
       violations.throwIfAny();
     }
 
+    public Field(String from, @Nullable String name, double scale, double offset) {
+      this(from, name, scale, offset, Rule.Type.AUTO, List.of());
+    }
+
     Rule.Mapping mapping() {
-      return new Rule.Mapping(from, name == null ? from : name, scale, offset);
+      Map<String, Double> numbers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+      for (String entry : map) {
+        int sign = entry.lastIndexOf('=');
+        numbers.put(
+            entry.substring(0, sign).strip(), Double.parseDouble(entry.substring(sign + 1)));
+      }
+      return new Rule.Mapping(from, name == null ? from : name, scale, offset, type, numbers);
+    }
+  }
+
+  /// An entry of `computed`.
+  public record Computed(
+      @Key("The name to store.") String name,
+      @Key("A JSONata expression, like `volts * amperes`.") String expression) {
+    public Computed {
+      Violations violations = new Violations();
+      checkName("name", name, violations);
+      violations.throwIfAny();
     }
   }
 

@@ -31,7 +31,8 @@ public record TlsConfiguration(
                 "File with the authorities for client certificates. Relais also finds its own intermediate certificates there.",
             mustExist = true)
         @Nullable Path ca,
-    @Key("Directory with more of `ca`, prepared by `openssl rehash`.") @Nullable Path caDirectory,
+    @Key("Directory with more of `ca`, prepared by `openssl rehash`.") @NewKey(3)
+        @Nullable Path caDirectory,
     @Key(value = "Whether clients need a certificate.", defaultValue = "none")
         ClientCertificate clientCertificate,
     @Key(value = "TLS versions: 1.2, 1.3.", defaultValue = "1.2, 1.3") List<String> versions,
@@ -39,6 +40,7 @@ public record TlsConfiguration(
             value =
                 "Cipher suites, by their names in OpenSSL or IANA. A TLS version of which none is named offers all that have forward secrecy.",
             defaultValue = "")
+        @NewKey(3)
         List<String> ciphers,
     @Key(
             value =

@@ -33,6 +33,9 @@ public interface History extends Sink {
 
   Queries queries();
 
+  /// How long it keeps the points of a rule, or at least their summaries.
+  long keptMillis(String rule);
+
   /// Whether a rule writes to the history, or has done so before.
   boolean isUsed();
 

@@ -4,6 +4,7 @@ import io.relais.spi.Batch;
 import io.relais.storage.Backup;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -89,5 +90,15 @@ public record NoHistory() implements History, History.Settings, Queries {
   @Override
   public int delete(String measurement, TagFilter tags) {
     return 0;
+  }
+
+  @Override
+  public long keptMillis(String rule) {
+    return 0;
+  }
+
+  @Override
+  public Upload receive(InputStream file) {
+    throw new QueryFailure(MISSING);
   }
 }

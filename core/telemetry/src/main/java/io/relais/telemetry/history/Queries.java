@@ -2,6 +2,7 @@ package io.relais.telemetry.history;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -14,6 +15,12 @@ public interface Queries {
     Path file();
   }
 
+  /// The file of an import, which takes the place of an export.
+  interface Upload extends Export {
+    /// Whether it came as Parquet, and now has a JSON object in each line.
+    boolean isJson();
+  }
+
   /// By name, ignoring case.
   List<Measurement> measurements() throws IOException;
 
@@ -24,6 +31,8 @@ public interface Queries {
   Export export(Query query, ExportFormat format) throws IOException;
 
   Export export(String sql, ExportFormat format) throws IOException;
+
+  Upload receive(InputStream file) throws IOException;
 
   /// Deletes series with all their points.
   ///

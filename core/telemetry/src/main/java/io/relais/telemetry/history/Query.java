@@ -1,5 +1,6 @@
 package io.relais.telemetry.history;
 
+import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param field null: all fields without aggregation, which only exports allow
 /// @param belowMillis the first time after the range
 /// @param stepMillis ignored for the aggregate `none`
+/// @param zone in which steps begin at midnight; null: at multiples of their length in UTC
+/// @param withPrevious whether each curve begins with its last value before the range
 public record Query(
     String measurement,
     @Nullable String field,
@@ -18,9 +21,11 @@ public record Query(
     long fromMillis,
     long belowMillis,
     String aggregate,
-    long stepMillis) {
+    long stepMillis,
+    @Nullable ZoneId zone,
+    boolean withPrevious) {
   private static final Pattern AGGREGATE =
-      Pattern.compile("mean|min|max|last|count|sum|none|p[1-9]\\d?");
+      Pattern.compile("mean|min|max|last|count|sum|increase|none|p[1-9]\\d?");
   private static final int POINTS = 600;
 
   /// From a minute on, steps are whole minutes, so that summaries can answer.
@@ -34,6 +39,17 @@ public record Query(
       throw new IllegalArgumentException(
           "No query has the aggregate " + aggregate + " with step " + stepMillis);
     }
+  }
+
+  public Query(
+      String measurement,
+      @Nullable String field,
+      TagFilter tags,
+      long fromMillis,
+      long belowMillis,
+      String aggregate,
+      long stepMillis) {
+    this(measurement, field, tags, fromMillis, belowMillis, aggregate, stepMillis, null, false);
   }
 
   public static boolean isAggregate(String name) {

@@ -1,6 +1,14 @@
 package io.relais.telemetry.rule;
 
 import io.relais.telemetry.rule.Unreadable.Reason;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -10,15 +18,24 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
-/// Reads JSON. Nested values get names like `a.b.0`, as on the Topics page of the dashboard.
-final class JsonPayload {
-  private static final int DEPTH_MAX = 8;
+/// Reads JSON into a tree, also with the words that programs print for a broken number.
+///
+/// Owner: the thread that reads the message.
+public final class JsonPayload {
+  /// A double loses digits of a longer number.
+  private static final int DOUBLE_CHARS_MAX = 18;
+
+  private static final Pattern NESTED = Pattern.compile("\\s*+\\[?\\s*+\\{\\s*+\"");
+  private static final Pattern NO_NUMBER =
+      Pattern.compile("(?i)[-+]?(nan|infinity|inf|ovf|none|undefined)(?=\\s*+[,}\\]])");
 
   /// The factory caches names. That cache must stay small, and must not decide what is readable.
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
+          .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
           .disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
           .streamReadConstraints(
               StreamReadConstraints.builder()
@@ -28,26 +45,35 @@ final class JsonPayload {
                   .build())
           .build();
 
-  private JsonPayload() {}
+  private final Trees.Budget budget = new Trees.Budget();
+  private final boolean readsNested;
 
-  static void read(String text, Points points) throws Unreadable {
-    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
-      if (parser.nextToken() == JsonToken.START_ARRAY
-          && points.hasTimeField()
-          && startsWithContainer(text)) {
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-          value(parser, "", 0, points);
-          points.endPoint();
-        }
-      } else {
-        value(parser, "", 0, points);
-        points.endPoint();
+  private JsonPayload(boolean readsNested) {
+    this.readsNested = readsNested;
+  }
+
+  /// @param readsNested whether texts that contain JSON are read too
+  public static @Nullable Object read(String text, boolean readsNested) throws Unreadable {
+    try {
+      return new JsonPayload(readsNested).parse(text, 0);
+    } catch (Unreadable e) {
+      String mended = withNaN(text);
+      if (mended.equals(text)) {
+        throw e;
       }
+      return new JsonPayload(readsNested).parse(mended, 0);
+    }
+  }
+
+  private @Nullable Object parse(String text, int depth) throws Unreadable {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
+      Object tree = parser.nextToken() == null ? null : value(parser, depth);
       if (parser.nextToken() != null) {
         throw new Unreadable(
             Reason.INVALID_JSON,
             "The payload has more than one JSON value. Put them into an array.");
       }
+      return tree;
     } catch (StreamConstraintsException e) {
       throw new Unreadable(
           Reason.TOO_LARGE,
@@ -64,51 +90,72 @@ final class JsonPayload {
     }
   }
 
-  private static boolean startsWithContainer(String array) {
-    int at = 1;
-    while (at < array.length() && array.charAt(at) <= ' ') {
-      at++;
-    }
-    return array.startsWith("{", at) || array.startsWith("[", at);
+  private @Nullable Object value(JsonParser parser, int depth) throws Unreadable {
+    budget.count(depth);
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> {
+        Map<String, @Nullable Object> members = new LinkedHashMap<>();
+        for (String key = parser.nextName(); key != null; key = parser.nextName()) {
+          parser.nextToken();
+          members.put(key, value(parser, depth + 1));
+        }
+        yield members;
+      }
+      case START_ARRAY -> {
+        List<@Nullable Object> elements = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          elements.add(value(parser, depth + 1));
+        }
+        yield elements;
+      }
+      case VALUE_STRING -> {
+        String text = parser.getString();
+        yield readsNested && isNested(text) ? parse(withNaN(text), depth + 1) : text;
+      }
+      case VALUE_NUMBER_INT -> parser.getNumberValue();
+      case VALUE_NUMBER_FLOAT -> fraction(parser);
+      case VALUE_TRUE -> true;
+      case VALUE_FALSE -> false;
+      default -> null;
+    };
   }
 
-  private static void value(JsonParser parser, String path, int depth, Points points)
-      throws Unreadable {
-    points.count();
-    JsonToken token = parser.currentToken();
-    if (token.isStructStart()) {
-      members(parser, path, depth, points);
-    } else if (points.isTime(path)) {
-      points.time(parser.getString());
-    } else if (token.isNumeric()) {
-      points.number(path, parser.getDoubleValue());
-    } else if (token.isBoolean()) {
-      points.number(path, token == JsonToken.VALUE_TRUE ? 1 : 0);
-    } else if (token == JsonToken.VALUE_STRING) {
+  /// Whether a text begins like a JSON object, or like an array of them.
+  public static boolean isNested(String text) {
+    return NESTED.matcher(text).lookingAt();
+  }
+
+  /// Keeps the digits that a double would lose, as in a time or in the version `1.10`.
+  private static Number fraction(JsonParser parser) {
+    if (parser.isNaN()) {
+      return Double.NaN;
+    }
+    int length = parser.getStringLength();
+    if (length > DOUBLE_CHARS_MAX
+        || parser.getStringCharacters()[parser.getStringOffset() + length - 1] == '0') {
       String text = parser.getString();
-      if (Texts.isQuantity(text)) {
-        points.number(path, Texts.number(text));
-      } else {
-        points.text(path, text);
+      if (text.indexOf('e') < 0 && text.indexOf('E') < 0) {
+        return new BigDecimal(text);
       }
     }
+    return parser.getDoubleValue();
   }
 
-  private static void members(JsonParser parser, String path, int depth, Points points)
-      throws Unreadable {
-    if (depth == DEPTH_MAX || path.length() > Rule.NAME_MAX) {
-      parser.skipChildren();
-      return;
-    }
-    for (int index = 0; !parser.nextToken().isStructEnd(); index++) {
-      String key;
-      if (parser.currentToken() == JsonToken.PROPERTY_NAME) {
-        key = parser.currentName();
-        parser.nextToken();
+  /// Replaces [#NO_NUMBER] outside of quotes. All columns stay the same, for error messages.
+  private static String withNaN(String text) {
+    var mended = new StringBuilder(text.length());
+    Matcher word = NO_NUMBER.matcher(text);
+    boolean isQuoted = false;
+    while (mended.length() < text.length()) {
+      int at = mended.length();
+      char next = text.charAt(at);
+      if (!isQuoted && word.region(at, text.length()).lookingAt()) {
+        mended.append("NaN").repeat(' ', word.end() - at - 3);
       } else {
-        key = Integer.toString(index);
+        mended.append(text, at, Math.min(text.length(), at + (next == '\\' ? 2 : 1)));
+        isQuoted ^= next == '"';
       }
-      value(parser, path.isEmpty() ? key : path + "." + key, depth + 1, points);
     }
+    return mended.toString();
   }
 }

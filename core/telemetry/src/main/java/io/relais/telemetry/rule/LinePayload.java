@@ -1,8 +1,14 @@
 package io.relais.telemetry.rule;
 
 import io.relais.telemetry.rule.Unreadable.Reason;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Reads InfluxDB line protocol: `measurement,tag=a field=1,other="text" 1767225600`.
 ///
@@ -10,24 +16,32 @@ import java.util.TreeMap;
 final class LinePayload {
   private final String text;
   private final String ruleName;
-  private final Points points;
+  private final Trees.Budget budget = new Trees.Budget();
   private int at;
 
-  LinePayload(String text, String ruleName, Points points) {
+  LinePayload(String text, String ruleName) {
     this.text = text;
     this.ruleName = ruleName;
-    this.points = points;
   }
 
-  /// @return false if the text is something else: its second word does not start with `name=`
-  boolean read() throws Unreadable {
-    if (text.indexOf('=') < 0 || !nextLine() || !looksLikeLine()) {
-      return false;
-    }
+  /// Whether the second word of the text starts with `name=`.
+  boolean isLikely() {
+    return text.indexOf('=') >= 0 && nextLine() && looksLikeLine();
+  }
+
+  /// The tree has the tags and fields of the line, or an array of these for several lines.
+  Decoded read() throws Unreadable {
+    List<Reading> lines = new ArrayList<>();
+    List<Object> tree = new ArrayList<>();
     while (nextLine()) {
-      line();
+      Reading line = line();
+      Map<Object, @Nullable Object> all = new LinkedHashMap<>(line.tags());
+      all.putAll(Trees.members(line.values()));
+      lines.add(line);
+      tree.add(all);
     }
-    return true;
+    return new Decoded(
+        Format.LINE_PROTOCOL, tree.size() == 1 ? tree.getFirst() : tree, lines, null);
   }
 
   private boolean nextLine() {
@@ -52,12 +66,12 @@ final class LinePayload {
     return hasField;
   }
 
-  private void line() throws Unreadable {
+  private Reading line() throws Unreadable {
     String measurement = word(" ,");
     // In `temp=21 hum=40`, each temperature would become a series.
     expect(
         !measurement.isEmpty() && measurement.indexOf('=') < 0,
-        "a measurement before the fields, like air temp=21,hum=40");
+        "a measurement before the fields, like air temp=21,hum=40, or the format pairs in the rule");
     SortedMap<String, String> tags = new TreeMap<>();
     while (skip(',')) {
       String name = name("a tag, like site=lyon");
@@ -70,41 +84,34 @@ final class LinePayload {
       tags.put("measurement", Texts.name(measurement));
     }
     skipSpaces();
+    Map<String, Object> fields = new LinkedHashMap<>();
     do {
-      field(name("a field, like temperature=21.5"));
+      fields.put(name("a field, like temperature=21.5"), skip('"') ? quoted() : number(word(" ,")));
     } while (skip(','));
     expect(isLineEnd() || skip(' '), "a comma or a space");
     skipSpaces();
+    String time = null;
     if (!isLineEnd()) {
-      String time = word(" ");
+      time = word(" ");
       expect(Texts.isNumber(time), "a timestamp");
-      points.time(time);
+
       skipSpaces();
       expect(isLineEnd(), "the end of the line");
     }
-    points.endLine(tags);
+    return new Reading(time, tags, "", fields);
   }
 
   private String name(String expected) throws Unreadable {
-    points.count();
+    budget.count(0);
     String name = word(" ,=");
     expect(!name.isEmpty() && skip('='), expected);
     return name;
   }
 
-  private void field(String name) throws Unreadable {
-    boolean isText = skip('"');
-    String value = isText ? quoted() : number(word(" ,"));
-    if (points.isTime(name)) {
-      points.time(value);
-    } else if (isText) {
-      points.text(name, value);
-    } else {
-      points.number(name, Texts.number(value));
+  private Object number(String word) throws Unreadable {
+    if (Quantities.isNoValue(word)) {
+      return Double.NaN;
     }
-  }
-
-  private String number(String word) throws Unreadable {
     String number =
         switch (word) {
           case "t", "T", "true", "True", "TRUE" -> "1";
@@ -115,7 +122,9 @@ final class LinePayload {
                   : word;
         };
     expect(Texts.isNumber(number), "a number, true, false or a text in double quotes");
-    return number;
+    return number.indexOf('e') < 0 && number.indexOf('E') < 0
+        ? new BigDecimal(number)
+        : Texts.number(number);
   }
 
   private String quoted() throws Unreadable {

@@ -1,6 +1,7 @@
 package io.relais.telemetry.rule;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A topic filter whose levels can have names, like `plant/{site}/{machine}`. Immutable.
@@ -79,7 +81,7 @@ public final class NamedFilter {
 
   /// Whether topics give this tag, even if one has an empty level there. SQL ignores case, so this
   /// does too.
-  boolean givesTag(String tag) {
+  public boolean givesTag(String tag) {
     return tagsTopic && TOPIC.equalsIgnoreCase(tag)
         || levels.stream()
             .anyMatch(level -> tag.equalsIgnoreCase(level.name) && !FIELD.equals(level.name));
@@ -110,6 +112,28 @@ public final class NamedFilter {
       }
     }
     return -1;
+  }
+
+  /// The named levels of a topic. It lacks some if it was recorded before the filter changed.
+  public Map<String, String> levelsOf(String topic) {
+    String[] texts = topic.split("/", levels.size() + 1);
+    Map<String, String> named = new HashMap<>();
+    for (int i = 0; i < Math.min(texts.length, levels.size()); i++) {
+      String name = levels.get(i).name;
+      if (name != null) {
+        named.put(name, texts[i]);
+      }
+    }
+    return named;
+  }
+
+  /// The tags that topics give.
+  public List<String> tags() {
+    return Stream.concat(
+            levels.stream().flatMap(level -> Stream.ofNullable(level.name)), Stream.of(TOPIC))
+        .filter(this::givesTag)
+        .distinct()
+        .toList();
   }
 
   public boolean matches(String topic) {

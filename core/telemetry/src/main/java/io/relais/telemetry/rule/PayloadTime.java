@@ -1,42 +1,86 @@
 package io.relais.telemetry.rule;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.telemetry.rule.Unreadable.Reason;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQueries;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the time that a device has written into a payload.
-final class PayloadTime {
+public final class PayloadTime {
   private static final long YEAR_2000_SECONDS = 946_684_800;
   private static final long AHEAD_SECONDS_MAX = 86_400;
-  private static final int LENGTH_MAX = 40;
-  private static final DateTimeFormatter ISO =
-      new DateTimeFormatterBuilder()
-          .parseCaseInsensitive()
-          .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
-          .optionalStart()
-          .parseLenient()
-          .appendOffset("+HH", "Z")
-          .optionalEnd()
-          .parseDefaulting(ChronoField.OFFSET_SECONDS, 0)
-          .toFormatter(Locale.ROOT)
-          .withResolverStyle(ResolverStyle.STRICT);
+  private static final int LENGTH_MAX = 80;
 
-  private PayloadTime() {}
+  private final @Nullable TimeUnit unit;
+  private final ZoneId zone;
+  private final @Nullable DateTimeFormatter format;
 
-  static long nanos(String text, @Nullable TimeUnit unit, long arrivalNanos) throws Unreadable {
+  /// @param unit of a number; null: its size tells
+  /// @param zone of a text without an offset; null: UTC
+  /// @param pattern of `DateTimeFormatter`; null: the usual spellings
+  /// @throws IllegalArgumentException if the pattern is wrong
+  public PayloadTime(@Nullable TimeUnit unit, @Nullable ZoneId zone, @Nullable String pattern) {
+    this.unit = unit;
+    this.zone = zone == null ? ZoneOffset.UTC : zone;
+    try {
+      format =
+          pattern == null
+              ? null
+              : new DateTimeFormatterBuilder()
+                  .parseCaseInsensitive()
+                  .appendPattern(pattern)
+                  .parseDefaulting(ChronoField.ERA, 1)
+                  .toFormatter(Locale.ENGLISH)
+                  .withResolverStyle(ResolverStyle.STRICT);
+      if (format != null) {
+        var _ =
+            written(
+                format.format(Instant.ofEpochSecond(YEAR_2000_SECONDS).atZone(this.zone)), format);
+      }
+    } catch (IllegalArgumentException | DateTimeException e) {
+      throw new IllegalArgumentException(
+          "is '" + pattern + "'; write it like dd/MM/yyyy HH:mm:ss", e);
+    }
+  }
+
+  /// @throws IllegalArgumentException with the end of a sentence
+  public static ZoneId zone(String name) {
+    try {
+      return ZoneId.of(name);
+    } catch (DateTimeException e) {
+      throw new IllegalArgumentException(
+          "is '" + name + "'; write a time zone like Europe/Paris", e);
+    }
+  }
+
+  public long nanos(String text, long arrivalNanos) throws Unreadable {
+    return nanos(text, arrivalNanos, arrivalNanos);
+  }
+
+  /// @param nearNanos chooses in the hour that comes twice when summer time ends
+  public long nanos(String text, long arrivalNanos, long nearNanos) throws Unreadable {
     if (text.length() > LENGTH_MAX) {
       throw invalid(text);
     }
-    if (Texts.isNumber(text)) {
+    // As milliseconds, 20260301120000 would be in the year 2612.
+    boolean isDate = unit == null && text.length() == 14 && text.matches("20\\d+");
+    if (format == null && !isDate && Texts.isNumber(text)) {
       double number = Texts.number(text);
       long unitNanos = (unit == null ? guessUnit(number) : unit).toNanos(1);
       checkClock(text, number * (double) unitNanos / 1e9, arrivalNanos);
@@ -45,12 +89,34 @@ final class PayloadTime {
     }
     Instant time;
     try {
-      time = OffsetDateTime.parse(text.replace(' ', 'T'), ISO).toInstant();
+      time =
+          nearest(
+              format == null ? TimeSpellings.read(text.strip()) : written(text.strip(), format),
+              Instant.EPOCH.plusNanos(nearNanos));
     } catch (DateTimeException e) {
       throw invalid(text);
     }
     checkClock(text, (double) time.getEpochSecond(), arrivalNanos);
     return time.getEpochSecond() * 1_000_000_000 + time.getNano();
+  }
+
+  private static TimeSpellings.Written written(String text, DateTimeFormatter format) {
+    TemporalAccessor parts = format.parse(text);
+    boolean hasClock =
+        parts.isSupported(ChronoField.HOUR_OF_AMPM)
+            || parts.isSupported(ChronoField.MINUTE_OF_HOUR);
+    return new TimeSpellings.Written(
+        hasClock ? LocalDateTime.from(parts) : LocalDate.from(parts).atStartOfDay(),
+        parts.query(TemporalQueries.zone()));
+  }
+
+  private Instant nearest(TimeSpellings.Written written, Instant near) {
+    ZonedDateTime time = written.time().atZone(requireNonNullElse(written.zone(), zone));
+    Instant earlier = time.toInstant();
+    Instant later = time.withLaterOffsetAtOverlap().toInstant();
+    return 2 * near.getEpochSecond() > earlier.getEpochSecond() + later.getEpochSecond()
+        ? later
+        : earlier;
   }
 
   private static TimeUnit guessUnit(double number) {
@@ -78,7 +144,7 @@ final class PayloadTime {
   private static Unreadable invalid(String text) {
     return new Unreadable(
         Reason.INVALID_TIME,
-        "\"%s\" is not a time. Send a number since 1970, or a text like 2026-03-01T12:00:00Z."
+        "\"%s\" is not a time. Use a number since 1970 or a text like 2026-03-01T12:00:00Z, or set a time format."
             .formatted(Texts.cut(text, LENGTH_MAX)));
   }
 }

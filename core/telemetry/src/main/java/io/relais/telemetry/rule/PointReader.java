@@ -1,78 +1,264 @@
 package io.relais.telemetry.rule;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
+import io.relais.formats.protobuf.Sparkplug;
 import io.relais.spi.Point;
+import io.relais.storage.Message;
 import io.relais.telemetry.rule.Unreadable.Reason;
-import java.util.Arrays;
-import java.util.HashMap;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Turns messages into points, as a rule says. The same message always gives the same points.
 ///
-/// Limits: those of [Points].
+/// Owner: one thread at a time. Limits: those of [Points].
 public final class PointReader {
-  private static final String BYTE_ORDER_MARK = Character.toString(0xFEFF);
+  private static final Map<String, ?> NO_INPUT = Map.of();
 
   private final Rule rule;
   private final NamedFilter filter;
-  private final Map<String, Rule.Mapping> mappings = new HashMap<>();
+  private final Decoder decoder;
+  private final FieldChoice fields;
+  private final PayloadTime times;
+  private final Libraries.@Nullable Schema schema;
+  private final Libraries.@Nullable Expression condition;
+  private final Map<String, Libraries.Expression> computed = new LinkedHashMap<>();
 
+  /// For a rule that needs no [Libraries].
   public PointReader(Rule rule) {
+    this(rule, new NoLibraries());
+  }
+
+  public PointReader(Rule rule, Libraries libraries) {
     this.rule = rule;
     filter = new NamedFilter(rule.filter());
-    rule.fields().forEach(mapping -> mappings.put(mapping.from(), mapping));
+    decoder = new Decoder(rule.name(), rule.layout(), libraries);
+    fields = new FieldChoice(rule);
+    times = new PayloadTime(rule.timeUnit(), rule.layout().timeZone(), rule.layout().timeFormat());
+    schema = rule.schema() == null ? null : libraries.schema(rule.schema());
+    condition = rule.condition() == null ? null : libraries.expression(rule.condition());
+    rule.computed()
+        .forEach(one -> computed.put(one.name(), libraries.expression(one.expression())));
   }
 
   /// @return no points if the payload is empty, or has no value that the rule keeps
   public List<Point> read(String topic, byte[] payload, long arrivalNanos) throws Unreadable {
-    String text = text(payload);
-    if (text.isEmpty()) {
-      return List.of();
-    }
-    Points points = new Points(rule, mappings, filter, topic, arrivalNanos);
-    char first = text.charAt(0);
-    if (first == '{' || first == '[' || first == '"') {
-      JsonPayload.read(text, points);
-    } else if (!new LinePayload(text, rule.name(), points).read()) {
-      readPlain(text, points);
-    }
-    return points.finish();
+    var arrival = new Arrival(Message.of(topic, payload, 0, false), arrivalNanos, _ -> "");
+    Decoded decoded = admit(arrival);
+    return decoded == null ? List.of() : read(arrival, decoded, false).points();
   }
 
-  private static String text(byte[] payload) throws Unreadable {
-    for (int i = 0; i < payload.length; i++) {
-      byte b = payload[i];
-      if (b >= 0 && b < ' ' && b != '\n' && b != '\r' && b != '\t') {
-        throw new Unreadable(
-            Reason.BINARY, "The payload is not text: byte " + (i + 1) + " is a control character.");
-      }
-    }
-    String text = new String(payload, UTF_8);
-    if (text.indexOf(Texts.REPLACEMENT) >= 0) {
-      int wrong = Arrays.mismatch(payload, text.getBytes(UTF_8));
-      if (wrong >= 0) {
-        throw new Unreadable(
-            Reason.BINARY, "The payload is not text: byte " + (wrong + 1) + " is not valid UTF-8.");
-      }
-    }
-    return (text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text).trim();
+  /// Whether the rule has a schema or a condition.
+  public boolean isSelective() {
+    return schema != null || condition != null;
   }
 
-  private static void readPlain(String text, Points points) throws Unreadable {
-    if (Texts.isNumber(text)) {
-      points.number("", Texts.number(text));
-    } else {
-      switch (Texts.cut(text, 16).toLowerCase(Locale.ROOT)) {
-        case "true" -> points.number("", 1);
-        case "false" -> points.number("", 0);
-        case "nan", "-nan", "inf", "-inf", "infinity", "-infinity" -> points.number("", Double.NaN);
-        case "null" -> {}
-        default -> points.text("", text);
+  /// Decodes and checks a message.
+  ///
+  /// @return null if it does not meet the condition
+  public @Nullable Decoded admit(Arrival arrival) throws Unreadable {
+    Decoded payload = decoder.decode(arrival);
+    if (schema != null && (payload.tree() != null || arrival.message().payload().length > 0)) {
+      schema.check(payload.tree());
+    }
+    return condition == null || isTrue(evaluate(condition, arrival, payload.tree()))
+        ? payload
+        : null;
+  }
+
+  /// As JSONata casts a value.
+  private static boolean isTrue(@Nullable Object result) {
+    return switch (result) {
+      case Boolean flag -> flag;
+      case Number number -> number.doubleValue() != 0;
+      case String text -> !text.isEmpty();
+      case List<?> list -> list.stream().anyMatch(PointReader::isTrue);
+      case null, default -> !Trees.members(result).isEmpty();
+    };
+  }
+
+  /// A single value has the name `value` in an expression, as it has in a point.
+  public @Nullable Object evaluate(
+      Libraries.Expression expression, Arrival arrival, @Nullable Object tree) throws Unreadable {
+    return expression.evaluate(
+        tree == null ? NO_INPUT : Trees.isContainer(tree) ? tree : Map.of("value", tree),
+        Map.of(
+            "topic",
+            arrival.topic(),
+            "levels",
+            filter.levelsOf(arrival.topic()),
+            "client",
+            requireNonNullElse(arrival.message().publisher(), "")),
+        arrival.millis());
+  }
+
+  /// @param asSent whether values stay as they are, unless the rule converts them
+  public Points read(Arrival arrival, Decoded payload, boolean asSent) throws Unreadable {
+    return new Pass(arrival, payload, asSent).read();
+  }
+
+  /// The reading of one message.
+  private final class Pass {
+    private final Arrival arrival;
+    private final Decoded payload;
+    private final boolean asSent;
+    private final NamedFilter.Match topic;
+    private final Points points = new Points();
+    private boolean computes = !computed.isEmpty();
+
+    Pass(Arrival arrival, Decoded payload, boolean asSent) {
+      this.arrival = arrival;
+      this.payload = payload;
+      this.asSent = asSent;
+      // A birth has the first values of the series that its data continues.
+      String data =
+          payload.format() == Format.SPARKPLUG && Sparkplug.isBirth(arrival.topic())
+              ? Sparkplug.topicOf("DATA", arrival.topic())
+              : null;
+      topic = filter.read(data != null && filter.matches(data) ? data : arrival.topic());
+    }
+
+    Points read() throws Unreadable {
+      Points.limit(
+          topic.field().length(), Rule.NAME_MAX, "The level {field} has more than %,d characters.");
+      points.onLeftOut(payload.problem());
+      List<Reading> readings = Readings.of(rule, payload, points);
+      boolean areNamed =
+          rule.layout().nameField() != null
+              || payload.format() == Format.SENML
+              || payload.format() == Format.SPARKPLUG;
+      for (Reading reading : readings) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        collect(reading.name(), reading.values(), values);
+        if (!areNamed) {
+          compute(
+              reading.values() instanceof PlainValue || rule.layout().valueField() != null
+                  ? payload.tree()
+                  : reading.values(),
+              values);
+        }
+        Long nanos = values.isEmpty() ? null : nanos(reading);
+        if (nanos != null) {
+          points.add(
+              new Points.Row(nanos, tags(reading), values),
+              readings.size() > 1 && (areNamed || payload.readings() != null));
+        }
+      }
+      if (areNamed || Readings.areInside(rule, payload)) {
+        completeNewest(areNamed);
+      }
+      return points.finish();
+    }
+
+    /// What belongs to the whole message goes to its newest point, so that it counts once.
+    private void completeNewest(boolean areNamed) throws Unreadable {
+      Points.Row newest =
+          points.rows().stream().max(Comparator.comparingLong(Points.Row::timeNanos)).orElse(null);
+      if (newest == null) {
+        return;
+      }
+      if (Readings.areInside(rule, payload)) {
+        Map<String, Object> own = new LinkedHashMap<>(newest.values());
+        collect("", payload.tree(), newest.values());
+        newest.values().putAll(own);
+      }
+      if (areNamed) {
+        compute(payload.tree(), newest.values());
       }
     }
-    points.endPoint();
+
+    private void collect(String name, @Nullable Object tree, Map<String, Object> values)
+        throws Unreadable {
+      fields.choose(
+          Trees.join(topic.field(), name),
+          tree,
+          (field, value) ->
+              points.put(values, field.name(), converted(field, value, payload.isTyped())));
+    }
+
+    /// After an expression has reached a limit, later readings get no computed fields.
+    private void compute(@Nullable Object tree, Map<String, Object> values) throws Unreadable {
+      if (!computes || tree == null) {
+        return;
+      }
+      for (Map.Entry<String, Libraries.Expression> one : computed.entrySet()) {
+        String name = one.getKey();
+        Object result = null;
+        try {
+          result = evaluate(one.getValue(), arrival, tree);
+        } catch (Unreadable e) {
+          points.onLeftOut(e);
+          computes &= !e.reason().equals("too-large");
+        }
+        if (result != null) {
+          Object single = Trees.isContainer(result) ? Trees.json(result) : result;
+          points.put(values, name, converted(new Rule.Mapping(name, name, 1, 0), single, true));
+        }
+      }
+    }
+
+    private @Nullable Object converted(Rule.Mapping field, Object value, boolean isTyped) {
+      if (asSent && field.type() == Rule.Type.AUTO && field.map().isEmpty() && !field.isScaled()) {
+        return value instanceof PlainValue plain ? plain.inTree() : value;
+      }
+      try {
+        Object result = Values.convert(value, field, isTyped, fields.hasThreshold(field.name()));
+        // Subscribers should get 0.3, not 0.30000000000000004.
+        return asSent && result instanceof Double number && Double.isFinite(number)
+            ? (Object) new BigDecimal(number, new MathContext(15)).doubleValue()
+            : result;
+      } catch (Unreadable e) {
+        points.onLeftOut(e);
+        return null;
+      }
+    }
+
+    /// @return null if the reading is left out
+    private @Nullable Long nanos(Reading reading) {
+      try {
+        if (reading.time() == null && rule.timeField() != null) {
+          throw new Unreadable(
+              Reason.INVALID_TIME,
+              "The time field \"" + rule.timeField() + "\" is missing in the payload.");
+        }
+        return reading.time() == null
+            ? arrival.nanos()
+            : times.nanos(reading.time(), arrival.nanos());
+      } catch (Unreadable e) {
+        points.onLeftOut(e);
+        return null;
+      }
+    }
+
+    /// The topic wins, so a device cannot write into the series of another one.
+    private SortedMap<String, String> tags(Reading reading) {
+      if (reading.tags().isEmpty()) {
+        return topic.tags();
+      }
+      SortedMap<String, String> tags = new TreeMap<>(topic.tags());
+      reading
+          .tags()
+          .forEach(
+              (name, value) -> {
+                if (topic.tags().entrySet().stream()
+                    .noneMatch(
+                        own ->
+                            own.getKey().equalsIgnoreCase(name) && own.getValue().equals(value))) {
+                  String free = name;
+                  while (filter.givesTag(free)) {
+                    free = "payload_" + free;
+                  }
+                  tags.put(free, Texts.name(value));
+                }
+              });
+      return tags;
+    }
   }
 }

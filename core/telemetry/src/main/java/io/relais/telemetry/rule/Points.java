@@ -5,205 +5,118 @@ import io.relais.spi.Point.Field;
 import io.relais.telemetry.rule.Unreadable.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the points of one message. Chooses, renames and scales their fields.
+/// Collects the points of one message.
 ///
 /// Owner: the thread that reads the message.
 ///
 /// Limits: the constants below. Tags and names repeat in each point, so without the limits for the
 /// whole message, a small payload could become a huge batch.
-final class Points {
-  static final int TAGS_MAX = 16;
+public final class Points {
+  public static final int TAGS_MAX = 16;
   private static final int TAG_CHARACTERS_MAX = 1_024;
-  private static final int TEXT_MAX = 1_024;
   private static final int POINTS_MAX = 5_000;
-  private static final int VALUES_MAX = 100_000;
   private static final int CHARACTERS_MAX = 2_000_000;
 
-  private final Rule rule;
-  private final Map<String, Rule.Mapping> mappings;
-  private final NamedFilter filter;
-  private final NamedFilter.Match topic;
-  private final long arrivalNanos;
-  private final List<Row> rows = new ArrayList<>();
+  /// A point whose values are those of [Trees].
+  public record Row(long timeNanos, SortedMap<String, String> tags, Map<String, Object> values) {
+    /// Only for values that [Values] has converted.
+    Point point() {
+      var fields = new Field[values.size()];
+      int at = 0;
+      for (Map.Entry<String, Object> one : values.entrySet()) {
+        fields[at++] =
+            switch (one.getValue()) {
+              case Double number -> Field.of(one.getKey(), number);
+              case Long integer -> Field.ofInteger(one.getKey(), integer);
+              case Object text -> Field.of(one.getKey(), text.toString());
+            };
+      }
+      return new Point(timeNanos, tags, List.of(fields));
+    }
+  }
+
+  private final List<Row> rows = new ArrayList<>(1);
 
   /// By time and tags. The key is a string, because a hash map sorts strings that collide.
-  private final Map<String, Row> lines = new HashMap<>();
+  private final Map<String, Row> merged = new HashMap<>();
 
-  private int values;
   private int characters;
   private @Nullable String notFinite;
+  private @Nullable Unreadable problem;
 
-  // The point that is being read.
-  private Map<String, Field> fields = new LinkedHashMap<>();
-  private @Nullable String time;
-
-  private record Row(long timeNanos, SortedMap<String, String> tags, Map<String, Field> fields) {}
-
-  Points(
-      Rule rule,
-      Map<String, Rule.Mapping> mappings,
-      NamedFilter filter,
-      String topic,
-      long arrivalNanos) {
-    this.rule = rule;
-    this.mappings = mappings;
-    this.filter = filter;
-    this.topic = filter.read(topic);
-    this.arrivalNanos = arrivalNanos;
+  public List<Row> rows() {
+    return rows;
   }
 
-  boolean hasTimeField() {
-    return rule.timeField() != null;
+  public List<Point> points() {
+    List<Point> points = new ArrayList<>(rows.size());
+    rows.forEach(row -> points.add(row.point()));
+    return points;
   }
 
-  boolean isTime(String path) {
-    return path.equals(rule.timeField());
+  /// Why a value or a reading is left out; null: none is.
+  public @Nullable Unreadable problem() {
+    return problem;
   }
 
-  /// Of two times for a point, the first one counts.
-  void time(String text) {
-    if (time == null) {
-      time = text;
+  void onLeftOut(@Nullable Unreadable why) {
+    problem = problem == null ? why : problem;
+  }
+
+  public void put(Map<String, Object> values, String name, @Nullable Object value)
+      throws Unreadable {
+    if (value instanceof Double number && !Double.isFinite(number)) {
+      notFinite = name;
+    } else if (value != null) {
+      spend(name.length() + (value instanceof String text ? text.length() : 0));
+      values.put(name, value);
+      limitFields(values);
     }
   }
 
-  /// Counts a value of the payload, whether the rule keeps it or not.
-  void count() throws Unreadable {
-    limit(++values, VALUES_MAX, "The payload has more than %,d values.");
-  }
-
-  /// @param path the name in the payload; empty for a plain value
-  void number(String path, double number) throws Unreadable {
-    Rule.Mapping mapping = mapping(path);
-    if (mapping == null) {
-      return;
-    }
-    double scaled = number * mapping.scale() + mapping.offset();
-    if (Double.isFinite(scaled)) {
-      add(Field.of(mapping.name(), scaled));
-    } else {
-      notFinite = mapping.name();
-    }
-  }
-
-  void text(String path, String text) throws Unreadable {
-    Rule.Mapping mapping = mapping(path);
-    if (mapping != null) {
-      String kept = Texts.value(Texts.cut(text, TEXT_MAX));
-      spend(kept.length());
-      add(Field.of(mapping.name(), kept));
-    }
-  }
-
-  private Rule.@Nullable Mapping mapping(String path) throws Unreadable {
-    String prefix = topic.field();
-    limit(prefix.length(), Rule.NAME_MAX, "The level {field} has more than %,d characters.");
-    String name;
-    if (path.isEmpty()) {
-      name = prefix.isEmpty() ? "value" : prefix;
-    } else {
-      name = prefix.isEmpty() ? path : prefix + "." + path;
-    }
-    if (name.length() > Rule.NAME_MAX) {
-      return null;
-    }
-    name = Texts.name(name);
-    Rule.Mapping listed = mappings.get(name);
-    return listed == null && (mappings.isEmpty() || rule.otherFields() && !isTarget(name))
-        ? new Rule.Mapping(name, name, 1, 0)
-        : listed;
-  }
-
-  /// Whether a listed field is stored under this name. No other field may overwrite it.
-  private boolean isTarget(String name) {
-    return rule.fields().stream().anyMatch(listed -> listed.name().equals(name));
-  }
-
-  private void add(Field field) throws Unreadable {
-    spend(field.name().length());
-    fields.put(field.name(), field);
-    limitFields(fields);
-  }
-
-  void endPoint() throws Unreadable {
-    Row row = take(topic.tags());
-    if (row != null) {
-      keep(row);
-    }
-  }
-
-  /// Ends a point that has tags of its own. Lines with the same tags and time are one point.
-  void endLine(SortedMap<String, String> tags) throws Unreadable {
-    tags.keySet().removeIf(filter::givesTag);
-    tags.putAll(topic.tags());
-    Row row = take(tags);
-    if (row == null) {
-      return;
-    }
-    StringBuilder key = new StringBuilder().append(row.timeNanos());
-    tags.forEach((name, value) -> key.append('\n').append(name).append('\n').append(value));
-    Row same = lines.putIfAbsent(key.toString(), row);
-    if (same == null) {
-      keep(row);
-    } else {
-      same.fields().putAll(row.fields());
-      limitFields(same.fields());
-    }
-  }
-
-  private @Nullable Row take(SortedMap<String, String> tags) throws Unreadable {
-    String written = time;
-    time = null;
-    if (fields.isEmpty()) {
-      return null;
-    }
-    if (written == null && hasTimeField()) {
-      throw new Unreadable(
-          Reason.INVALID_TIME,
-          "The time field \"" + rule.timeField() + "\" is missing in the payload.");
-    }
-    limit(tags.size(), TAGS_MAX, "A point has more than %,d tags.");
+  /// @param merges whether it joins an earlier one with the same time and tags
+  public void add(Row row, boolean merges) throws Unreadable {
+    limit(row.tags.size(), TAGS_MAX, "A point has more than %,d tags.");
     int length = 0;
-    for (Map.Entry<String, String> tag : tags.entrySet()) {
+    for (Map.Entry<String, String> tag : row.tags.entrySet()) {
       limit(
           tag.getKey().length(), Rule.NAME_MAX, "The name of a tag has more than %,d characters.");
       length += tag.getKey().length() + tag.getValue().length();
     }
     limit(length, TAG_CHARACTERS_MAX, "The tags of a point have more than %,d characters.");
     spend(length);
-    Row row =
-        new Row(
-            written == null
-                ? arrivalNanos
-                : PayloadTime.nanos(written, rule.timeUnit(), arrivalNanos),
-            tags,
-            fields);
-    fields = new LinkedHashMap<>();
-    return row;
+    Row same = merges ? merged.putIfAbsent(key(row), row) : null;
+    if (same == null) {
+      rows.add(row);
+      limit(rows.size(), POINTS_MAX, "The payload has more than %,d points.");
+    } else {
+      same.values.putAll(row.values);
+      limitFields(same.values);
+    }
   }
 
-  private void keep(Row row) throws Unreadable {
-    rows.add(row);
-    limit(rows.size(), POINTS_MAX, "The payload has more than %,d points.");
+  private static String key(Row row) {
+    StringBuilder key = new StringBuilder().append(row.timeNanos);
+    row.tags.forEach((name, value) -> key.append('\n').append(name).append('\n').append(value));
+    return key.toString();
   }
 
-  List<Point> finish() throws Unreadable {
+  /// @throws Unreadable if everything was left out
+  Points finish() throws Unreadable {
+    if (rows.isEmpty() && problem != null) {
+      throw problem;
+    }
     if (rows.isEmpty() && notFinite != null) {
       throw new Unreadable(
           Reason.INVALID_NUMBER, "The field \"" + notFinite + "\" is not a finite number.");
     }
-    List<Point> points = new ArrayList<>(rows.size());
-    for (Row row : rows) {
-      points.add(new Point(row.timeNanos(), row.tags(), List.copyOf(row.fields().values())));
-    }
-    return points;
+    return this;
   }
 
   private void spend(int length) throws Unreadable {
@@ -214,14 +127,14 @@ final class Points {
         "The tags, names and texts of the points have more than %,d characters.");
   }
 
-  private static void limitFields(Map<String, Field> fields) throws Unreadable {
+  private static void limitFields(Map<String, Object> values) throws Unreadable {
     limit(
-        fields.size(),
+        values.size(),
         Rule.FIELDS_MAX,
-        "A point has more than %,d fields. List the fields to keep in the rule.");
+        "A point has more than %,d fields. List the fields to keep in the rule, or the parts to ignore.");
   }
 
-  private static void limit(int count, int max, String sentence) throws Unreadable {
+  static void limit(int count, int max, String sentence) throws Unreadable {
     if (count > max) {
       throw new Unreadable(Reason.TOO_LARGE, String.format(Locale.ROOT, sentence, max));
     }

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// @param otherFields whether fields that are not listed are kept too
 /// @param timeField the field with the time of a point; null: the time is the arrival
 /// @param timeUnit of a time that is a number; null: its size tells
+/// @param summaryRetention how long the history keeps summaries; null: as long as the points
+/// @param schema a JSON Schema that each payload must fit
+/// @param condition an expression; the rule passes over messages for which it is not true
 public record Rule(
     String name,
     String filter,
@@ -25,7 +28,13 @@ public record Rule(
     boolean otherFields,
     @Nullable String timeField,
     @Nullable TimeUnit timeUnit,
-    List<Condition> alarms) {
+    List<Condition> alarms,
+    Layout layout,
+    @Nullable Duration summaryRetention,
+    @Nullable String schema,
+    @Nullable String condition,
+    List<Computed> computed,
+    @Nullable Republish republish) {
   public static final String HISTORY = "history";
 
   /// Fields in a point.
@@ -35,7 +44,42 @@ public record Rule(
   public static final int NAME_MAX = 200;
 
   /// Stores the field `from` under `name`. A number becomes `number * scale + offset`.
-  public record Mapping(String from, String name, double scale, double offset) {}
+  ///
+  /// @param map the numbers that texts stand for
+  public record Mapping(
+      String from, String name, double scale, double offset, Type type, Map<String, Double> map) {
+    public Mapping(String from, String name, double scale, double offset) {
+      this(from, name, scale, offset, Type.AUTO, Map.of());
+    }
+
+    boolean isScaled() {
+      return scale != 1 || offset != 0;
+    }
+  }
+
+  /// What the values of a field become.
+  public enum Type {
+    AUTO,
+    NUMBER,
+    INTEGER,
+    TEXT
+  }
+
+  /// A field whose value is the result of an expression.
+  public record Computed(String name, String expression) {}
+
+  /// See the keys of `republish` in the configuration. Null means as in the original message.
+  public record Republish(
+      String topic,
+      boolean split,
+      @Nullable String payload,
+      boolean addTime,
+      boolean addPublisher,
+      boolean onChange,
+      Duration throttle,
+      @Nullable Duration expiry,
+      @Nullable Integer qos,
+      @Nullable Boolean retain) {}
 
   /// When a series raises an alarm. It has either thresholds or a time of silence.
   ///
@@ -50,6 +94,35 @@ public record Rule(
       @Nullable Double below,
       Duration duration,
       @Nullable Duration silence) {}
+
+  /// A rule that detects the format, and has no expressions.
+  public Rule(
+      String name,
+      String filter,
+      List<String> to,
+      @Nullable Duration retention,
+      List<Mapping> fields,
+      boolean otherFields,
+      @Nullable String timeField,
+      @Nullable TimeUnit timeUnit,
+      List<Condition> alarms) {
+    this(
+        name,
+        filter,
+        to,
+        retention,
+        fields,
+        otherFields,
+        timeField,
+        timeUnit,
+        alarms,
+        Layout.of(Format.AUTO, null, null),
+        null,
+        null,
+        null,
+        List.of(),
+        null);
+  }
 
   /// A rule that keeps all fields.
   public static Rule of(String name, String filter, String... to) {

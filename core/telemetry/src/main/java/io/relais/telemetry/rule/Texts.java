@@ -3,7 +3,7 @@ package io.relais.telemetry.rule;
 import tools.jackson.core.io.NumberInput;
 
 /// Makes texts from devices safe to store, and finds the numbers among them.
-final class Texts {
+public final class Texts {
   static final char REPLACEMENT = 0xFFFD;
 
   private static final int NUMBER_CHARACTERS_MAX = 400;
@@ -14,7 +14,7 @@ final class Texts {
   private Texts() {}
 
   /// Replaces control characters and lone surrogates.
-  static String name(String text) {
+  public static String name(String text) {
     return clean(text, false);
   }
 
@@ -44,7 +44,7 @@ final class Texts {
     return changed == null ? text : new String(changed);
   }
 
-  static String cut(String text, int lengthMax) {
+  public static String cut(String text, int lengthMax) {
     if (text.length() <= lengthMax) {
       return text;
     }
@@ -53,7 +53,7 @@ final class Texts {
   }
 
   /// Whether the text is a decimal number, like `21`, `+021.5`, `.5` or `1e3`.
-  static boolean isNumber(String text) {
+  public static boolean isNumber(String text) {
     if (text.length() > NUMBER_CHARACTERS_MAX) {
       return false;
     }
@@ -75,7 +75,7 @@ final class Texts {
   }
 
   /// Whether a text in quotes is a number, and not an ID like `007`, `12E4` or `+4930123`.
-  static boolean isQuantity(String text) {
+  public static boolean isQuantity(String text) {
     if (!isNumber(text)) {
       return false;
     }

@@ -7,20 +7,26 @@ import java.util.Locale;
 public final class Unreadable extends Exception {
   private static final long serialVersionUID = 1;
 
-  enum Reason {
+  public enum Reason {
     BINARY,
     INVALID_JSON,
     INVALID_LINE_PROTOCOL,
     INVALID_NUMBER,
     INVALID_TIME,
     WRONG_CLOCK,
-    TOO_LARGE
+    TOO_LARGE,
+    INVALID_PAYLOAD,
+    NO_BIRTH,
+    SCHEMA,
+    EXPRESSION,
+    INVALID_TOPIC,
+    LOOP
   }
 
   private final Reason reason;
   private final String detail;
 
-  Unreadable(Reason reason, String detail) {
+  public Unreadable(Reason reason, String detail) {
     super(null, null, false, false);
     this.reason = reason;
     this.detail = Texts.name(Texts.cut(detail, 400));

@@ -15,7 +15,9 @@ public final class PointJson {
     point.tags().forEach(json::writeStringProperty);
     json.writeEndObject().writeObjectPropertyStart("fields");
     for (Point.Field field : point.fields()) {
-      if (field.text() == null) {
+      if (field.integer() != null) {
+        json.writeNumberProperty(field.name(), field.integer());
+      } else if (field.text() == null) {
         json.writeNumberProperty(field.name(), field.number());
       } else {
         json.writeStringProperty(field.name(), field.text());

@@ -5,17 +5,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.protocol.FuzzTarget;
 import io.relais.spi.Point;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// An input is a payload: JSON, line protocol or a plain value. Several rules read it, and their
-/// points must be what [Point] promises to the sinks.
+/// An input is a payload: any format that needs no library. Several rules read it, and their points
+/// must be what [Point] promises to the sinks.
 class PayloadsFuzzTest implements FuzzTarget {
   /// 2026-01-01T00:00:00Z.
   private static final long ARRIVAL_NANOS = 1_767_225_600_000_000_000L;
 
   private final List<PointReader> readers =
       List.of(
+          reader(Format.NESTED_JSON),
+          reader(Format.PAIRS),
+          reader(Format.CSV),
+          reader(Format.SENML),
+          reader(Format.SPARKPLUG),
           new PointReader(Rule.of("air", "plant/{site}/#")),
           reader("plant/{site}/{field}", List.of(), null),
           reader(
@@ -29,9 +35,38 @@ class PayloadsFuzzTest implements FuzzTarget {
         new Rule("air", filter, List.of(), null, fields, true, "ts", unit, List.of()));
   }
 
+  private static PointReader reader(Format format) {
+    var layout =
+        new Layout(format, null, null, "r", null, null, List.of("id"), List.of(), null, null);
+    var whole = new Rule.Mapping("t", "t", 1, 0, Rule.Type.INTEGER, Map.of());
+    return new PointReader(
+        new Rule(
+            "air",
+            "#",
+            List.of(),
+            null,
+            List.of(whole),
+            true,
+            null,
+            null,
+            List.of(),
+            layout,
+            null,
+            null,
+            null,
+            List.of(),
+            null));
+  }
+
   @Override
   public List<byte[]> seeds() {
     return FuzzTarget.texts(
+        "t=1.234,5 kWh; id: 7",
+        "1;2,5\n3;nan",
+        "a=1<<50000* >>b",
+        "{\"id\":1,\"r\":\"[{\\\"t\\\":nan}]\"}",
+        "[{\"bn\":\"a\",\"bt\":1e9,\"n\":\"t\",\"v\":1,\"s\":1e300,\"t\":-5}]",
+        "\u0012\u0007\n\u0001t \u0003P\u0001\u0018\u0001",
         "+021.5e-1",
         "-Infinity",
         "\u00EF\u00BB\u00BFtrue",

@@ -118,8 +118,12 @@ class PointReaderTest {
     assertThat(points)
         .map(point -> point.tags() + " " + fields(point))
         .containsExactly(
-            "{site=lyon} a=1.0 b=2.0", "{in room=a,b, measurement=air, site=lyon} say=\"\"hi\"\"");
-    assertThat(points).map(Point::timeNanos).containsExactly(ARRIVAL, 1767225500000000001L);
+            "{payload_Site=oslo, payload_site=oslo, site=lyon} a=1.0",
+            "{in room=a,b, measurement=air, site=lyon} say=\"\"hi\"\"",
+            "{site=lyon} b=2.0");
+    assertThat(points)
+        .map(Point::timeNanos)
+        .containsExactly(ARRIVAL, 1767225500000000001L, ARRIVAL);
   }
 
   @Test
@@ -310,7 +314,7 @@ class PointReaderTest {
             .read("f//m1", "f,site=lyon raw=1,t=666".getBytes(StandardCharsets.UTF_8), 1)
             .getFirst();
 
-    assertThat(point.tags()).containsOnlyKeys("d");
+    assertThat(point.tags()).containsOnlyKeys("d", "payload_site");
     assertThat(point.fields()).containsExactly(Point.Field.of("t", 2));
   }
 

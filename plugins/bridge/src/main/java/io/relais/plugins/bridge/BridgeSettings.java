@@ -5,6 +5,7 @@ import io.relais.connectors.RemoteKeys;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.Topics;
 import io.relais.server.config.Embedded;
+import io.relais.server.config.NewKey;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import java.time.Duration;
@@ -54,15 +55,18 @@ public record BridgeSettings(
             "Topic at the other broker that retains `1` while the bridge is connected, and `0` otherwise.")
         @Nullable String stateTopic,
     @Key(value = "If false, no message goes out with the retain flag.", defaultValue = "true")
+        @NewKey(3)
         boolean outgoingRetain,
     @Key(value = "Outgoing messages a second, up to 1000000. `0`: no limit.", defaultValue = "0")
+        @NewKey(3)
         int rate,
-    @Key("Protocol to name in the TLS handshake of `mqtts`, like `x-amzn-mqtt-ca`.")
+    @Key("Protocol to name in the TLS handshake of `mqtts`, like `x-amzn-mqtt-ca`.") @NewKey(3)
         @Nullable String alpn,
     @Key(
             value =
                 "If false, any certificate of a trusted authority will do, even that of another host.",
             defaultValue = "true")
+        @NewKey(3)
         boolean checkHostName,
     @Key("User at the server.") @Nullable String username,
     @Embedded RemoteKeys access,

@@ -31,7 +31,8 @@ final class Catalog implements AutoCloseable {
      CREATE TABLE IF NOT EXISTS relais.series (measurement INTEGER, id INTEGER, tags VARCHAR);
      CREATE TABLE IF NOT EXISTS relais.latest (measurement INTEGER, series INTEGER, slot INTEGER, time_nanos BIGINT,
        number DOUBLE, text VARCHAR);
-     CREATE TABLE IF NOT EXISTS relais.gaps (measurement INTEGER, from_millis BIGINT, to_millis BIGINT)
+     CREATE TABLE IF NOT EXISTS relais.gaps (measurement INTEGER, from_millis BIGINT, to_millis BIGINT);
+     CREATE TABLE IF NOT EXISTS relais.summary_retentions (measurement INTEGER, millis BIGINT)
      """;
 
   private final Database database;
@@ -51,6 +52,7 @@ final class Catalog implements AutoCloseable {
       database.inTransaction(() -> database.run(SCHEMA));
       catalog.read("true");
       for (MeasurementWriter writer : catalog.writers.values()) {
+        database.run(Quarters.creation(writer.measurement));
         writer.load();
       }
       return catalog;
@@ -62,7 +64,8 @@ final class Catalog implements AutoCloseable {
 
   private void read(String condition) throws SQLException {
     database.each(
-        "SELECT * FROM relais.measurements WHERE " + condition,
+        "SELECT * FROM relais.measurements LEFT JOIN relais.summary_retentions ON measurement = id WHERE "
+            + condition,
         row -> writers.put(row.getString("name"), new MeasurementWriter(database, row)));
   }
 
@@ -108,6 +111,7 @@ final class Catalog implements AutoCloseable {
                     + made.minutes()
                     + " (slot INTEGER, series INTEGER, time TIMESTAMP_NS, n INTEGER,"
                     + " newest DOUBLE, total DOUBLE, low DOUBLE, high DOUBLE)");
+            database.run(Quarters.creation(made));
           });
       read("id = " + made.id);
     }
@@ -119,8 +123,8 @@ final class Catalog implements AutoCloseable {
     return database.read("SELECT count(*) FROM relais.measurements", ResultSet::next);
   }
 
-  /// Each measurement can have a hundredth of the series and of the heap, even if others have taken
-  /// everything.
+  /// Each measurement can have a hundredth of the series and of the heap, and a fiftieth of the
+  /// columns, even if others have taken everything.
   Room room(MeasurementWriter of, int seriesMax, long memoryBytes, long heapBytesMax) {
     var room = new Room();
     room.series = seriesMax;
@@ -133,14 +137,16 @@ final class Catalog implements AutoCloseable {
     }
     room.series = Math.max(room.series, seriesMax / 100 - of.measurement.series.size());
     room.heapBytes = Math.max(room.heapBytes, heapBytesMax / 100 - of.heapBytes);
+    room.columns =
+        Math.max(room.columns, memoryBytes / COLUMN_BYTES / 50 - of.measurement.columns().size());
     return room;
   }
 
-  /// @param retentions of the current rules, in milliseconds. Other measurements keep the last
-  ///   retention that they had
-  void maintain(Map<String, Long> retentions, long nowMillis) throws SQLException {
+  /// @param retentions of the current rules. Other measurements keep the last retention that they
+  ///   had
+  void maintain(Map<String, Keeping> retentions, long nowMillis) throws SQLException {
     for (MeasurementWriter writer : writers.values()) {
-      Long retention = retentions.get(writer.measurement.name());
+      Keeping retention = retentions.get(writer.measurement.name());
       if (retention != null) {
         writer.setRetention(retention);
       }
@@ -159,6 +165,8 @@ final class Catalog implements AutoCloseable {
           database.run("DROP VIEW IF EXISTS " + Database.name(empty.name()));
           database.run("DROP TABLE " + empty.points());
           database.run("DROP TABLE " + empty.minutes());
+          database.run("DROP TABLE " + empty.quarters());
+          database.run("DELETE FROM relais.summary_retentions WHERE measurement = ?", empty.id);
           database.run("DELETE FROM relais.gaps WHERE measurement = ?", empty.id);
           database.run("DELETE FROM relais.measurements WHERE id = ?", empty.id);
         });

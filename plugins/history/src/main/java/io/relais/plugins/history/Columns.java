@@ -26,21 +26,43 @@ final class Columns {
   static final int FIELDS_MAX = 200;
   static final int TAGS_MAX = 32;
 
+  /// A column in the layout. A flag that is missing is false.
+  ///
+  /// @param yields whether this column of texts gives its label to numbers when they come
+  /// @param integer whether it has only integers, and stores them exactly
+  private record Stored(
+      int slot,
+      Column.Kind kind,
+      String name,
+      String label,
+      @Nullable Boolean yields,
+      @Nullable Boolean integer) {}
+
   private final Database database;
   private final StoredMeasurement measurement;
   private final Map<Column.Kind, Map<String, Column>> byName = new EnumMap<>(Column.Kind.class);
   private final List<Column> all = new ArrayList<>();
+  private final BitSet yielding = new BitSet(); // by slot
+  private final BitSet integers = new BitSet(); // by slot
 
   /// @param stored as [#store] wrote them
   Columns(Database database, StoredMeasurement measurement, String stored) {
     this.database = database;
     this.measurement = measurement;
-    List.of(JsonMapper.shared().readValue(stored, Column[].class)).forEach(this::remember);
+    for (Stored one : JsonMapper.shared().readValue(stored, Stored[].class)) {
+      remember(new Column(one.slot, one.kind, one.name, one.label));
+      yielding.set(one.slot, Boolean.TRUE.equals(one.yields));
+      integers.set(one.slot, Boolean.TRUE.equals(one.integer));
+    }
     measurement.setColumns(all);
   }
 
   @Nullable Column of(Point.Field field) {
     return named(kind(field)).get(field.name());
+  }
+
+  boolean isInteger(Column column) {
+    return integers.get(column.slot());
   }
 
   boolean hasTags(Point point) {
@@ -50,33 +72,68 @@ final class Columns {
   /// Adds the columns that these points need, as far as the limits allow.
   void widen(List<Point> points, Room room) throws SQLException {
     int before = all.size();
+    Set<Column> fractional = new HashSet<>();
     for (Point point : points) {
       for (String tag : point.tags().keySet()) {
-        add(Column.Kind.TAG, tag, room);
+        add(Column.Kind.TAG, tag, false, room);
       }
       for (Point.Field field : point.fields()) {
-        add(kind(field), field.name(), room);
+        Column column = add(kind(field), field.name(), field.integer() != null, room);
+        if (column != null
+            && field.integer() == null
+            && isInteger(column)
+            && field.number() != (double) (long) field.number()) {
+          fractional.add(column);
+        }
       }
     }
     alter(
         all.subList(before, all.size()),
         one ->
-            "ADD COLUMN " + sql(one) + (one.kind() == Column.Kind.TEXT ? " VARCHAR" : " DOUBLE"));
+            "ADD COLUMN "
+                + sql(one)
+                + (one.kind() == Column.Kind.TEXT
+                    ? " VARCHAR"
+                    : isInteger(one) ? " BIGINT" : " DOUBLE"));
+    for (Column one : fractional) {
+      integers.clear(one.slot());
+      database.inTransaction(
+          () -> {
+            database.run(
+                "ALTER TABLE " + measurement.points() + " ALTER " + sql(one) + " TYPE DOUBLE");
+            store();
+          });
+    }
   }
 
-  private void add(Column.Kind kind, String name, Room room) {
-    if (named(kind).containsKey(name)) {
-      return;
+  /// @return null if there is no room for it
+  private @Nullable Column add(Column.Kind kind, String name, boolean isInteger, Room room) {
+    Column known = named(kind).get(name);
+    if (known != null) {
+      return known;
     }
     int tags = named(Column.Kind.TAG).size();
     if (room.columns <= 0
         || (kind == Column.Kind.TAG ? tags >= TAGS_MAX : all.size() - tags >= FIELDS_MAX)) {
-      return;
+      return null;
     }
     var slots = new BitSet();
     all.forEach(one -> slots.set(one.slot()));
-    remember(new Column(slots.nextClearBit(0), kind, name, label(kind, name)));
+    Column text = named(Column.Kind.TEXT).get(name);
+    if (kind == Column.Kind.NUMBER
+        && text != null
+        && yielding.get(text.slot())
+        && text.label().equals(name)) {
+      var moved = new Column(text.slot(), text.kind(), name, label(text.kind(), name));
+      all.set(all.indexOf(text), moved);
+      named(text.kind()).put(name, moved);
+    }
+    var added = new Column(slots.nextClearBit(0), kind, name, label(kind, name));
+    remember(added);
+    yielding.set(added.slot(), kind == Column.Kind.TEXT);
+    integers.set(added.slot(), isInteger);
     room.columns--;
+    return added;
   }
 
   /// `state`, or if that is taken `state_text`, `state_text_2` and so on.
@@ -95,7 +152,9 @@ final class Columns {
   void narrow() throws SQLException {
     Set<Column> unused = new HashSet<>(all);
     for (StoredSeries series : measurement.series.values()) {
-      series.values().forEach(value -> unused.remove(value.column()));
+      series
+          .values()
+          .forEach(value -> unused.remove(named(value.column().kind()).get(value.column().name())));
       series.tags().keySet().forEach(tag -> unused.remove(named(Column.Kind.TAG).get(tag)));
     }
     all.removeAll(unused);
@@ -115,6 +174,7 @@ final class Columns {
               database.run("ALTER TABLE " + measurement.points() + " " + action.apply(one));
               // Another field can get this slot.
               database.run("DELETE FROM " + measurement.minutes() + " WHERE slot = ?", one.slot());
+              database.run("DELETE FROM " + measurement.quarters() + " WHERE slot = ?", one.slot());
               database.run(
                   "DELETE FROM relais.latest WHERE measurement = ? AND slot = ?",
                   measurement.id,
@@ -129,7 +189,19 @@ final class Columns {
   private void store() throws SQLException {
     database.run(
         "UPDATE relais.measurements SET layout = ? WHERE id = ?",
-        JsonMapper.shared().writeValueAsString(all),
+        JsonMapper.shared()
+            .writeValueAsString(
+                all.stream()
+                    .map(
+                        one ->
+                            new Stored(
+                                one.slot(),
+                                one.kind(),
+                                one.name(),
+                                one.label(),
+                                yielding.get(one.slot()),
+                                isInteger(one)))
+                    .toList()),
         measurement.id);
     database.run(
         "CREATE OR REPLACE VIEW "
@@ -145,6 +217,11 @@ final class Columns {
 
   private Map<String, Column> named(Column.Kind kind) {
     return byName.computeIfAbsent(kind, _ -> new HashMap<>());
+  }
+
+  /// The value for a column of integers.
+  static long integer(Point.Field field) {
+    return field.integer() == null ? (long) field.number() : field.integer();
   }
 
   private static Column.Kind kind(Point.Field field) {

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class DuckHistory implements History {
   private static final long SPARE_BYTES_MIN = 128 << 20;
 
-  /// @param retentions in milliseconds, by rule
-  private record Current(HistorySettings limits, Map<String, Long> retentions) {}
+  /// @param retentions by rule
+  private record Current(HistorySettings limits, Map<String, Keeping> retentions) {}
 
   private final HistoryFile file;
   private final DuckQueries queries;
@@ -63,12 +62,13 @@ public final class DuckHistory implements History {
   @Override
   public void change(History.Settings next, List<Rule> rules) {
     var limits = (HistorySettings) next;
-    Map<String, Long> retentions = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    Map<String, Keeping> retentions = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (Rule rule : rules) {
+      long points = Objects.requireNonNullElse(rule.retention(), limits.retention()).toMillis();
+      long summaries = rule.summaryRetention() == null ? 0 : rule.summaryRetention().toMillis();
       retentions.put(
           rule.name(),
-          TimeUnit.MILLISECONDS.convert(
-              Objects.requireNonNullElse(rule.retention(), limits.retention())));
+          new Keeping(points, Math.max(points, summaries), rule.layout().readings() != null));
     }
     settings = new Current(limits, retentions);
   }
@@ -76,6 +76,12 @@ public final class DuckHistory implements History {
   @Override
   public DuckQueries queries() {
     return queries;
+  }
+
+  @Override
+  public long keptMillis(String rule) {
+    Keeping keeping = settings.retentions.get(rule);
+    return keeping == null ? 0 : keeping.summaryMillis();
   }
 
   @Override
@@ -131,13 +137,14 @@ public final class DuckHistory implements History {
               + " MiB are free beyond limits.disk-reserve-bytes");
     }
     Current now = settings;
-    Long retention = now.retentions.get(batch.measurement());
+    Keeping retention = now.retentions.get(batch.measurement());
     if (retention == null) {
       return; // the rule was just deleted
     }
     file.write(
         catalog -> {
-          MeasurementWriter writer = catalog.findOrCreate(batch.measurement(), retention);
+          MeasurementWriter writer =
+              catalog.findOrCreate(batch.measurement(), retention.pointMillis());
           writer.setRetention(retention);
           writer.write(
               batch,

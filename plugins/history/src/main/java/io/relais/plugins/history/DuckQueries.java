@@ -1,5 +1,8 @@
 package io.relais.plugins.history;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
 import io.relais.telemetry.history.Curves;
 import io.relais.telemetry.history.ExportFormat;
@@ -10,10 +13,13 @@ import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.history.Rows;
 import io.relais.telemetry.history.TagFilter;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -36,11 +42,13 @@ import org.jspecify.annotations.Nullable;
 /// native code would block other API calls.
 ///
 /// Owner: any thread that may wait. Limits: [#THREADS] queries and one SQL statement run, and
-/// [#WAITING_MAX] wait. One export at a time, with up to [#EXPORT_BYTES_MAX].
+/// [#WAITING_MAX] wait. One export or import at a time, with up to [#EXPORT_BYTES_MAX].
 public final class DuckQueries implements Queries {
   private static final int THREADS = 2;
   private static final int WAITING_MAX = 64;
   private static final long EXPORT_BYTES_MAX = 4L << 30;
+
+  private static final long IMPORT_BYTES_MAX = 256 << 20;
 
   /// An export may take this many times as long as a query.
   private static final int EXPORT_PATIENCE = 12;
@@ -49,7 +57,17 @@ public final class DuckQueries implements Queries {
     T run(Catalog catalog, Database database) throws SQLException;
   }
 
-  private final class ExportFile implements Export {
+  private interface Filling {
+    void fill(ExportFile file) throws IOException;
+  }
+
+  private final class ExportFile implements Upload {
+    private boolean isJson;
+
+    @Override
+    public boolean isJson() {
+      return isJson;
+    }
 
     @Override
     public Path file() {
@@ -59,8 +77,7 @@ public final class DuckQueries implements Queries {
     @Override
     public void close() throws IOException {
       try {
-        Files.deleteIfExists(file());
-        Files.deleteIfExists(file.exports);
+        DataDirectory.delete(file.exports);
       } finally {
         exporting.release();
       }
@@ -115,7 +132,11 @@ public final class DuckQueries implements Queries {
 
   @Override
   public Rows sql(String sql) throws IOException {
-    return read(sqlThread, (_, database) -> UserSql.run(database, sql), timeout.get(), () -> null);
+    return read(
+        sqlThread,
+        (catalog, database) -> UserSql.run(catalog, database, sql),
+        timeout.get(),
+        () -> null);
   }
 
   @Override
@@ -134,43 +155,81 @@ public final class DuckQueries implements Queries {
 
   @Override
   public Export export(String sql, ExportFormat format) throws IOException {
-    return copy(sqlThread, (_, database) -> UserSql.checked(database, sql), format);
+    return copy(sqlThread, (catalog, database) -> UserSql.checked(catalog, database, sql), format);
   }
 
   private Export copy(ExecutorService on, Work<String> select, ExportFormat format)
       throws IOException {
     requireHistory();
+    Work<String> rows =
+        format == ExportFormat.PARQUET
+            ? select
+            : (catalog, database) ->
+                UserSql.forCsv(database, select.run(catalog, database), format == ExportFormat.CSV);
+    return filled(export -> write(on, rows, format.options, export.file()));
+  }
+
+  @Override
+  public Upload receive(InputStream from) throws IOException {
+    await(threads, file::catalog, () -> null, () -> {}); // it may not exist yet
+    return filled(
+        upload -> {
+          byte[] start = from.readNBytes(4);
+          upload.isJson = Arrays.equals(start, "PAR1".getBytes(UTF_8));
+          Path saved = upload.isJson ? file.exports.resolve("upload") : upload.file();
+          long bytesMax = Math.min(IMPORT_BYTES_MAX, spareBytes.getAsLong() / 4);
+          try (OutputStream to = Files.newOutputStream(saved)) {
+            long bytes = 0;
+            for (byte[] part = start; part.length > 0; part = from.readNBytes(64 << 10)) {
+              bytes += part.length;
+              if (bytes > bytesMax) {
+                throw new QueryFailure(
+                    "The file is larger than " + (bytesMax >> 20) + " MiB; split it");
+              }
+              to.write(part);
+            }
+          }
+          if (upload.isJson) {
+            write(
+                sqlThread,
+                (_, _) -> "FROM read_parquet(" + Database.text(saved.toString()) + ")",
+                "FORMAT json",
+                upload.file());
+          }
+        });
+  }
+
+  private void write(ExecutorService on, Work<String> select, String options, Path to)
+      throws IOException {
+    long bytesMax = Math.min(EXPORT_BYTES_MAX, spareBytes.getAsLong() / 2);
+    read(
+        on,
+        (catalog, database) -> {
+          database.run(
+              "COPY (%s) TO %s (%s, USE_TMP_FILE false)"
+                  .formatted(select.run(catalog, database), Database.text(to.toString()), options));
+          return true;
+        },
+        timeout.get().multipliedBy(EXPORT_PATIENCE),
+        () ->
+            to.toFile().length() > bytesMax
+                ? "The export is larger than " + (bytesMax >> 20) + " MiB; choose a shorter range"
+                : null);
+  }
+
+  private ExportFile filled(Filling filling) throws IOException {
     try {
       if (!exporting.tryAcquire(timeout.get().toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IOException("Another export is running; try again later");
+        throw new IOException("Another export or import is running; try again later");
       }
     } catch (InterruptedException e) {
       throw stopping(e);
     }
     var export = new ExportFile();
     try {
+      DataDirectory.delete(file.exports); // after a kill
       PrivateFiles.createFolder(file.exports);
-      Path to = export.file();
-      Files.deleteIfExists(to); // after a kill
-
-      long bytesMax = Math.min(EXPORT_BYTES_MAX, spareBytes.getAsLong() / 2);
-      read(
-          on,
-          (catalog, database) -> {
-            String rows = select.run(catalog, database);
-            database.run(
-                "COPY (%s) TO %s (%s, USE_TMP_FILE false)"
-                    .formatted(
-                        format == ExportFormat.CSV ? UserSql.withIsoTimes(database, rows) : rows,
-                        Database.text(to.toString()),
-                        format.options));
-            return true;
-          },
-          timeout.get().multipliedBy(EXPORT_PATIENCE),
-          () ->
-              to.toFile().length() > bytesMax
-                  ? "The export is larger than " + (bytesMax >> 20) + " MiB; choose a shorter range"
-                  : null);
+      filling.fill(export);
       return export;
     } catch (IOException | RuntimeException e) {
       export.close();

@@ -40,13 +40,14 @@ final class MeasurementWriter {
 
   private static final TypeReference<TreeMap<String, String>> TAGS = new TypeReference<>() {};
 
-  private record Row(StoredSeries series, Point point) {}
+  /// @param isLate whether its series has a point that is as new
+  record Row(StoredSeries series, Point point, boolean isLate) {}
 
   final StoredMeasurement measurement;
   long heapBytes;
   private final Database database;
   private final Columns columns;
-  private long retentionMillis;
+  private Keeping keeping;
   private long stream;
   private long offset;
   private long lastMillis;
@@ -60,7 +61,8 @@ final class MeasurementWriter {
     this.database = database;
     measurement = new StoredMeasurement(row.getInt("id"), row.getString("name"));
     columns = new Columns(database, measurement, row.getString("layout"));
-    retentionMillis = row.getLong("retention_millis");
+    long retention = row.getLong("retention_millis");
+    keeping = new Keeping(retention, Math.max(retention, row.getLong("millis")), false);
     stream = row.getLong("stream");
     offset = row.getLong("stream_offset");
     lastMillis = row.getLong("last_millis");
@@ -119,20 +121,32 @@ final class MeasurementWriter {
     return new Coverage.Part(stream, offset, gaps);
   }
 
-  void setRetention(long millis) throws SQLException {
-    if (millis != retentionMillis) {
-      database.run(
-          "UPDATE relais.measurements SET retention_millis = ? WHERE id = ?",
-          millis,
-          measurement.id);
-      retentionMillis = millis;
+  void setRetention(Keeping next) throws SQLException {
+    if (!next.equals(keeping)) {
+      database.inTransaction(
+          () -> {
+            database.run(
+                "UPDATE relais.measurements SET retention_millis = ? WHERE id = ?",
+                next.pointMillis(),
+                measurement.id);
+            database.run(
+                "DELETE FROM relais.summary_retentions WHERE measurement = ?", measurement.id);
+            if (next.summaryMillis() > next.pointMillis()) {
+              database.run(
+                  "INSERT INTO relais.summary_retentions VALUES (?, ?)",
+                  measurement.id,
+                  next.summaryMillis());
+            }
+          });
+      keeping = next;
     }
   }
 
   /// Stores the points and the offset in one transaction.
   void write(Batch batch, long nowMillis, Room room, Sink.Rejections rejections)
       throws SQLException {
-    long oldestNanos = TimeUnit.MILLISECONDS.toNanos(oldestMillis(nowMillis));
+    long oldestNanos =
+        TimeUnit.MILLISECONDS.toNanos(oldestMillis(nowMillis, keeping.summaryMillis()));
     List<Point> points =
         batch.points().stream().filter(point -> point.timeNanos() >= oldestNanos).toList();
     if (points.size() < batch.points().size()) {
@@ -141,15 +155,21 @@ final class MeasurementWriter {
     }
     columns.widen(points, room);
     List<StoredSeries> added = new ArrayList<>();
-    List<Row> rows = new ArrayList<>(points.size());
+    List<Row> admitted = new ArrayList<>(points.size());
     for (Point point : points) {
       String problem =
           admit(
-              point, TimeUnit.MILLISECONDS.toNanos(batch.lastMillis() + 60_000), room, added, rows);
+              point,
+              TimeUnit.MILLISECONDS.toNanos(batch.lastMillis() + 60_000),
+              room,
+              added,
+              admitted);
       if (problem != null) {
         rejections.add(1, problem);
       }
     }
+    List<Row> rows =
+        new Repeats(columns, keeping.repeatsValues()).without(admitted, database, measurement);
     database.inTransaction(
         () -> {
           appendSeries(added);
@@ -188,6 +208,7 @@ final class MeasurementWriter {
     long grown = known == null ? series.heapBytes() : 0;
     String problem = null;
     boolean hasValue = false;
+    boolean isLate = series.reaches(point.timeNanos());
     for (Point.Field field : point.fields()) {
       Column column = columns.of(field);
       if (column == null) {
@@ -201,7 +222,7 @@ final class MeasurementWriter {
       }
     }
     if (hasValue) {
-      rows.add(new Row(series, point));
+      rows.add(new Row(series, point, isLate));
       heapBytes += grown;
       room.heapBytes -= grown;
       if (known == null) {
@@ -247,6 +268,8 @@ final class MeasurementWriter {
           bySlot[column.slot()] = null;
           if (field == null) {
             to.appendNull();
+          } else if (columns.isInteger(column)) {
+            to.append(Columns.integer(field));
           } else if (field.text() == null) {
             to.append(field.number());
           } else {
@@ -313,29 +336,41 @@ final class MeasurementWriter {
   }
 
   /// The start of a minute, so that summaries and points expire together.
-  private long oldestMillis(long nowMillis) {
+  private static long oldestMillis(long nowMillis, long retentionMillis) {
     return Math.max(0, nowMillis - retentionMillis) / 60_000 * 60_000;
   }
 
   /// Deletes points that are older than the retention: once an hour, or more often if the retention
   /// is short.
   void expire(long nowMillis) throws SQLException {
-    long oldest = oldestMillis(nowMillis);
+    long oldest = oldestMillis(nowMillis, keeping.pointMillis());
     if (Math.abs(oldest - expiredBelowMillis)
-        < Math.clamp(retentionMillis / 10, 1, TimeUnit.HOURS.toMillis(1))) {
+        < Math.clamp(keeping.pointMillis() / 10, 1, TimeUnit.HOURS.toMillis(1))) {
       return;
     }
     expiredBelowMillis = oldest;
-    long oldestNanos = TimeUnit.MILLISECONDS.toNanos(oldest);
+    long oldestSummary = oldestMillis(nowMillis, keeping.summaryMillis());
+    long oldestNanos = TimeUnit.MILLISECONDS.toNanos(oldestSummary);
     List<StoredSeries> ended = new ArrayList<>();
     for (StoredSeries series : measurement.series.values()) {
-      if (series.forgetBefore(oldestNanos) && series.values().isEmpty()) {
+      if (series.forgetBefore(TimeUnit.MILLISECONDS.toNanos(oldest), oldestNanos)
+          && series.values().isEmpty()) {
         ended.add(series);
       }
     }
-    delete(ended, "time < " + Database.time(oldest), "time_nanos < " + oldestNanos);
+    if (oldestSummary < oldest) {
+      database.inTransaction(
+          () -> {
+            Quarters.add(database, measurement, oldest);
+            storeLatest(); // the newest chunk may lose them
+            deletePoints("time < " + Database.time(oldest));
+          });
+    }
+    delete(ended, "time < " + Database.time(oldestSummary), "time_nanos < " + oldestNanos);
     database.run(
-        "DELETE FROM relais.gaps WHERE measurement = ? AND to_millis < ?", measurement.id, oldest);
+        "DELETE FROM relais.gaps WHERE measurement = ? AND to_millis < ?",
+        measurement.id,
+        oldestSummary);
   }
 
   /// The offset stays, so that deleted points do not come back from the stream.
@@ -369,9 +404,14 @@ final class MeasurementWriter {
     countHeap();
   }
 
+  private void deletePoints(String condition) throws SQLException {
+    database.run("DELETE FROM " + measurement.points() + " WHERE " + condition);
+    database.run("DELETE FROM " + measurement.minutes() + " WHERE " + condition);
+  }
+
   private void deleteRows(String ofPoints, String ofLatest) throws SQLException {
-    database.run("DELETE FROM " + measurement.points() + " WHERE " + ofPoints);
-    database.run("DELETE FROM " + measurement.minutes() + " WHERE " + ofPoints);
+    deletePoints(ofPoints);
+    database.run("DELETE FROM " + measurement.quarters() + " WHERE " + ofPoints);
     database.run("DELETE FROM relais.latest WHERE measurement = ? AND " + ofLatest, measurement.id);
   }
 

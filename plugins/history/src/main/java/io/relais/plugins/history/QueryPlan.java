@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +24,7 @@ final class QueryPlan {
   private static final int SERIES_MAX = 100;
   private static final int POINTS_MAX = 100_000;
   private static final long MINUTE = 60_000;
+  private static final String SUMMARY = "SELECT series, time, n, newest, total, low, high FROM ";
 
   /// How summaries give an aggregate.
   private static final Map<String, String> OF_SUMMARIES =
@@ -143,8 +143,61 @@ final class QueryPlan {
 
   /// A statement with the columns `series`, `at_nanos`, `number` and `text`.
   private String values(String series) throws SQLException {
-    String n = number == null ? "NULL::DOUBLE" : Columns.sql(number);
-    String t = text == null ? "NULL::VARCHAR" : Columns.sql(text);
+    String inRange = valuesInRange(series);
+    return query.withPrevious()
+        ? inRange
+            + " UNION ALL SELECT series, epoch_ns(time), number, text FROM "
+            + previous(series)
+        : inRange;
+  }
+
+  /// The last value of each series before the range.
+  private String previous(String series) {
+    String before = series + within(0, query.fromMillis());
+    return
+"""
+(SELECT series, max(t) AS time, arg_max_null(n, t) AS number, arg_max_null(s, t) AS text
+FROM (SELECT series, time AS t, %s AS n, %s AS s FROM %s WHERE %s UNION ALL SELECT series, time, newest, NULL FROM %s)
+WHERE n IS NOT NULL OR s IS NOT NULL GROUP BY series)
+"""
+        .formatted(numbers(), texts(), measurement.points(), before, quarters(before));
+  }
+
+  private String numbers() {
+    return number == null ? "NULL::DOUBLE" : Columns.sql(number);
+  }
+
+  private String texts() {
+    return text == null ? "NULL::VARCHAR" : Columns.sql(text);
+  }
+
+  private String quarters(String condition) {
+    return "%s WHERE slot = %s AND %s"
+        .formatted(measurement.quarters(), number == null ? -1 : number.slot(), condition);
+  }
+
+  /// What a counter has counted between two values belongs to the step of the later one.
+  private String increases(String series, String points) {
+    String from =
+"""
+(SELECT *, lag(newest) OVER (PARTITION BY series ORDER BY time, newest) AS earlier
+FROM (SELECT series, time, oldest, newest, increase FROM %1$s
+  UNION ALL SELECT series, time, %2$s, %2$s, 0 FROM %3$s
+  UNION ALL SELECT series, time, number, number, NULL FROM %4$s))
+WHERE increase IS NOT NULL
+"""
+            .formatted(
+                quarters(series + within(query.fromMillis(), query.belowMillis())),
+                numbers(),
+                points,
+                previous(series));
+    return grouped(
+        "round(fsum(increase + " + Quarters.increase("earlier", "oldest") + "), 9)", "NULL", from);
+  }
+
+  private String valuesInRange(String series) throws SQLException {
+    String n = numbers();
+    String t = texts();
     String points =
         "%s WHERE %s AND (%s IS NOT NULL OR %s IS NOT NULL)"
             .formatted(measurement.points(), series, n, t);
@@ -161,12 +214,26 @@ final class QueryPlan {
         && query.belowMillis() - query.fromMillis() >= 2 * MINUTE) {
       return grouped(summed, "NULL", summaries(number, series, points));
     }
+    String summarized = quarters(series + within(query.fromMillis(), query.belowMillis()));
+    String withTexts =
+        "(SELECT series, time, 1 AS n, %s AS v, %s AS s FROM %s UNION ALL SELECT series, time, n, newest, NULL FROM %s)"
+            .formatted(n, t, inRange, summarized);
     return switch (query.aggregate()) {
-      case "last" ->
-          grouped("arg_max_null(" + n + ", time)", "arg_max_null(" + t + ", time)", inRange);
-      case "count" -> grouped("count(*)", "NULL", inRange);
+      case "increase" -> increases(series, inRange);
+      case "last" -> grouped("arg_max_null(v, time)", "arg_max_null(s, time)", withTexts);
+      case "count" -> grouped("sum(n)", "NULL", withTexts);
       case "mean", "min", "max", "sum" ->
-          grouped(query.aggregate() + "(" + n + ")", "NULL", inRange);
+          grouped(
+              requireNonNull(summed),
+              "NULL",
+              "("
+                  + SUMMARY
+                  + summarized
+                  + " UNION ALL SELECT series, time, 1, "
+                  + n
+                  + ", NULL, NULL, NULL FROM "
+                  + inRange
+                  + ")");
       default ->
           grouped(
               "quantile_cont(%s, %s / 100)".formatted(n, query.aggregate().substring(1)),
@@ -176,9 +243,9 @@ final class QueryPlan {
   }
 
   private String grouped(String ofNumber, String ofText, String from) {
-    long step = TimeUnit.MILLISECONDS.toNanos(query.stepMillis());
-    return "SELECT series, epoch_ns(time) // %s * %s AS at_nanos, (%s)::DOUBLE AS number, %s::VARCHAR AS text FROM %s GROUP BY 1, 2"
-        .formatted(step, step, ofNumber, ofText, from);
+    var steps = new Steps(query);
+    return "SELECT series, %s AS at_nanos, number, text FROM (SELECT series, %s AS step, (%s)::DOUBLE AS number, %s::VARCHAR AS text FROM %s GROUP BY 1, 2)"
+        .formatted(steps.utc("step"), steps.local(), ofNumber, ofText, from);
   }
 
   /// The summaries of the whole minutes in the range, and the points that they do not cover: those
@@ -197,8 +264,11 @@ final class QueryPlan {
             + Columns.sql(column)
             + ", NULL, NULL, NULL FROM "
             + points;
-    return "(SELECT series, time, n, newest, total, low, high FROM %s WHERE slot = %s AND %s"
-            .formatted(measurement.minutes(), column.slot(), series + within(from, below))
+    return "(%s%s WHERE slot = %s AND %s"
+            .formatted(SUMMARY, measurement.minutes(), column.slot(), series + within(from, below))
+        + (" UNION ALL "
+            + SUMMARY
+            + quarters(series + within(query.fromMillis(), query.belowMillis())))
         + (single + within(from, below) + " AND chunk = " + chunk)
         + (single + within(query.fromMillis(), from))
         + (single + within(below, query.belowMillis()))

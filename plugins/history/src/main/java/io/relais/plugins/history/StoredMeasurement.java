@@ -65,6 +65,10 @@ public final class StoredMeasurement implements Measurement {
     return "relais.minutes_" + id;
   }
 
+  String quarters() {
+    return "relais.quarters_" + id;
+  }
+
   /// Follows a table with the column `series`, and adds what [Columns#sql] needs for tags.
   String withTags() {
     return " JOIN relais.series s ON s.measurement = " + id + " AND s.id = series";

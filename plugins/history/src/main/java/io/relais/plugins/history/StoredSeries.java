@@ -19,6 +19,7 @@ public final class StoredSeries implements Series {
 
   final int id;
   private final String key;
+  private long newestNanos; // only for the writer
   private volatile @Nullable Value[] latest = new Value[0]; // by slot
 
   StoredSeries(int id, String key) {
@@ -55,11 +56,17 @@ public final class StoredSeries implements Series {
     return column != null && column.slot() < all.length && all[column.slot()] != null;
   }
 
+  /// Whether it may have a point with this time.
+  boolean reaches(long timeNanos) {
+    return timeNanos <= newestNanos;
+  }
+
   /// Takes a value, unless it knows a newer one.
   ///
   /// @param futureNanos a known value after this time comes from a wrong clock, and is replaced
   /// @return about how much more heap the series needs
   int see(Column column, long timeNanos, double number, @Nullable String text, long futureNanos) {
+    newestNanos = Math.max(newestNanos, timeNanos);
     int slot = column.slot();
     @Nullable Value[] all = latest;
     int added = Math.max(0, slot + 1 - all.length);
@@ -83,8 +90,11 @@ public final class StoredSeries implements Series {
   }
 
   /// @return whether there was such a value
-  boolean forgetBefore(long timeNanos) {
-    List<Value> old = values().stream().filter(value -> value.timeNanos() < timeNanos).toList();
+  boolean forgetBefore(long textNanos, long numberNanos) {
+    List<Value> old =
+        values().stream()
+            .filter(value -> value.timeNanos() < (value.text() == null ? numberNanos : textNanos))
+            .toList();
     @Nullable Value[] all = latest;
     old.forEach(value -> all[value.column().slot()] = null);
     return !old.isEmpty();

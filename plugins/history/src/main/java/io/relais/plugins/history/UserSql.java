@@ -1,11 +1,14 @@
 package io.relais.plugins.history;
 
+import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.history.Rows;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,10 +35,13 @@ final class UserSql {
       Pattern.compile(
           "BOOLEAN|U?(TINY|SMALL|BIG|HUGE)INT|U?INTEGER|FLOAT|DOUBLE|DECIMAL\\([\\d,]+\\)");
 
+  /// A text that looks guarded is guarded too, so that an import can undo it.
+  private static final String FORMULA = "^'*[=+\\-@\\t\\r\\n]";
+
   private UserSql() {}
 
   /// @return a statement with the same result that can be a part of another one
-  static String checked(Database database, String sql) throws SQLException {
+  static String checked(Catalog catalog, Database database, String sql) throws SQLException {
     if (sql.length() > SQL_CHARS_MAX || sql.indexOf('\0') >= 0) {
       throw new QueryFailure(
           "The statement has more than " + SQL_CHARS_MAX + " characters, or the character 0");
@@ -44,19 +50,7 @@ final class UserSql {
       throw new QueryFailure(
           "The statement has more than " + PARENTHESES_MAX + " opening parentheses");
     }
-    JsonNode parsed;
-    try {
-      parsed =
-          JsonMapper.shared()
-              .readTree(
-                  database.<String>read(
-                      "SELECT json_serialize_sql(?::VARCHAR)::VARCHAR",
-                      row -> row.next() ? row.getString(1) : "{}",
-                      sql));
-    } catch (JacksonException _) {
-      throw new QueryFailure(
-          "The statement is nested too deeply, or has a number that is too large");
-    }
+    JsonNode parsed = parsed(database, sql);
     if (parsed.path("error_type").asString("").equals("parser")) {
       throw new QueryFailure(parsed.path("error_message").asString(""));
     }
@@ -64,11 +58,33 @@ final class UserSql {
       throw new QueryFailure("Write exactly one SELECT statement; SQL cannot change the history");
     }
     new SqlGuard().check(parsed);
-    return "SELECT * FROM query(" + Database.text(sql) + ")";
+    Set<String> texts =
+        catalog.measurements().stream()
+            .flatMap(one -> one.columns().stream())
+            .filter(one -> one.kind() != Column.Kind.NUMBER)
+            .map(one -> one.label().toLowerCase(Locale.ROOT))
+            .collect(Collectors.toSet());
+    return "SELECT * FROM query("
+        + Database.text(new SqlTimes(database, texts).inUtc(sql, parsed))
+        + ")";
   }
 
-  static Rows run(Database database, String sql) throws SQLException {
-    String select = checked(database, sql);
+  static JsonNode parsed(Database database, String sql) throws SQLException {
+    try {
+      return JsonMapper.shared()
+          .readTree(
+              database.<String>read(
+                  "SELECT json_serialize_sql(?::VARCHAR)::VARCHAR",
+                  row -> row.next() ? row.getString(1) : "{}",
+                  sql));
+    } catch (JacksonException _) {
+      throw new QueryFailure(
+          "The statement is nested too deeply, or has a number that is too large");
+    }
+  }
+
+  static Rows run(Catalog catalog, Database database, String sql) throws SQLException {
+    String select = checked(catalog, database, sql);
     List<Described> columns = describe(database, select);
     var values = new StringJoiner(", ");
     var sizes = new StringJoiner(", ", "strlen(concat(", "))");
@@ -89,14 +105,26 @@ final class UserSql {
   }
 
   /// The same statement, with its times as texts in ISO 8601.
-  static String withIsoTimes(Database database, String select) throws SQLException {
+  ///
+  /// @param guards whether texts and names that begin like a formula get a `'` before them
+  static String forCsv(Database database, String select, boolean guards) throws SQLException {
     return describe(database, select).stream()
-        .map(column -> column.value() + " AS " + Database.name(column.name))
+        .map(
+            column ->
+                guards ? column.guarded() : column.value() + " AS " + Database.name(column.name))
         .collect(Collectors.joining(", ", "SELECT ", " FROM (" + select + ")"));
   }
 
   /// @param place like `#1`
   private record Described(String place, String name, String type) {
+    String guarded() {
+      String shown =
+          type.equals("VARCHAR")
+              ? "regexp_replace(%s, %s, '''\\0')".formatted(place, Database.text(FORMULA))
+              : value();
+      return shown + " AS " + Database.name(name.replaceFirst(FORMULA, "'$0"));
+    }
+
     String value() {
       return type.matches("TIMESTAMP[A-Z_ ]*")
           ? "replace(replace(" + place + "::VARCHAR, '+00', ''), ' ', 'T') || 'Z'"

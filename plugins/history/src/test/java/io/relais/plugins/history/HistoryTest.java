@@ -11,6 +11,8 @@ import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.history.Rows;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.rule.Format;
+import io.relais.telemetry.rule.Layout;
 import io.relais.telemetry.rule.Rule;
 import io.relais.telemetry.sink.StreamBatch;
 import java.io.IOException;
@@ -210,7 +212,7 @@ class HistoryTest {
     assertThat(values("t", "p90")).containsExactly(29.0);
     assertThat(values("t", "last")).containsExactly(30.0);
     assertThat(values("other", "mean")).isEmpty();
-    assertThat(sql("SELECT max(t), max(t_number) FROM plant")).isEqualTo("[[unavailable, 30.0]]");
+    assertThat(sql("SELECT max(t_text), max(t) FROM plant")).isEqualTo("[[unavailable, 30.0]]");
     assertThat(rejected).isEmpty();
   }
 
@@ -462,5 +464,44 @@ class HistoryTest {
     reopen();
 
     assertThat(sql("SELECT count(*) FROM relais.points_1")).isEqualTo("[[0]]");
+  }
+
+  @Test
+  void summaries_answer_after_their_points_are_gone() throws IOException {
+    var rule =
+        new Rule(
+            "plant",
+            "plant/{site}",
+            List.of(Rule.HISTORY),
+            Duration.ofDays(2),
+            List.of(),
+            false,
+            null,
+            null,
+            List.of(),
+            Layout.of(Format.AUTO, null, null),
+            Duration.ofDays(50),
+            null,
+            null,
+            List.of(),
+            null);
+    history.change(limits, List.of(rule));
+    write(
+        point(1, "a", "n", 10),
+        point(2, "a", "n", 14),
+        point(3, "a", "n", 3),
+        point(DAY, "a", "n", 5));
+
+    wall += 10 * DAY;
+    steady += 10 * DAY;
+    write(point(11 * DAY, "a", "n", 6));
+
+    assertThat(sql("SELECT n FROM plant")).isEqualTo("[[6.0]]");
+    assertThat(values("n", "mean")).containsExactly(9.0, 5.0, 6.0);
+    assertThat(values("n", "increase")).containsExactly(7.0, 2.0, 1.0);
+    wall += 45 * DAY;
+    steady += 45 * DAY;
+    history.maintain();
+    assertThat(values("n", "max")).containsExactly(6.0);
   }
 }

@@ -5,15 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.connectors.http.Requests;
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
-import io.relais.spi.Point.Field;
 import io.relais.spi.Sink;
 import io.relais.telemetry.sink.Sieve;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -24,12 +24,12 @@ import tools.jackson.databind.JsonNode;
 /// Writes points to InfluxDB. A repeated point overwrites itself there.
 ///
 /// If a field has the wrong type, InfluxDB drops the whole point and stores the other points. The
-/// sink then sends the points again without that field. It remembers no types, because they can
-/// differ from one shard to the next.
+/// sink then learns that type, and sends the points again.
 ///
-/// Owner: the thread of its follower. Limits: repeats a request 16 times for fields of wrong types.
+/// Owner: the thread of its follower. Limits: [#REPEATS_MAX], because an answer can name a single
+/// field.
 final class InfluxSink implements Sink {
-  private static final int REPEATS_MAX = 16;
+  private static final int REPEATS_MAX = 200;
 
   /// Version 3 answers only once a second, so it gets larger requests.
   private static final int BODY_BYTES_3 = 8_000_000;
@@ -37,24 +37,16 @@ final class InfluxSink implements Sink {
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final Pattern DROPPED =
       Pattern.compile(" dropped=([1-9]\\d{0,8})(?: for database: [^=]*)?$");
-  private static final Pattern CONFLICT =
-      Pattern.compile(
-          "input field \"(.{1,1000}?)\" on measurement \"[^\"]*\" is type (float|string)");
-  private static final Pattern CONFLICT_3 =
-      Pattern.compile(
-          "for column '(.{1,1000}?)', expected \\S+, got iox::column_type::field::(float|string)");
-
-  /// A field, and the type that InfluxDB does not accept for it.
-  private record Conflict(String field, boolean text) {}
 
   /// An answer that says how many points were dropped. The others are stored.
-  private record Partial(int dropped, Set<Conflict> conflicts, String message) {}
+  private record Partial(int dropped, boolean hasTaught, String message) {}
 
   private final InfluxSinkSettings destination;
   private final Requests requests;
   private final Sieve<Point> sieve;
   private final String root;
   private final URI writeUrl;
+  private final Map<String, FieldTypes> types = new HashMap<>(); // by measurement
   private boolean checked; // during this batch
 
   InfluxSink(InfluxSinkSettings destination) {
@@ -65,7 +57,11 @@ final class InfluxSink implements Sink {
     String database = URLEncoder.encode(destination.target(), UTF_8);
     String path =
         switch (destination.version()) {
-          case 1 -> "/write?db=%s&precision=ns".formatted(database);
+          case 1 ->
+              "/write?db=%s&precision=ns".formatted(database)
+                  + (destination.retentionPolicy() == null
+                      ? ""
+                      : "&rp=" + URLEncoder.encode(destination.retentionPolicy(), UTF_8));
           case 2 ->
               "/api/v2/write?org=%s&bucket=%s&precision=ns"
                   .formatted(
@@ -80,51 +76,38 @@ final class InfluxSink implements Sink {
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
     checked = false;
-    Sieve.write(sieve, batch, part -> send(batch.measurement(), part), rejections);
+    String measurement = destination.measurement().replace("{rule}", batch.measurement());
+    FieldTypes known = types.computeIfAbsent(measurement, _ -> new FieldTypes());
+    known.expect(batch.points());
+    Sieve.write(sieve, batch, part -> send(measurement, part, known), rejections);
   }
 
-  private Sieve.Outcome send(String measurement, List<Point> points)
+  private Sieve.Outcome send(String measurement, List<Point> points, FieldTypes known)
       throws IOException, InterruptedException {
-    Set<Conflict> conflicts = new HashSet<>();
-    List<Point> rest = points;
-    int incomplete = 0;
-    int dropped = 0; // by the worst request
-    String reason = "";
-    for (int repeats = 0; !rest.isEmpty(); repeats++) {
-      Requests.Answer answer = post(Lines.of(measurement, rest));
+    Set<String> reasons = new HashSet<>();
+    for (int repeats = 0; ; repeats++) {
+      Requests.Answer answer = post(Lines.of(measurement, points, known));
       if (answer.isSuccess()) {
-        break;
+        return new Sieve.Stored(0, "");
       }
       if (!answer.isRefusal()) {
         throw new IOException(requests.describe(answer));
       }
-      Partial partial = partial(answer);
+      Partial partial = partial(answer, known);
       if (partial == null) {
         return refused(answer);
       }
-      reason = "InfluxDB: " + requests.quote(partial.message());
-      dropped = Math.max(dropped, partial.dropped());
-      if (partial.conflicts().isEmpty()) {
-        return repeats == 0 && partial.dropped() >= points.size()
+      String reason = "InfluxDB: " + requests.quote(partial.message());
+      if (!partial.hasTaught()) {
+        return partial.dropped() >= points.size()
             ? new Sieve.RefusedEach(reason)
-            : new Sieve.Stored(incomplete + partial.dropped(), reason);
+            : new Sieve.Stored(partial.dropped(), reason);
       }
-      if (repeats == REPEATS_MAX || !conflicts.addAll(partial.conflicts())) {
-        break;
-      }
-      rest = new ArrayList<>();
-      incomplete = 0;
-      for (Point point : points) {
-        List<Field> fields = fieldsWithout(conflicts, point);
-        incomplete += fields.size() < point.fields().size() ? 1 : 0;
-        if (!fields.isEmpty()) {
-          rest.add(new Point(point.timeNanos(), point.tags(), fields));
-        }
+      if (repeats == REPEATS_MAX || !reasons.add(reason)) {
+        return new Sieve.Refused(
+            reason, false); // in halves, because two shards can have different types
       }
     }
-    return rest.isEmpty() && dropped >= points.size()
-        ? new Sieve.RefusedEach(reason)
-        : new Sieve.Stored(Math.max(incomplete, dropped), reason);
   }
 
   private Requests.Answer post(byte[] lines) throws IOException, InterruptedException {
@@ -155,40 +138,26 @@ final class InfluxSink implements Sink {
     }
   }
 
-  private static @Nullable Partial partial(Requests.Answer answer) {
+  private static @Nullable Partial partial(Requests.Answer answer, FieldTypes known) {
     String message = answer.message();
     if (!message.contains("partial write")) {
       return null;
     }
-    Set<Conflict> conflicts = new HashSet<>();
+    boolean hasTaught = false;
     JsonNode lines = answer.json().path("data");
     if (lines.isArray() && !lines.isEmpty()) {
       for (JsonNode line : lines) {
         message = line.path("error_message").asString("");
-        collect(CONFLICT_3.matcher(message), conflicts);
+        hasTaught |= known.learn(message);
       }
-      return new Partial(lines.size(), conflicts, message);
+      return new Partial(lines.size(), hasTaught, message);
     }
     Matcher dropped = DROPPED.matcher(message);
     if (!dropped.find()) {
       return null;
     }
-    collect(CONFLICT.matcher(message), conflicts);
-    return new Partial(Integer.parseInt(dropped.group(1)), conflicts, message);
-  }
 
-  private static void collect(Matcher conflict, Set<Conflict> conflicts) {
-    if (conflict.find()) {
-      conflicts.add(new Conflict(conflict.group(1), conflict.group(2).equals("string")));
-    }
-  }
-
-  private static List<Field> fieldsWithout(Set<Conflict> conflicts, Point point) {
-    return point.fields().stream()
-        .filter(
-            field ->
-                !conflicts.contains(new Conflict(Lines.name(point, field), field.text() != null)))
-        .toList();
+    return new Partial(Integer.parseInt(dropped.group(1)), known.learn(message), message);
   }
 
   private Sieve.Refused refused(Requests.Answer answer) throws IOException, InterruptedException {

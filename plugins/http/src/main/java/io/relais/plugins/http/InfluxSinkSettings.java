@@ -2,6 +2,7 @@ package io.relais.plugins.http;
 
 import io.relais.connectors.http.Endpoint;
 import io.relais.server.config.Embedded;
+import io.relais.server.config.NewKey;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;
 import io.relais.spi.Violations;
@@ -20,6 +21,13 @@ public record InfluxSinkSettings(
     @Key(value = "Database, in versions 1 and 3.", example = "plant") @Nullable String database,
     @Key(value = "Organization, in version 2.", example = "acme") @Nullable String org,
     @Key(value = "Bucket, in version 2.", example = "plant") @Nullable String bucket,
+    @Key("Retention policy, in version 1. Default: that of the database.") @NewKey(3)
+        @Nullable String retentionPolicy,
+    @Key(
+            value = "Name of the measurement. `{rule}` stands for the name of the rule.",
+            defaultValue = "{rule}")
+        @NewKey(3)
+        String measurement,
     @Embedded HttpKeys http)
     implements Sink.Settings {
   public InfluxSinkSettings {
@@ -36,6 +44,13 @@ public record InfluxSinkSettings(
     violations.require(
         version == 1 || http.username() == null, "username", notFor(version), "version");
     violations.require(version != 1 || !http.hasToken(), "token", notFor(version), "version");
+    violations.text("retention-policy", retentionPolicy);
+    violations.require(
+        version == 1 || retentionPolicy == null, "retention-policy", notFor(version), "version");
+    violations.require(
+        measurement.matches("[^#=\\p{Cntrl}][^=\\p{Cntrl}]{0,199}"),
+        "measurement",
+        "must have 1 to 200 characters, without = and without # at its beginning");
     violations.throwIfAny();
   }
 

@@ -6,6 +6,7 @@ import io.relais.spi.Point;
 import io.relais.spi.Point.Field;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Writes points in the line protocol of InfluxDB.
@@ -16,7 +17,7 @@ final class Lines {
 
   private Lines() {}
 
-  static byte[] of(String measurement, List<Point> points) {
+  static byte[] of(String measurement, List<Point> points, FieldTypes types) {
     var out = new StringBuilder();
     for (Point point : points) {
       escape(out, writable(measurement));
@@ -26,17 +27,10 @@ final class Lines {
       }
       char separator = ' ';
       for (Field field : point.fields()) {
-        escape(out.append(separator), name(point, field));
+        Map.Entry<String, String> written = types.fit(name(point, field), field);
+        escape(out.append(separator), written.getKey());
+        out.append('=').append(written.getValue());
         separator = ',';
-        String text = field.text();
-        if (text == null) {
-          out.append('=').append(field.number());
-        } else {
-          // Some servers split the lines before they look at quotes.
-          out.append("=\"")
-              .append(text.replace("\n", "%0A").replace("\\", "\\\\").replace("\"", "\\\""))
-              .append('"');
-        }
       }
       out.append(' ').append(point.timeNanos()).append('\n');
     }

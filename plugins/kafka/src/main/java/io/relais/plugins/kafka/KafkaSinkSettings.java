@@ -21,7 +21,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /// A topic in Kafka.
-@NewKey
+@NewKey(2)
 public record KafkaSinkSettings(
     @Key(
             value = "Address of the server: `kafka://HOST:PORT`, or `kafkas://` for TLS.",

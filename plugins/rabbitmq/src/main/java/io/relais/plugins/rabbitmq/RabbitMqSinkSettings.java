@@ -19,7 +19,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// An exchange or a queue of RabbitMQ.
-@NewKey
+@NewKey(2)
 public record RabbitMqSinkSettings(
     @Key(
             value = "Address of the server: `amqp://HOST:PORT`, or `amqps://` for TLS.",
@@ -35,7 +35,7 @@ public record RabbitMqSinkSettings(
     @Key(value = "Queue. Use it instead of `exchange` and `key`.", example = "readings")
         @Nullable String queue,
     @Key(value = Packing.MEANING, defaultValue = "message", example = "message") Packing format,
-    @Key(Conversion.DOT) @Nullable String dot,
+    @Key(Conversion.DOT) @NewKey(3) @Nullable String dot,
     @Key(RemoteKeys.USERNAME) @Nullable String username,
     @Embedded RemoteKeys access,
     @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)

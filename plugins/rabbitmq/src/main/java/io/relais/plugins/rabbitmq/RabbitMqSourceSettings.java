@@ -2,6 +2,7 @@ package io.relais.plugins.rabbitmq;
 
 import io.relais.connectors.RemoteKeys;
 import io.relais.server.config.Embedded;
+import io.relais.server.config.NewKey;
 import io.relais.spi.Key;
 import io.relais.spi.Source;
 import io.relais.spi.Violations;
@@ -15,7 +16,7 @@ public record RabbitMqSourceSettings(
             example = "amqp://127.0.0.1:5672")
         String url,
     @Key("Queue in RabbitMQ.") String queue,
-    @Key(Conversion.DOT) @Nullable String dot,
+    @Key(Conversion.DOT) @NewKey(3) @Nullable String dot,
     @Key(RemoteKeys.USERNAME) @Nullable String username,
     @Embedded RemoteKeys access,
     @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)

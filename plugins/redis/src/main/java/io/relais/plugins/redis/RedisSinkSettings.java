@@ -18,7 +18,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// Streams in Redis.
-@NewKey
+@NewKey(2)
 public record RedisSinkSettings(
     @Key(
             value = "Address of the server: `redis://HOST:PORT`, or `rediss://` for TLS.",

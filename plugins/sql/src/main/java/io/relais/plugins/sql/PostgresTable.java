@@ -1,6 +1,7 @@
 package io.relais.plugins.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import io.relais.spi.Point;
 import io.relais.spi.Point.Field;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,9 +42,16 @@ final class PostgresTable {
   private static final int COLUMNS_MAX = 300;
   private static final int NAME_BYTES_MAX = 63;
   private static final List<String> KEY = List.of("time", "point_id");
+  private static final Map<String, Long> INTEGER_MAX =
+      Map.of(
+          "int2", (long) Short.MAX_VALUE, "int4", (long) Integer.MAX_VALUE, "int8", Long.MAX_VALUE);
+
+  /// The comment of a column of texts that gives its name to numbers when they come.
+  private static final String YIELDS = "Relais adds _text to this name if numbers arrive";
+
   private static final String COLUMNS =
       """
-      SELECT attname, attnum, typcategory
+      SELECT attname, attnum, typcategory, typname, col_description(attrelid, attnum)
       FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
       WHERE attrelid = to_regclass(?) AND NOT attisdropped
       """;
@@ -59,6 +68,10 @@ final class PostgresTable {
   private final Map<String, String> identifiers = new HashMap<>();
   private final Set<String> used = new LinkedHashSet<>(KEY);
   private final List<String> additions = new ArrayList<>();
+  private final Map<String, Long> integers = new HashMap<>(); // the largest value, by column
+  private final Set<String> numbers = new HashSet<>(); // the fields that have some now
+  private final Set<String> yielding = new HashSet<>();
+  private final List<String> addedTexts = new ArrayList<>();
   private final MessageDigest digest;
   private int width; // the columns without those of the system
   private String unplaced = ""; // the last name that got no column
@@ -104,6 +117,13 @@ final class PostgresTable {
               };
           columns.put(result.getString(1), system ? Kind.OTHER : kind);
           width += system ? 0 : 1;
+          Long most = INTEGER_MAX.get(result.getString(4));
+          if (most != null) {
+            integers.put(result.getString(1), most);
+          }
+          if (YIELDS.equals(result.getString(5))) {
+            yielding.add(result.getString(1));
+          }
         }
       }
     }
@@ -133,6 +153,7 @@ final class PostgresTable {
   }
 
   Sieve.Stored insert(List<Point> points) throws SQLException {
+    preferNumbers(points);
     int incomplete = 0;
     var rows = new StringWriter();
     try (JsonGenerator json = JsonMapper.shared().createGenerator(rows)) {
@@ -144,6 +165,9 @@ final class PostgresTable {
     }
     if (!additions.isEmpty()) {
       execute("ALTER TABLE " + table + " " + String.join(", ", additions));
+    }
+    for (String column : addedTexts) {
+      execute("COMMENT ON COLUMN " + table + "." + quote(column) + " IS '" + YIELDS + "'");
     }
     String names = used.stream().map(PostgresTable::quote).collect(Collectors.joining(", "));
     execute(
@@ -158,6 +182,27 @@ final class PostgresTable {
         incomplete,
         "The table %s has no column for '%s'; Relais adds columns only up to %d"
             .formatted(table, unplaced, COLUMNS_MAX));
+  }
+
+  /// Gives the plain name of a field to its numbers, also if a text came first.
+  private void preferNumbers(List<Point> points) throws SQLException {
+    for (Point point : points) {
+      for (Field field : point.fields()) {
+        if (field.text() != null
+            || point.tags().containsKey(field.name())
+            || !numbers.add(field.name())) {
+          continue;
+        }
+        String column = identifier(field.name());
+        String aside = identifier(field.name() + "_text");
+        if (yielding.contains(column) && !columns.containsKey(aside)) {
+          execute("ALTER TABLE " + table + " RENAME " + quote(column) + " TO " + quote(aside));
+          execute("COMMENT ON COLUMN " + table + "." + quote(aside) + " IS NULL");
+          columns.remove(column);
+          columns.put(aside, Kind.TEXT);
+        }
+      }
+    }
   }
 
   /// @return whether the whole point was written
@@ -177,14 +222,29 @@ final class PostgresTable {
       String text = field.text();
       boolean fits =
           text == null
-              ? place(row, field.name(), Kind.NUMBER, field.number())
-              : place(row, field.name(), Kind.TEXT, storable(text));
+              ? place(
+                  row,
+                  field.name(),
+                  Kind.NUMBER,
+                  field.integer() == null ? (Object) field.number() : (Object) field.integer())
+              : placeText(row, field.name(), storable(text));
       placed += fits ? 1 : 0;
     }
     if (placed > 0) {
       json.writePOJO(row);
     }
     return placed == point.fields().size();
+  }
+
+  private boolean placeText(Map<String, Object> row, String name, String text) {
+    String column = identifiers.computeIfAbsent(name, this::identifier);
+    boolean isNew = !columns.containsKey(column);
+    boolean fits =
+        place(row, isNew && numbers.contains(name) ? name + "_text" : name, Kind.TEXT, text);
+    if (isNew && columns.containsKey(column)) {
+      addedTexts.add(column);
+    }
+    return fits;
   }
 
   /// Puts a value into the column of its name. If that is taken or has another type, the name gets
@@ -199,13 +259,35 @@ final class PostgresTable {
       width++;
       columns.put(column, kind);
       additions.add(
-          "ADD COLUMN " + quote(column) + (kind == Kind.TEXT ? " text" : " double precision"));
+          "ADD COLUMN "
+              + quote(column)
+              + (kind == Kind.TEXT
+                  ? " text"
+                  : value instanceof Long ? " bigint" : " double precision"));
+      if (value instanceof Long) {
+        integers.put(column, Long.MAX_VALUE);
+      }
     }
-    if (columns.get(column) != kind || row.putIfAbsent(column, value) != null) {
+    Object fitted = fitted(column, value);
+    if (columns.get(column) != kind || fitted == null || row.putIfAbsent(column, fitted) != null) {
       return place(row, name + (kind == Kind.TEXT ? "_text" : "_number"), kind, value);
     }
     used.add(column);
     return true;
+  }
+
+  /// A column of integers refuses `21.0`.
+  ///
+  /// @return null if the column cannot hold the value
+  private @Nullable Object fitted(String column, Object value) {
+    Long most = integers.get(column);
+    if (most == null || !(value instanceof Number number)) {
+      return value;
+    }
+    long whole = number.longValue();
+    return (double) whole == number.doubleValue() && whole <= most && whole >= -most - 1
+        ? whole
+        : null;
   }
 
   private long id(Point point) {
@@ -217,7 +299,7 @@ final class PostgresTable {
     for (Field field : point.fields()) {
       add.accept(field.name());
       if (field.text() == null) {
-        all.append(Double.doubleToLongBits(field.number()));
+        all.append(requireNonNullElse(field.integer(), Double.doubleToLongBits(field.number())));
       } else {
         add.accept(field.text());
       }

@@ -443,4 +443,36 @@ class CtlTest {
     assertThat(user.code()).isEqualTo(1);
     assertThat(user.err()).contains("No new password. Set RELAIS_NEW_PASSWORD");
   }
+
+  @Test
+  @Tag("slow")
+  void a_maker_takes_a_proposal_moves_a_history_and_decodes_a_payload() throws Exception {
+    Api api = Api.ready(relais);
+    var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
+    String proposal =
+        ctl(admin, "data-rules", "propose", "-t", "a/m1", "-m", "{\"t\": \"9,5\"}").done().out();
+    Path rule = Files.writeString(folder.resolve("rule.json"), proposal);
+    ctl(admin, "data-rules", "set", "a", "--file", "" + rule, "--republish", "b/{device}").done();
+    ctl(admin, "data-rules", "set", "moved", "--filter", "c/{device}").done();
+    MqttSocket reader = clients.connected(MQTT_5).subscribe("b/m1", 1);
+
+    clients.connected(MQTT_5).publish("a/m1", "{\"t\": \"9,5\"}", 1);
+
+    assertThat(MqttSocket.text(reader.receive())).isEqualTo("{\"t\":9.5}");
+    Asking.soon(() -> assertThat(Asking.sql(api, "SELECT t FROM a")).isEqualTo("[[9.5]]"));
+    String file = folder.resolve("a.parquet").toString();
+    ctl(admin, "history", "export", "a", "--output", file).done();
+    ctl(admin, "history", "import", "moved", file).done();
+    assertThat(Asking.sql(api, "FROM moved")).isEqualTo(Asking.sql(api, "FROM a"));
+    api.post(
+            "/api/v1/publish",
+            Api.json(
+                "{'topic': 'm', 'payload': 'gaF0ykGqZmY=', 'encoding': 'base64', 'retain': true}"))
+        .is(200);
+    assertThat(
+            run(admin, "sub", "-p", "" + relais.tcp().getPort(), "-t", "m", "-C", "1", "--decode")
+                .done()
+                .out())
+        .isEqualToIgnoringNewLines("{\"t\":21.3}");
+  }
 }

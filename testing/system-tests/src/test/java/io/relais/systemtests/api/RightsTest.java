@@ -87,6 +87,7 @@ class RightsTest {
       GET rewrite | operator | rewrite:read
       PUT rewrite | administrator | rewrite:write
       POST rules/preview | operator | rules:read
+      POST rules/proposal | operator | rules:read
       PUT rules/{name} | administrator | no scopes
       DELETE rules/{name} | administrator | no scopes
       GET rules | viewer | rules:read
@@ -101,6 +102,7 @@ class RightsTest {
       GET history/latest | viewer | history:read
       GET history/query | viewer | history:read
       GET history/export | viewer | history:read
+      POST history/import | administrator | no scopes
       POST history/sql | operator | no scopes
       POST history/sql/export | operator | no scopes
       GET webhooks | viewer | webhooks:read

@@ -127,6 +127,10 @@ class ModulesTest {
                 "com.rabbitmq..",
                 "redis..",
                 "com.unboundid..",
+                "com.dashjoin..",
+                "com.networknt..",
+                "com.squareup..",
+                "org.msgpack..",
                 "ch.qos..");
 
     rule.check(Product.CLASSES);

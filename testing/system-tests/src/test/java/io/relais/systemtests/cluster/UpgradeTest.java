@@ -24,16 +24,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// A rolling upgrade from the cluster format before. `testing/system-tests/upgrade` runs this with
-/// the real earlier build. Otherwise this build plays that part too, on data that is marked as
-/// older.
+/// A rolling upgrade from each earlier cluster format. This build plays the earlier one too, on
+/// data that is marked as older. `testing/system-tests/upgrade` takes the real build for the last
+/// format.
 @Tag("slow")
 class UpgradeTest {
   private static final ConfigurationSchema SCHEMA = new ConfigurationSchema(Plugins.onClassPath());
   private static final String[] ALL = {"n1", "n2", "n3"};
+  private static final String REPUBLISH =
+      "'telemetry.rules.r': {'filter': 'a', 'republish': {'topic': 'b'}}";
   private static final String FINALIZE = "/api/v1/cluster/finalize";
   private static final @Nullable Path PREVIOUS =
       Optional.ofNullable(System.getProperty("relais.previous")).map(Path::of).orElse(null);
@@ -41,10 +44,12 @@ class UpgradeTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
   private int published;
 
-  @Test
-  void nothing_is_lost_and_the_way_back_is_open_until_the_upgrade_is_finalized()
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void nothing_is_lost_and_the_way_back_is_open_until_the_upgrade_is_finalized(int format)
       throws IOException {
-    createWithPreviousFormat();
+    Path previous = format == 2 ? PREVIOUS : null;
+    create(format, previous);
     cluster.connect("n1", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();
     Map<String, String> roles = cluster.status("n1", "role");
     List<String> order =
@@ -54,11 +59,17 @@ class UpgradeTest {
     String first = order.getFirst();
 
     restart(first, null);
-    assertThat(subscribeToQueue(first)).isEqualTo(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
-    cluster.connect(first, "worker", Connecting::persistent).unsubscribe("$queue/jobs/t");
-    refusesWhatOldNodesCannotRead(cluster.api(first));
-    refusesNewKeysThatChangeNothing(cluster.api(first));
-    restart(first, PREVIOUS);
+    if (format == 1) {
+      assertThat(subscribeToQueue(first)).isEqualTo(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
+      cluster.connect(first, "worker", Connecting::persistent).unsubscribe("$queue/jobs/t");
+      refusesWhatOldNodesCannotRead(cluster.api(first));
+      refusesNewKeysThatChangeNothing(cluster.api(first));
+    }
+    assertThat(change(cluster.api(first), REPUBLISH).body())
+        .contains("relais ctl cluster finalize");
+    cluster.api(first).put("/api/v1/rules/old", Api.json("{'filter': 'old/+'}")).is(204);
+    cluster.connect(first, "edge", how -> how).publish("spBv1.0/g/NBIRTH/e", "\u0018\u0000", 1);
+    restart(first, previous);
     restart(first, null);
     restart(order.get(1), null);
     cluster.node(order.getLast()).process().terminate();
@@ -70,7 +81,7 @@ class UpgradeTest {
                     .contains("upgrade or remove " + order.getLast()));
     restart(order.getLast(), null);
     await().atMost(PATIENCE).until(() -> cluster.alarms(first).contains("upgrade-pending"));
-    assertThat(storeFormat(first)).hasContent("relais store format 5");
+    assertThat(storeFormat(first)).hasContent("relais store format " + (format == 1 ? 5 : 6));
 
     cluster.ctl(first, "finalize");
 
@@ -78,6 +89,7 @@ class UpgradeTest {
       await().atMost(PATIENCE).until(() -> subscribeToQueue(name) == ReasonCode.granted(1));
       assertThat(storeFormat(name)).hasContent("relais store format 6");
     }
+    change(cluster.api(first), REPUBLISH).is(200);
     restart(first, null);
     MqttSocket keeper = cluster.connect(first, "keeper", Connecting::persistent);
     for (int number = 0; number < published; number++) {
@@ -121,17 +133,21 @@ class UpgradeTest {
     return api.send("PATCH", "/api/v1/configuration", Api.json("{'changes': {" + setting + "}}"));
   }
 
-  private void createWithPreviousFormat() throws IOException {
-    cluster.useBuild(PREVIOUS);
+  private void create(int format, @Nullable Path build) throws IOException {
+    cluster.useBuild(build);
     cluster.create(ALL);
-    if (PREVIOUS != null) {
+    if (build != null) {
       return;
     }
     Stream.of(ALL).forEach(cluster::kill);
     for (String name : ALL) {
       Path membership = cluster.home().resolve(name + "/log/cluster");
-      Files.writeString(membership, Files.readString(membership).replace("\n0 2\n", "\n0\n"));
-      Files.writeString(storeFormat(name), "relais store format 5\n");
+      Files.writeString(
+          membership,
+          Files.readString(membership).replace("\n0 3\n", format == 1 ? "\n0\n" : "\n0 2\n"));
+      if (format == 1) {
+        Files.writeString(storeFormat(name), "relais store format 5\n");
+      }
     }
     cluster.create(ALL);
   }

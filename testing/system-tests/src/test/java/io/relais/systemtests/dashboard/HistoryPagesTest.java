@@ -60,6 +60,31 @@ class HistoryPagesTest {
   }
 
   @Test
+  void a_tasmota_message_is_split_into_topics_in_two_clicks() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Page page = visitor.turn("/topics").page();
+      assertThat(page.locator("main")).containsText("Listening");
+      publish(api, "tele/washer/SENSOR", "{\"ENERGY\": {\"Power\": 45}}");
+      page.locator(".topic-rows").getByText("SENSOR").click();
+
+      visitor.button("Split into topics").click();
+      assertThat(visitor.dialog()).containsText("values/washer/ENERGY/Power");
+      visitor.button("Save").click();
+
+      assertThat(page.locator("main")).containsText("Republished by the rule tele");
+      publish(api, "tele/washer/SENSOR", "{\"ENERGY\": {\"Power\": 46}}");
+      assertThat(page.locator(".topic-rows")).containsText("values");
+      api.post(
+              "/api/v1/publish",
+              Api.json("{'topic': 'm', 'payload': 'gaF0ykGqZmY=', 'encoding': 'base64'}"))
+          .is(200);
+      assertThat(page.locator(".topic-rows")).containsText("21.3");
+    }
+  }
+
+  @Test
   void stored_values_can_be_zoomed_chosen_downloaded_queried_and_deleted() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais);

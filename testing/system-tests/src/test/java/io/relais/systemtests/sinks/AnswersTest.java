@@ -191,7 +191,7 @@ class AnswersTest {
   }
 
   @Test
-  void influxdb_2_gets_a_point_again_without_the_conflicting_field() throws Exception {
+  void influxdb_2_gets_a_point_again_with_the_conflicting_field_renamed() throws Exception {
     var conflict =
         new Answer(
             422,
@@ -205,7 +205,7 @@ class AnswersTest {
   }
 
   @Test
-  void influxdb_3_gets_a_point_again_without_the_conflicting_field() throws Exception {
+  void influxdb_3_gets_a_point_again_with_the_conflicting_field_renamed() throws Exception {
     var conflict =
         new Answer(
             400,
@@ -222,13 +222,14 @@ class AnswersTest {
 
   private void assertThatConflictIsResolved(String kind, Answer conflict, String target)
       throws Exception {
-    Writing sink = sink(kind, body -> body.contains("broken") ? conflict : Answer.OK);
+    Writing sink = sink(kind, body -> body.contains(" t=") ? conflict : Answer.OK);
 
     sink.write("plant", point(1, "a", Field.of("t", "broken"), Field.of("n", 1)));
 
-    assertThat(accepted).containsExactly("plant,device=a n=1.0 1750000000000000001\n");
+    assertThat(accepted)
+        .containsExactly("plant,device=a t_text=\"broken\",n=1.0 1750000000000000001\n");
     assertThat(requests).map(Request::target).containsExactly(target, target);
-    assertThat(sink.rejected).isEqualTo(1);
+    assertThat(sink.rejected).isZero();
   }
 
   @ParameterizedTest

@@ -142,32 +142,32 @@ class InfluxSinkTest {
 
     assertThat(count("types", "n")).isEqualTo(3);
     assertThat(count("types", "t")).isEqualTo(2);
-    assertThat(sink.rejected).isEqualTo(3);
-    assertThat(sink.reason).contains("field type conflict");
+    assertThat(count("types", "t_text")).isEqualTo(3);
+    assertThat(sink.rejected).isZero();
   }
 
   @Test
   void a_new_field_may_have_both_types_in_its_first_batch() throws Exception {
     sink.write(
         "both",
-        point(1, "a", Field.of("t", 1), Field.of("n", 1)),
-        point(2, "b", Field.of("t", "x"), Field.of("n", 2)),
+        point(1, "b", Field.of("t", "x"), Field.of("n", 1)),
+        point(2, "a", Field.of("t", 1), Field.of("n", 2)),
         point(3, "a", Field.of("t", 3), Field.of("n", 3)));
 
     assertThat(count("both", "n")).isEqualTo(3);
     assertThat(count("both", "t")).isEqualTo(2);
-    assertThat(sink.rejected).isEqualTo(1);
+    assertThat(count("both", "t_text")).isOne();
   }
 
   @Test
-  void thousands_of_conflicting_points_cost_one_request() throws Exception {
+  void thousands_of_conflicting_points_cost_one_more_request() throws Exception {
     sink.write("flood", point(0, "a", Field.of("n", "text")));
     int before = writeRequests();
 
     sink.write("flood", Writing.numbered("b", 5000));
 
-    assertThat(sink.rejected).isEqualTo(5000);
-    assertThat(writeRequests() - before).isEqualTo(1);
+    assertThat(count("flood", "n_number")).isEqualTo(5000);
+    assertThat(writeRequests() - before).isEqualTo(2);
   }
 
   private static int writeRequests() throws Exception {
@@ -223,5 +223,32 @@ class InfluxSinkTest {
         .hasMessageContaining("answered 403");
     assertThatThrownBy(destination("missing", "guest", "of-the-guest")::test)
         .hasMessageContaining("'missing' does not exist, and Relais cannot create it");
+  }
+
+  @Test
+  void a_sink_continues_the_integers_of_another_writer_in_its_measurement_and_policy()
+      throws Exception {
+    influx.query(
+        "",
+        "CREATE DATABASE telegraf; CREATE RETENTION POLICY long ON telegraf DURATION INF REPLICATION 1");
+    Sink.Settings settings =
+        Writing.configured(
+            Writing.PATIENCE,
+            "type=influxdb",
+            "url=" + influx.url(),
+            "database=telegraf",
+            "username=" + InfluxProcess.USER,
+            "password=" + InfluxProcess.PASSWORD,
+            "measurement=mqtt_consumer",
+            "retention-policy=long");
+
+    try (var earlier = new Writing(settings);
+        var later = new Writing(settings)) {
+      earlier.write("a", point(0, "a", Field.ofInteger("n", 9_007_199_254_740_993L)));
+      later.write("b", point(1, "a", Field.of("n", 2)));
+    }
+
+    assertThat(influx.query("telegraf", "SELECT n FROM long.mqtt_consumer"))
+        .contains("[[1750000000000000000,9007199254740993],[1750000000000000001,2]]");
   }
 }

@@ -96,7 +96,7 @@ class PostgresSinkTest {
         point(0, "a", Field.of("t", 1), Field.of("s", "on")),
         point(1000, "a", Field.of("t", "broken"), Field.of("s", 0)));
 
-    assertThat(postgres.query("SELECT t, t_text, s, s_number FROM types ORDER BY time"))
+    assertThat(postgres.query("SELECT t, t_text, s_text, s FROM types ORDER BY time"))
         .containsExactly("1||on|", "|broken||0");
     assertThat(sink.rejected).isZero();
   }
@@ -229,5 +229,26 @@ class PostgresSinkTest {
         .hasMessageNotContaining("hunter2");
     assertThatThrownBy(destination("missing", PostgresProcess.PASSWORD)::test)
         .hasMessageContaining("schema \"missing\" does not exist");
+  }
+
+  @Test
+  void numbers_take_the_plain_name_from_an_earlier_text() throws Exception {
+    sink.write("late", point(0, "a", Field.of("t", "starting")));
+    sink.write("late", point(1000, "a", Field.of("t", 21.5)));
+
+    assertThat(postgres.query("SELECT t, t_text FROM late ORDER BY time"))
+        .containsExactly("|starting", "21.5|");
+  }
+
+  @Test
+  void an_integer_column_takes_whole_numbers_and_a_fraction_is_not_rounded() throws Exception {
+    sink.write("whole", point(0, "a", Field.ofInteger("total", 9_007_199_254_740_993L)));
+    postgres.query("ALTER TABLE whole ADD COLUMN n integer");
+
+    sink.write("whole", point(1000, "a", Field.of("n", 21)), point(2000, "a", Field.of("n", 21.5)));
+
+    assertThat(postgres.query("SELECT total, n, n_number FROM whole ORDER BY time"))
+        .containsExactly("9007199254740993||", "|21|", "||21.5");
+    assertThat(sink.rejected).isZero();
   }
 }

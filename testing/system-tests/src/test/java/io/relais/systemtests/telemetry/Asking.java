@@ -3,11 +3,19 @@ package io.relais.systemtests.telemetry;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.api.Json;
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketType;
+import io.relais.protocol.Properties;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.MqttSocket;
+import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
+import tools.jackson.databind.JsonNode;
 
 /// What the tests of telemetry ask the API.
 public final class Asking {
@@ -34,6 +42,44 @@ public final class Asking {
         .valueStream()
         .filter(alarm -> alarm.get("clearedAt").isNull())
         .map(alarm -> alarm.get("name").asString() + " " + alarm.get("subject").asString(""))
+        .toList();
+  }
+
+  /// @param definition JSON with single quotation marks
+  static void rule(Api api, String name, String definition) {
+    api.put("/api/v1/rules/" + name, Api.json(definition)).is(204);
+  }
+
+  /// The state of a rule, when its destinations have all that was acknowledged.
+  static JsonNode settled(Api api, String rule) {
+    return await()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(20))
+        .atMost(ProcessCluster.PATIENCE)
+        .until(
+            () ->
+                api.get("/api/v1/rules")
+                    .get("items")
+                    .valueStream()
+                    .filter(one -> one.get("name").asString().equals(rule))
+                    .findFirst()
+                    .orElseThrow(),
+            one -> one.get("backlog").asLong() == 0);
+  }
+
+  static void publish(MqttSocket client, String topic, String base64, Properties properties) {
+    client
+        .send(
+            new Packet.Publish(
+                false, 1, false, topic, 1, properties, Base64.getDecoder().decode(base64)))
+        .expectAck(PacketType.PUBACK, 1);
+  }
+
+  /// The next messages, each as its topic and payload, with single quotation marks.
+  static List<String> next(MqttSocket client, int count) {
+    return Stream.generate(client::receive)
+        .limit(count)
+        .map(one -> one.topic() + " " + MqttSocket.text(one).replace('"', '\''))
         .toList();
   }
 }

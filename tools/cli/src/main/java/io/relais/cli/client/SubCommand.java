@@ -89,10 +89,12 @@ public final class SubCommand implements Callable<Integer> {
 
   @Mixin PrintOptions print = new PrintOptions();
 
+  @Mixin DecodeOptions decode = new DecodeOptions();
   @Mixin ConnectOptions connect = new ConnectOptions();
 
   private final CompletableFuture<Integer> done = new CompletableFuture<>();
   private List<MqttTopicFilter> silent = List.of();
+  private List<String> births = List.of();
   private int printed;
   private @Nullable Run run;
 
@@ -101,6 +103,7 @@ public final class SubCommand implements Callable<Integer> {
     connect.check(false);
     connect.urlTopic().ifPresent(topics::add);
     check();
+    births = decode.birthFilters(topics);
     silent = filteredOut.stream().map(MqttTopicFilter::of).toList();
     try {
       var started = new Run(connect, true, this::onMessage);
@@ -131,9 +134,14 @@ public final class SubCommand implements Callable<Integer> {
       throw connect.wrong("--retain-as-published needs MQTT 5. Add -V 5.");
     }
     print.check(connect);
+    decode.check(connect);
   }
 
   private int work(Link link, Run started) throws InterruptedException {
+    if (!births
+        .isEmpty()) { // if the server refuses them, each message that lacks its birth says so
+      var _ = started.await(link.subscribe(births, 0, false));
+    }
     if (!topics.isEmpty()) {
       var warning = started.await(link.subscribe(topics, qos, retainAsPublished)).check();
       if (warning != null) {
@@ -149,6 +157,10 @@ public final class SubCommand implements Callable<Integer> {
   private void onMessage(Message message) {
     var current = run;
     if (done.isDone() || current == null) {
+      return;
+    }
+    decode.see(message);
+    if (matches(births, message) && !matches(topics, message)) {
       return;
     }
     if (retainedOnly && !message.retain()) {
@@ -167,13 +179,21 @@ public final class SubCommand implements Callable<Integer> {
       return;
     }
     if (!print.print(
-        message, Clock.system(ZoneId.systemDefault()), System.out, current::complain)) {
+        decode.decoded(message, current::complain),
+        Clock.system(ZoneId.systemDefault()),
+        System.out,
+        current::complain)) {
       done.completeExceptionally(ClientFailure.general("Standard output is closed."));
     }
     printed++;
     if (count != null && printed >= count) {
       done.complete(0);
     }
+  }
+
+  private static boolean matches(List<String> filters, Message message) {
+    return filters.stream()
+        .anyMatch(one -> io.relais.protocol.Topics.matches(one, message.topic()));
   }
 
   private static void clear(Message retained, Run current) {

@@ -1,11 +1,15 @@
 package io.relais.cli.ctl;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.api.ApiClient;
 import io.relais.api.Json;
 import io.relais.api.SqlQuery;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
     name = "history",
     mixinStandardHelpOptions = true,
-    description = "Queries, exports and deletes stored values.",
+    description = "Queries, exports, imports and deletes stored values.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = HelpCommand.class)
 final class HistoryCommands implements Callable<Integer> {
@@ -68,7 +72,8 @@ final class HistoryCommands implements Callable<Integer> {
     @Option(
         names = "--aggregate",
         paramLabel = "FUNCTION",
-        description = "mean, min, max, last, count, sum, p1 to p99, or none. Default: mean.")
+        description =
+            "mean, min, max, last, count, sum, increase, p1 to p99, or none. Default: mean.")
     @Nullable String aggregate;
 
     @Option(
@@ -77,6 +82,23 @@ final class HistoryCommands implements Callable<Integer> {
         description = "Time for each point, like 10s. Default: gives about 600 points.")
     @Nullable String step;
 
+    @Option(
+        names = "--time-zone",
+        paramLabel = "ZONE",
+        description = "Dates and steps begin at midnight there, like Europe/Paris. Default: UTC.")
+    @Nullable String timeZone;
+
+    @Option(
+        names = "--previous",
+        description = "Begin each series with its last value before the range.")
+    @Nullable Boolean previous;
+
+    String shown(Instant time) {
+      return timeZone == null
+          ? time.toString()
+          : time.atZone(ZoneId.of(timeZone)).toOffsetDateTime().toString();
+    }
+
     Map<String, @Nullable Object> query(String measurement, @Nullable String field) {
       Map<String, @Nullable Object> query = of(measurement);
       query.put("field", field);
@@ -84,6 +106,8 @@ final class HistoryCommands implements Callable<Integer> {
       query.put("to", to);
       query.put("aggregate", aggregate);
       query.put("step", step);
+      query.put("timeZone", timeZone);
+      query.put("previous", previous);
       return query;
     }
   }
@@ -92,7 +116,7 @@ final class HistoryCommands implements Callable<Integer> {
   public Integer call() {
     throw new ParameterException(
         spec.commandLine(),
-        "Add a command: measurements, series, latest, query, sql, export or delete");
+        "Add a command: measurements, series, latest, query, sql, export, import or delete");
   }
 
   @Command(
@@ -173,7 +197,7 @@ final class HistoryCommands implements Callable<Integer> {
           for (JsonNode series : curves.get("series")) {
             for (JsonNode point : series.get("points")) {
               rows.addObject()
-                  .put("time", Instant.ofEpochMilli(point.get(0).longValue()).toString())
+                  .put("time", range.shown(Instant.ofEpochMilli(point.get(0).longValue())))
                   .set("value", point.get(1))
                   .set("tags", series.get("tags"));
             }
@@ -204,11 +228,15 @@ final class HistoryCommands implements Callable<Integer> {
               paramLabel = "FILE",
               description = "Write the result to this .csv or .parquet file.")
           @Nullable Path output,
+      @Option(
+              names = "--raw",
+              description = "In CSV, put no ' before a text that begins like a formula.")
+          boolean raw,
       @Parameters(paramLabel = "SQL", description = "For example 'select count(*) from plant'.")
           String sql)
       throws IOException {
     if (output != null) {
-      return download(asked, PATH + "sql/export", new SqlQuery(sql), output);
+      return download(asked, PATH + "sql/export", new SqlQuery(sql), output, raw);
     }
     return asked.run(
         api -> {
@@ -238,6 +266,10 @@ final class HistoryCommands implements Callable<Integer> {
               description = "Its name ends in .csv or .parquet.",
               required = true)
           Path output,
+      @Option(
+              names = "--raw",
+              description = "In CSV, put no ' before a text that begins like a formula.")
+          boolean raw,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
       @Parameters(
               paramLabel = "FIELD",
@@ -249,20 +281,74 @@ final class HistoryCommands implements Callable<Integer> {
         asked,
         tags.addTo(ApiClient.path(PATH + "export", range.query(measurement, field))),
         null,
-        output);
+        output,
+        raw);
   }
 
-  private static int download(ApiOptions asked, String path, @Nullable SqlQuery body, Path output)
+  private static int download(
+      ApiOptions asked, String path, @Nullable SqlQuery body, Path output, boolean raw)
       throws IOException {
     String name = output.toString().toLowerCase(Locale.ROOT);
     if (!name.endsWith(".csv") && !name.endsWith(".parquet")) {
       throw asked.wrong("--output is '" + output + "'; the name must end in .csv or .parquet");
     }
-    var format = Map.of("format", name.substring(name.lastIndexOf('.') + 1));
+    String ending = name.substring(name.lastIndexOf('.') + 1);
+    var format = raw ? Map.of("format", ending, "raw", "true") : Map.of("format", ending);
     return asked.run(
         api -> {
           api.download(body == null ? "GET" : "POST", ApiClient.path(path, format), body, output);
           asked.say("Wrote " + output);
+        });
+  }
+
+  @Command(
+      name = "import",
+      mixinStandardHelpOptions = true,
+      description = "Adds the rows of a CSV or Parquet file to the history of a rule.")
+  int importFile(
+      @Mixin ApiOptions asked,
+      @Option(
+              names = "--tag",
+              paramLabel = "NAME[:VALUE]",
+              description = "A further column that is a tag, or a tag for all rows. Repeatable.")
+          @Nullable List<String> named,
+      @Option(
+              names = "--time-column",
+              paramLabel = "NAME",
+              description = "Default: time, timestamp or a similar name.")
+          @Nullable String column,
+      @Option(
+              names = "--time-zone",
+              paramLabel = "ZONE",
+              description = "Of times without an offset. Default: that of the rule, or UTC.")
+          @Nullable String zone,
+      @Option(
+              names = "--time-format",
+              paramLabel = "PATTERN",
+              description = "Like 'dd/MM/yyyy HH:mm'. Default: the usual spellings.")
+          @Nullable String format,
+      @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
+      @Parameters(paramLabel = "FILE", description = "Up to 256 MiB.") Path file)
+      throws IOException {
+    if (!Files.isRegularFile(file) || Files.size(file) > 256 << 20) {
+      throw asked.wrong("'" + file + "' is not a file of up to 256 MiB");
+    }
+    Map<String, @Nullable Object> query = of(measurement);
+    query.put("timeColumn", column);
+    query.put("timeZone", zone);
+    query.put("timeFormat", format);
+    var tags = new Tags();
+    tags.tags.addAll(requireNonNullElse(named, List.of()));
+    return asked.run(
+        api -> {
+          JsonNode result =
+              api.upload("POST", tags.addTo(ApiClient.path(PATH + "import", query)), file);
+          if (result.get("rejected").longValue() > 0) {
+            throw new IOException(
+                "The history has rejected %s of %s points, wholly or in part; 'relais ctl sinks' says why"
+                    .formatted(result.get("rejected"), result.get("points")));
+          }
+          asked.tell(result, "Imported " + result.get("points") + " points");
         });
   }
 

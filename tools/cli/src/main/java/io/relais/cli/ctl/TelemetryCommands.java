@@ -1,15 +1,15 @@
 package io.relais.cli.ctl;
 
 import io.relais.api.ApiClient;
-import io.relais.api.Json;
+import io.relais.api.Encoding;
+import io.relais.api.ProposalRequest;
 import io.relais.api.RuleSamples;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,90 +23,11 @@ import tools.jackson.databind.node.ObjectNode;
     name = "data-rules",
     aliases = "telemetry",
     mixinStandardHelpOptions = true,
-    description = "Lists and changes data rules, which store values from messages.")
+    description = "Lists and changes data rules, which store and republish values from messages.")
 final class TelemetryCommands implements Callable<Integer> {
   private static final String RULES = "/api/v1/rules";
-  private static final long NEVER_SECONDS = 0xFFFF_FFFFL;
 
   @Mixin ApiOptions options = new ApiOptions();
-
-  /// A rule from a file, from options, or from both.
-  static final class Definition {
-    @Option(
-        names = "--filter",
-        paramLabel = "FILTER",
-        description = "Topics to read, like 'plant/{site}/{machine}'.")
-    @Nullable String filter;
-
-    @Option(
-        names = "--to",
-        paramLabel = "SINK",
-        description = "Where the points go. Default: history.",
-        split = ",")
-    @Nullable List<String> to;
-
-    @Option(
-        names = "--retention",
-        paramLabel = "DURATION",
-        description = "When the history deletes points, like 365d, or never.")
-    @Nullable String retention;
-
-    @Option(
-        names = "--field",
-        paramLabel = "FROM[=NAME]",
-        description = "Keep this field, and rename it. Repeatable. Default: all fields.")
-    List<String> fields = new ArrayList<>();
-
-    @Option(
-        names = "--time-field",
-        paramLabel = "FIELD",
-        description = "Take the time from this field of the payload.")
-    @Nullable String timeField;
-
-    @Option(
-        names = "--time-unit",
-        paramLabel = "UNIT",
-        description = "s, ms, us or ns. Default: guessed.")
-    @Nullable String timeUnit;
-
-    @Option(
-        names = "--file",
-        paramLabel = "FILE",
-        description = "The rule as JSON, as 'show --json' prints it. Other options override it.")
-    @Nullable Path file;
-
-    JsonNode json(ApiOptions asked) throws IOException {
-      if (filter == null && file == null) {
-        throw asked.wrong("Add --filter or --file");
-      }
-      ObjectNode rule = file == null ? Json.MAPPER.createObjectNode() : JsonFile.object(file);
-      override(rule, "filter", filter);
-      override(rule, "to", to);
-      override(rule, "timeField", timeField);
-      override(rule, "timeUnit", timeUnit);
-      if (retention != null) {
-        rule.put(
-            "retentionSeconds",
-            retention.equals("never")
-                ? NEVER_SECONDS
-                : asked.duration("--retention", retention).toSeconds());
-      }
-      if (!fields.isEmpty()) {
-        ArrayNode list = rule.putArray("fields");
-        for (String field : fields) {
-          String[] names = field.split("=", 2);
-          list.addObject().put("from", names[0]).put("name", names[names.length - 1]);
-        }
-      }
-      return rule;
-    }
-
-    private static void override(ObjectNode rule, String field, @Nullable Object value) {
-      if (value != null) {
-        rule.putPOJO(field, value);
-      }
-    }
-  }
 
   @Override
   public Integer call() throws IOException {
@@ -175,7 +96,7 @@ final class TelemetryCommands implements Callable<Integer> {
       description = "Creates a rule, or replaces all of it.")
   int set(
       @Mixin ApiOptions asked,
-      @Mixin Definition definition,
+      @Mixin RuleOptions definition,
       @Parameters(paramLabel = "NAME", description = "Name of the rule and of its measurement.")
           String name)
       throws IOException {
@@ -205,10 +126,10 @@ final class TelemetryCommands implements Callable<Integer> {
   @Command(
       name = "try",
       mixinStandardHelpOptions = true,
-      description = "Shows the points that a rule would read from a message. Changes nothing.")
+      description = "Shows what a rule would store and publish for a message. Changes nothing.")
   int preview(
       @Mixin ApiOptions asked,
-      @Mixin Definition definition,
+      @Mixin RuleOptions definition,
       @Option(
               names = {"-t", "--topic"},
               paramLabel = "TOPIC",
@@ -220,14 +141,15 @@ final class TelemetryCommands implements Callable<Integer> {
               paramLabel = "PAYLOAD",
               description = "Payload of the message.",
               required = true)
-          String payload)
+          String payload,
+      @Option(names = "--base64", description = "The payload is in Base64.") boolean base64)
       throws IOException {
     var samples =
         Map.of(
             "rule",
             definition.json(asked),
             "messages",
-            List.of(new RuleSamples.Sample(topic, payload, null)));
+            List.of(new RuleSamples.Sample(topic, payload, base64 ? Encoding.BASE64 : null)));
     return asked.run(
         api -> {
           JsonNode preview = api.call("POST", RULES + "/preview", samples, JsonNode.class).get(0);
@@ -237,8 +159,65 @@ final class TelemetryCommands implements Callable<Integer> {
           if (preview.hasNonNull("error")) {
             throw new IOException(preview.get("error").stringValue());
           }
-          asked.print(preview.get("rows"), "time", "tags", "fields");
+          print(preview, asked);
         });
+  }
+
+  private static void print(JsonNode preview, ApiOptions asked) {
+    if (preview.has("skipped") || preview.has("warning")) {
+      asked.warn(preview.path("warning").asString("the message does not meet the condition"));
+    }
+    if (preview.has("published") && asked.json) {
+      asked.print(preview);
+      return;
+    }
+    if (!preview.has("published") || !preview.get("rows").isEmpty()) {
+      asked.print(preview.get("rows"), "time", "tags", "fields");
+    }
+    if (preview.has("published")) {
+      asked.print(preview.get("published"), "topic", "payload");
+    }
+  }
+
+  @Command(
+      name = "propose",
+      mixinStandardHelpOptions = true,
+      description =
+          "Prints a rule that stores some messages, as JSON for 'set --file'. Changes nothing.")
+  int propose(
+      @Mixin ApiOptions asked,
+      @Option(
+              names = {"-t", "--topic"},
+              paramLabel = "TOPIC",
+              description = "One topic for all payloads, or one for each.",
+              required = true)
+          List<String> topics,
+      @Option(
+              names = {"-m", "--message"},
+              paramLabel = "PAYLOAD",
+              description = "Payload of a message. Repeatable.",
+              required = true)
+          List<String> payloads,
+      @Option(names = "--base64", description = "The payloads are in Base64.") boolean base64)
+      throws IOException {
+    if (topics.size() != 1 && topics.size() != payloads.size()) {
+      throw asked.wrong("Give one topic for all payloads, or one for each");
+    }
+    List<RuleSamples.Sample> messages =
+        IntStream.range(0, payloads.size())
+            .mapToObj(
+                i ->
+                    new RuleSamples.Sample(
+                        topics.get(i % topics.size()),
+                        payloads.get(i),
+                        base64 ? Encoding.BASE64 : null))
+            .toList();
+    var request = new ProposalRequest(messages, ZoneId.systemDefault().getId());
+    asked.json = true;
+    return asked.run(
+        api ->
+            asked.print(
+                api.call("POST", RULES + "/proposal", request, JsonNode.class).get("rule")));
   }
 
   private static String path(String name) {

@@ -1,4 +1,4 @@
-package io.relais.admin.calls;
+package io.relais.formats;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// Splits a text into rows (RFC 4180). A quoted field may contain line breaks.
 ///
 /// Owner: the thread that reads.
-final class CsvReader {
+public final class CsvReader {
   private final String text;
   private final char separator;
   private int at;
@@ -15,23 +15,23 @@ final class CsvReader {
   private int reached = 1;
   private boolean open;
 
-  CsvReader(String text, char separator) {
+  public CsvReader(String text, char separator) {
     this.text = text;
     this.separator = separator;
   }
 
   /// The line number where the last row began.
-  int line() {
+  public int line() {
     return line;
   }
 
   /// Whether the text ended inside a quoted field.
-  boolean isOpen() {
+  public boolean isOpen() {
     return open;
   }
 
   /// @return null at the end
-  @Nullable List<String> next() {
+  public @Nullable List<String> next() {
     if (at >= text.length()) {
       return null;
     }

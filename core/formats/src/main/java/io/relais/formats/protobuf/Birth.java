@@ -1,0 +1,135 @@
+package io.relais.formats.protobuf;
+
+import io.relais.formats.protobuf.Sparkplug.Metric;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The names and types that a Sparkplug birth gives to metrics. Immutable.
+///
+/// Its summary is stored. That is a text with a line for each metric: the alias or `-`, the type,
+/// and the name.
+public final class Birth {
+  private static final int NAME_MAX = 250;
+  private static final int SUMMARY_CHARS_MAX = 2_000_000;
+  private static final int ARRAY_BYTES_MAX = 1_024;
+
+  /// The type of an array is that of its numbers plus this.
+  private static final int ARRAY = 21;
+
+  /// The size of a number, by its type.
+  private static final int[] BYTES = {0, 1, 2, 4, 8, 1, 2, 4, 8, 4, 8};
+
+  /// @param name that of a template's member is like `motor.speed`
+  /// @param isKnown false: without its birth, the name or the sign is unknown
+  public record Value(String name, long millis, @Nullable Object value, boolean isKnown) {}
+
+  private final Map<Long, String> names = new HashMap<>();
+  private final Map<String, Integer> types = new HashMap<>();
+
+  public Birth(String summary) {
+    summary
+        .lines()
+        .map(line -> line.split(" ", 3))
+        .forEach(
+            parts -> {
+              types.put(parts[2], Integer.parseInt(parts[1]));
+              if (!parts[0].equals("-")) {
+                names.put(Long.parseLong(parts[0]), parts[2]);
+              }
+            });
+  }
+
+  /// @return empty if the payload is not Sparkplug B. Whoever reads its values reports that
+  public static String summary(byte[] payload) {
+    try {
+      var lines = new StringBuilder();
+      summarize("", Sparkplug.read(payload).metrics(), lines);
+      return lines.toString();
+    } catch (InvalidProtobuf _) {
+      return "";
+    }
+  }
+
+  private static void summarize(String prefix, List<Metric> metrics, StringBuilder lines) {
+    for (Metric one : metrics) {
+      if (!one.name().isEmpty() && lines.length() < SUMMARY_CHARS_MAX) {
+        String name = name(prefix, one);
+        lines.append(Objects.toString(one.alias(), "-")).append(' ').append(one.type());
+        lines.append(' ').append(name).append('\n');
+        summarize(name + ".", one.members(), lines);
+      }
+    }
+  }
+
+  private static String name(String prefix, Metric metric) {
+    String name = prefix + metric.name().replace('\n', ' ').replace('\r', ' ');
+    int end = Math.min(NAME_MAX, name.length());
+    return name.substring(0, Character.isHighSurrogate(name.charAt(end - 1)) ? end - 1 : end);
+  }
+
+  public List<Value> values(Sparkplug payload) {
+    List<Value> values = new ArrayList<>();
+    collect("", payload.millis(), payload.metrics(), values);
+    return values;
+  }
+
+  private void collect(String prefix, long outerMillis, List<Metric> metrics, List<Value> values) {
+    for (Metric one : metrics) {
+      String name = one.name().isEmpty() ? names.get(one.alias()) : name(prefix, one);
+      long millis = one.millis() == 0 ? outerMillis : one.millis();
+      if (name == null) {
+        values.add(
+            new Value("alias " + one.alias(), millis, typed(one.type(), one.value()), false));
+      } else if (one.members().isEmpty()) {
+        int type = one.type() == 0 ? types.getOrDefault(name, 0) : one.type();
+        boolean mayBeNegative = one.value() instanceof Long bits && bits >>> 31 != 0;
+        values.add(new Value(name, millis, typed(type, one.value()), type != 0 || !mayBeNegative));
+      } else {
+        collect(name + ".", millis, one.members(), values);
+      }
+    }
+  }
+
+  private static @Nullable Object typed(int type, @Nullable Object value) {
+    if (value instanceof byte[] bytes) {
+      return type > ARRAY && type - ARRAY < BYTES.length && bytes.length <= ARRAY_BYTES_MAX
+          ? numbers(type - ARRAY, bytes)
+          : null;
+    }
+    return value instanceof Long bits ? whole(type, bits) : value;
+  }
+
+  private static Number whole(int type, long bits) {
+    return switch (type) {
+      case 1 -> (long) (byte) bits;
+      case 2 -> (long) (short) bits;
+      case 3 -> (long) (int) bits;
+      case 5, 6, 7 -> bits & ((1L << (8 * BYTES[type])) - 1);
+      case 8 -> ProtoReader.unsigned(bits);
+      default -> bits;
+    };
+  }
+
+  private static List<Number> numbers(int type, byte[] bytes) {
+    ByteBuffer from =
+        ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length + Long.BYTES))
+            .order(ByteOrder.LITTLE_ENDIAN);
+    List<Number> numbers = new ArrayList<>();
+    for (int at = 0; at + BYTES[type] <= bytes.length; at += BYTES[type]) {
+      numbers.add(
+          switch (type) {
+            case 9 -> ProtoReader.decimal(from.getFloat(at));
+            case 10 -> from.getDouble(at);
+            default -> whole(type, from.getLong(at));
+          });
+    }
+    return numbers;
+  }
+}

@@ -1,0 +1,117 @@
+package io.relais.formats.protobuf;
+
+import static io.relais.formats.protobuf.ProtoReader.FIXED_32;
+import static io.relais.formats.protobuf.ProtoReader.FIXED_64;
+import static io.relais.formats.protobuf.ProtoReader.VARINT;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// A payload of Sparkplug B as it was sent. A [Birth] gives its metrics their names and types.
+///
+/// @param millis since 1970; 0: it has no time
+/// @param sequence -1: it has none
+public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
+  public static final String NAMESPACE = "spBv1.0/";
+
+  /// Before the topic of a birth, this gives the topic of its retained copy.
+  public static final String CERTIFICATES = "$sparkplug/certificates/";
+
+  /// The levels have a limit, so that the topic of the copy is valid too.
+  private static final Pattern TOPIC =
+      Pattern.compile(
+          "(spBv1\\.0/LEVEL/[ND])(BIRTH|DATA|CMD|DEATH)((?:/LEVEL){1,2})"
+              .replace("LEVEL", "[^/\\n]{1,1000}"));
+
+  /// @param name empty: it has only an alias
+  /// @param type 0: only the birth has it
+  /// @param value the bits of a whole number as a `Long`, a `Double`, `Boolean`, `String` or
+  ///   `byte[]`; null: it has none, or a data set
+  /// @param members of an instance of a template
+  public record Metric(
+      String name,
+      @Nullable Long alias,
+      long millis,
+      int type,
+      @Nullable Object value,
+      List<Metric> members) {}
+
+  public static boolean isBirth(String topic) {
+    return topic.startsWith(NAMESPACE)
+        && topic.contains("BIRTH/")
+        && topic.equals(topicOf("BIRTH", topic));
+  }
+
+  /// Another topic of the same node or device.
+  ///
+  /// @param kind like `BIRTH` or `DATA`
+  /// @return null if the topic belongs to neither
+  public static @Nullable String topicOf(String kind, String topic) {
+    Matcher parts = TOPIC.matcher(topic);
+    return parts.matches() ? parts.group(1) + kind + parts.group(3) : null;
+  }
+
+  public static Sparkplug read(byte[] payload) throws InvalidProtobuf {
+    long millis = 0;
+    long sequence = -1;
+    List<Metric> metrics = new ArrayList<>();
+    for (var from = new ProtoReader(payload); from.hasNext(); ) {
+      switch (from.next()) {
+        case 1 -> millis = from.number(VARINT);
+        case 2 -> metrics.add(metric(from.inner()));
+        case 3 -> sequence = from.number(VARINT);
+        case 4 -> {
+          if (from.text().equals("SPBV1.0_COMPRESSED")) {
+            throw new InvalidProtobuf("it is compressed, so switch that off at the edge node");
+          }
+        }
+        default -> from.skip();
+      }
+    }
+    return new Sparkplug(millis, sequence, metrics);
+  }
+
+  private static Metric metric(ProtoReader from) throws InvalidProtobuf {
+    String name = "";
+    Long alias = null;
+    long millis = 0;
+    int type = 0;
+    boolean isNull = false;
+    Object value = null;
+    List<Metric> members = List.of();
+    while (from.hasNext()) {
+      switch (from.next()) {
+        case 1 -> name = from.text();
+        case 2 -> alias = from.number(VARINT);
+        case 3 -> millis = from.number(VARINT);
+        case 4 -> type = (int) from.number(VARINT);
+        case 7 -> isNull = from.number(VARINT) != 0;
+        case 10, 11 -> value = from.number(VARINT);
+        case 12 -> value = ProtoReader.decimal(Float.intBitsToFloat((int) from.number(FIXED_32)));
+        case 13 -> value = Double.longBitsToDouble(from.number(FIXED_64));
+        case 14 -> value = from.number(VARINT) != 0;
+        case 15 -> value = from.text();
+        case 16 -> value = from.bytes();
+        case 18 -> members = members(from.inner());
+        default -> from.skip();
+      }
+    }
+    return new Metric(name, alias, millis, type, isNull ? null : value, members);
+  }
+
+  private static List<Metric> members(ProtoReader template) throws InvalidProtobuf {
+    List<Metric> members = new ArrayList<>();
+    boolean isDefinition = false;
+    while (template.hasNext()) {
+      switch (template.next()) {
+        case 2 -> members.add(metric(template.inner()));
+        case 5 -> isDefinition = template.number(VARINT) != 0;
+        default -> template.skip();
+      }
+    }
+    return isDefinition ? List.of() : members;
+  }
+}

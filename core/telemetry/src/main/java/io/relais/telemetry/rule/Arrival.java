@@ -1,0 +1,63 @@
+package io.relais.telemetry.rule;
+
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.storage.Births;
+import io.relais.storage.Message;
+import io.relais.storage.StreamBlock;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// A message as a rule gets it.
+///
+/// @param nanos when it arrived, since 1970
+/// @param births gives the summary of the Sparkplug birth that a topic had then, or an empty text
+public record Arrival(Message message, long nanos, UnaryOperator<String> births) {
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  public static Arrival of(StreamBlock.Entry entry, long stream, Births births) {
+    // The offset makes the time unique, and the same at each attempt and on each node.
+    long nanos = entry.arrivalMillis() * NANOS_PER_MILLI + entry.offset() % NANOS_PER_MILLI;
+    return new Arrival(entry.message(), nanos, topic -> births.at(topic, stream, entry.offset()));
+  }
+
+  public static Arrival now(Message message, UnaryOperator<String> births) {
+    return new Arrival(message, System.currentTimeMillis() * NANOS_PER_MILLI, births);
+  }
+
+  /// A message that has not passed the broker.
+  public static Arrival now(
+      String topic, byte[] payload, @Nullable String contentType, UnaryOperator<String> births) {
+    Properties.Builder properties = Properties.builder();
+    if (contentType != null) {
+      properties.add(Property.CONTENT_TYPE, Texts.name(Texts.cut(contentType, Rule.NAME_MAX)));
+    }
+    return now(
+        new Message(
+            topic,
+            Message.topicBytes(topic),
+            payload,
+            PacketEncoder.properties(properties.build()),
+            0,
+            false,
+            0,
+            null),
+        births);
+  }
+
+  public String topic() {
+    return message.topic();
+  }
+
+  public long millis() {
+    return nanos / NANOS_PER_MILLI;
+  }
+
+  public @Nullable String contentType() {
+    return message.properties().length == 0
+        ? null
+        : PacketDecoder.trustedProperties(message.properties()).string(Property.CONTENT_TYPE);
+  }
+}

@@ -1,0 +1,114 @@
+package io.relais.telemetry.rule;
+
+import io.relais.telemetry.rule.Rule.Mapping;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Says which values of a reading a rule keeps, and under which names. Nested values get names like
+/// `a.b.0`, as on the Topics page of the dashboard. Immutable.
+final class FieldChoice {
+  private static final int DEPTH_MAX = 8;
+
+  interface Taker {
+    void take(Mapping field, Object value) throws Unreadable;
+  }
+
+  private final boolean keepsOthers;
+  private final Map<String, Mapping> listed = new HashMap<>();
+
+  /// No other field may overwrite one that is listed.
+  private final Set<String> targets = new HashSet<>();
+
+  /// The paths of time, tags and the like.
+  private final Set<String> used = new HashSet<>();
+
+  private final Set<String> ignored;
+  private final Set<String> watched = new HashSet<>();
+
+  FieldChoice(Rule rule) {
+    Layout layout = rule.layout();
+    keepsOthers = rule.fields().isEmpty() || rule.otherFields();
+    for (Mapping one : rule.fields()) {
+      listed.put(one.from(), one);
+      targets.add(one.name());
+    }
+    ignored = Set.copyOf(layout.ignore());
+    used.addAll(layout.tags());
+    Stream.of(rule.timeField(), layout.readings(), layout.nameField())
+        .filter(Objects::nonNull)
+        .forEach(used::add);
+    for (Rule.Condition alarm : rule.alarms()) {
+      if (alarm.field() != null && alarm.silence() == null) {
+        watched.add(alarm.field());
+      }
+    }
+  }
+
+  boolean hasThreshold(String name) {
+    return !watched.isEmpty() && watched.contains(name);
+  }
+
+  /// @param prefix comes before all names
+  void choose(String prefix, @Nullable Object values, Taker taker) throws Unreadable {
+    new Walk(prefix, taker).visit("", values, null, 0);
+  }
+
+  private final class Walk {
+    private final String prefix;
+    private final Taker taker;
+
+    Walk(String prefix, Taker taker) {
+      this.prefix = prefix;
+      this.taker = taker;
+    }
+
+    /// @param outer the listed object that contains this value
+    void visit(String path, @Nullable Object value, @Nullable Mapping outer, int depth)
+        throws Unreadable {
+      String full = Trees.join(prefix, path);
+      if (value == null
+          || full.length() > Rule.NAME_MAX
+          || (!used.isEmpty() && used.contains(path))) {
+        return;
+      }
+      boolean isContainer = Trees.isContainer(value);
+      String source = full.isEmpty() && !isContainer ? "value" : Texts.name(full);
+      if (!ignored.isEmpty() && ignored.contains(source)) {
+        return;
+      }
+      Mapping own = listed.isEmpty() ? null : listed.get(source);
+      if (!isContainer) {
+        Mapping field = own == null ? unlisted(source, outer) : own;
+        if (field != null) {
+          taker.take(field, value);
+        }
+      } else if (depth < DEPTH_MAX) {
+        Mapping inner = own != null && value instanceof Map ? own : outer;
+        for (Map.Entry<?, ?> member : Trees.members(value).entrySet()) {
+          String key = member.getKey().toString();
+          visit(path.isEmpty() ? key : path + "." + key, member.getValue(), inner, depth + 1);
+        }
+      }
+    }
+  }
+
+  private @Nullable Mapping unlisted(String source, @Nullable Mapping outer) {
+    if (outer == null) {
+      return keepsOthers && (targets.isEmpty() || !targets.contains(source))
+          ? new Mapping(source, source, 1, 0)
+          : null;
+    }
+    // Beside all other fields, short names could clash.
+    boolean isShort = !keepsOthers && outer.name().equals(outer.from());
+    String rest = source.substring(Math.min(source.length(), outer.from().length() + 1));
+    String name = Trees.join(isShort ? "" : outer.name(), rest);
+    return Rule.isName(name) && !targets.contains(name)
+        ? new Mapping(source, name, outer.scale(), outer.offset(), outer.type(), outer.map())
+        : null;
+  }
+}

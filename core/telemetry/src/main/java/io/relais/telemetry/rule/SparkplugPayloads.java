@@ -1,0 +1,79 @@
+package io.relais.telemetry.rule;
+
+import io.relais.formats.protobuf.Birth;
+import io.relais.formats.protobuf.InvalidProtobuf;
+import io.relais.formats.protobuf.Sparkplug;
+import io.relais.telemetry.rule.Unreadable.Reason;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Reads Sparkplug B with the births of its devices.
+///
+/// Owner: that of its [Decoder]. Limits: remembers births with [#KNOWN_CHARS_MAX] in their
+/// summaries.
+final class SparkplugPayloads {
+  private static final int KNOWN_CHARS_MAX = 1_000_000;
+
+  private final Map<String, Birth> known = new HashMap<>(); // by summary
+  private int knownChars;
+
+  Decoded read(Arrival arrival) throws Unreadable {
+    Sparkplug payload;
+    try {
+      payload = Sparkplug.read(arrival.message().payload());
+    } catch (InvalidProtobuf e) {
+      throw new Unreadable(
+          Reason.INVALID_PAYLOAD,
+          "The payload cannot be read as Sparkplug B: " + e.getMessage() + ".");
+    }
+    Map<String, @Nullable Object> metrics = new LinkedHashMap<>();
+    List<Reading> readings = new ArrayList<>();
+    Unreadable problem = null;
+    var budget = new Trees.Budget();
+    for (Birth.Value one : birth(arrival).values(payload)) {
+      budget.count(0);
+      metrics.put(one.name(), one.value());
+      if (one.isKnown()) {
+        readings.add(
+            new Reading(
+                one.millis() == 0 ? null : Long.toString(one.millis()),
+                Map.of(),
+                one.name(),
+                one.value()));
+      } else if (problem == null) {
+        problem =
+            new Unreadable(
+                Reason.NO_BIRTH,
+                "No known birth has the metric \""
+                    + one.name()
+                    + "\". Ask the edge node for a rebirth, or let it connect again.");
+      }
+    }
+    Map<String, Object> tree = new LinkedHashMap<>();
+    if (payload.millis() != 0) {
+      tree.put("timestamp", payload.millis());
+    }
+    tree.put("metrics", metrics);
+    if (payload.sequence() >= 0) {
+      tree.put("seq", payload.sequence());
+    }
+    return new Decoded(Format.SPARKPLUG, tree, readings, problem);
+  }
+
+  private Birth birth(Arrival arrival) {
+    String topic = Sparkplug.topicOf("BIRTH", arrival.topic());
+    String summary = topic == null ? "" : arrival.births().apply(topic);
+    if (!known.containsKey(summary)) {
+      if (knownChars > KNOWN_CHARS_MAX) {
+        known.clear();
+        knownChars = 0;
+      }
+      knownChars += 100 + summary.length();
+    }
+    return known.computeIfAbsent(summary, Birth::new);
+  }
+}

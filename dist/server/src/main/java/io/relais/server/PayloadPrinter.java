@@ -1,0 +1,76 @@
+package io.relais.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.formats.protobuf.Birth;
+import io.relais.formats.protobuf.Sparkplug;
+import io.relais.plugins.payloads.PayloadSettings;
+import io.relais.telemetry.rule.Arrival;
+import io.relais.telemetry.rule.Decoded;
+import io.relais.telemetry.rule.Decoder;
+import io.relais.telemetry.rule.Format;
+import io.relais.telemetry.rule.Layout;
+import io.relais.telemetry.rule.Trees;
+import io.relais.telemetry.rule.Unreadable;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The decoder of the data rules, for a client that prints messages.
+///
+/// Owner: one thread at a time. Limits: remembers Sparkplug births up to [#BIRTH_CHARS_MAX].
+public final class PayloadPrinter {
+  private static final long BIRTH_CHARS_MAX = 32 << 20;
+
+  private final Decoder decoder;
+  private final LinkedHashMap<String, String> births = new LinkedHashMap<>();
+  private long birthChars;
+
+  /// @param format as in a rule
+  /// @param proto the text of a `.proto` file
+  /// @throws IllegalArgumentException if that is wrong, with the end of a sentence
+  public PayloadPrinter(String format, @Nullable String proto, @Nullable String protoMessage) {
+    decoder =
+        new Decoder(
+            "",
+            Layout.of(Format.valueOf(format.toUpperCase(Locale.ROOT)), proto, protoMessage),
+            new PayloadSettings(Duration.ofSeconds(1)));
+  }
+
+  /// Learns from a message if it is a Sparkplug birth, or the retained copy of one.
+  public void see(String topic, byte[] payload) {
+    String original =
+        topic.startsWith(Sparkplug.CERTIFICATES)
+            ? topic.substring(Sparkplug.CERTIFICATES.length())
+            : topic;
+    if (Sparkplug.isBirth(original)) {
+      String summary = Birth.summary(payload);
+      String before = births.putLast(original, summary);
+      birthChars += summary.length() + (before == null ? original.length() : -before.length());
+      while (birthChars > BIRTH_CHARS_MAX) {
+        Map.Entry<String, String> oldest = births.pollFirstEntry();
+        birthChars -= oldest.getKey().length() + oldest.getValue().length();
+      }
+    }
+  }
+
+  /// @return JSON for a binary payload, and otherwise the payload itself
+  public byte[] decode(
+      String topic, byte[] payload, @Nullable String contentType, Consumer<String> complaint) {
+    try {
+      Decoded decoded =
+          decoder.reveal(
+              Arrival.now(topic, payload, contentType, birth -> births.getOrDefault(birth, "")));
+      if (decoded != null && decoded.problem() != null) {
+        complaint.accept(decoded.problem().getMessage());
+      }
+      return decoded == null ? payload : Trees.json(decoded.tree()).getBytes(UTF_8);
+    } catch (Unreadable e) {
+      complaint.accept(e.getMessage());
+      return payload;
+    }
+  }
+}

@@ -1,0 +1,7 @@
+package io.relais.plugins.history;
+
+/// What a rule says about its measurement.
+///
+/// @param summaryMillis how long summaries stay, which is at least as long as the points
+/// @param repeatsValues see [Repeats]
+record Keeping(long pointMillis, long summaryMillis, boolean repeatsValues) {}

@@ -1,0 +1,83 @@
+package io.relais.plugins.http;
+
+import io.relais.spi.Point;
+import io.relais.spi.Point.Field;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The types that the fields of a measurement have in InfluxDB, as far as its sink knows. A value
+/// that does not fit goes to a field with the suffix `_text` or `_number`.
+///
+/// Owner: the thread of the sink. Limits: forgets everything beyond [#FIELDS_MAX].
+final class FieldTypes {
+  private static final int FIELDS_MAX = 2_000;
+  private static final List<Pattern> CONFLICTS =
+      List.of(
+          Pattern.compile(
+              "input field \"(.{1,1000}?)\" on measurement \".{0,1000}?\" is type \\w+, already exists as type (\\w+)"),
+          Pattern.compile(
+              "for column '(.{1,1000}?)', expected iox::column_type::(?:field::)?(\\w+)"));
+
+  private final Map<String, String> types = new HashMap<>();
+
+  /// Numbers take the fields whose type is not known, even if a text comes before them.
+  void expect(List<Point> points) {
+    if (types.size() > FIELDS_MAX) {
+      types.clear();
+    }
+    for (Point point : points) {
+      for (Field field : point.fields()) {
+        if (field.text() == null) {
+          types.putIfAbsent(Lines.name(point, field), natural(field));
+        }
+      }
+    }
+  }
+
+  /// @return whether the error has told of a type that was not known
+  boolean learn(String error) {
+    for (Pattern pattern : CONFLICTS) {
+      Matcher conflict = pattern.matcher(error);
+      if (conflict.find()) {
+        return !conflict.group(2).equals(types.put(conflict.group(1), conflict.group(2)));
+      }
+    }
+    return false;
+  }
+
+  /// The name and the value as they are sent.
+  Map.Entry<String, String> fit(String name, Field field) {
+    String value = written(field, types.getOrDefault(name, natural(field)));
+    return value == null
+        ? fit(name + (field.text() == null ? "_number" : "_text"), field)
+        : Map.entry(name, value);
+  }
+
+  private static String natural(Field field) {
+    return field.text() != null ? "string" : field.integer() != null ? "integer" : "float";
+  }
+
+  /// @return null if the type cannot hold the value
+  private static @Nullable String written(Field field, String type) {
+    String text = field.text();
+    if (text != null) {
+      // Some servers split the lines before they look at quotes.
+      return type.equals("string")
+          ? '"' + text.replace("\n", "%0A").replace("\\", "\\\\").replace("\"", "\\\"") + '"'
+          : null;
+    }
+    long whole = field.integer() == null ? (long) field.number() : field.integer();
+    boolean isWhole = (double) whole == field.number();
+    return switch (type) {
+      case "float" -> Double.toString(field.number());
+      case "integer" -> isWhole ? whole + "i" : null;
+      case "unsigned", "uinteger" -> isWhole && whole >= 0 ? whole + "u" : null;
+      case "boolean" -> isWhole && (whole == 0 || whole == 1) ? Boolean.toString(whole == 1) : null;
+      default -> null;
+    };
+  }
+}

@@ -1,0 +1,167 @@
+package io.relais.plugins.payloads;
+
+import com.dashjoin.jsonata.JException;
+import com.dashjoin.jsonata.Jsonata;
+import io.relais.telemetry.rule.Libraries;
+import io.relais.telemetry.rule.Trees;
+import io.relais.telemetry.rule.Unreadable;
+import io.relais.telemetry.rule.Unreadable.Reason;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// A JSONata expression within an [Effort]. It pays for each step and for the size of each result.
+/// [GuardedFunctions] pay beforehand where a single call could make a huge one.
+///
+/// Owner: one thread at a time. Limits: [#LENGTH_MAX] and [#DEPTH_MAX].
+final class BoundedExpression implements Libraries.Expression {
+  private static final int LENGTH_MAX = 4_096;
+  private static final int DEPTH_MAX = 200;
+
+  /// Naming the whole payload copies nothing, and loops do it often.
+  private static final int ROOT_DISCOUNT = 64;
+
+  private final Jsonata parsed;
+  private final Duration timeout;
+  private final List<Pattern> patterns = new ArrayList<>();
+  private final List<String> texts = new ArrayList<>();
+  private Effort effort;
+  private @Nullable Object root;
+  private long rootUnits;
+  private long millis;
+  private int depth;
+
+  BoundedExpression(String text, Duration timeout) {
+    if (text.length() > LENGTH_MAX) {
+      throw new IllegalArgumentException("has more than 4,096 characters");
+    }
+    try {
+      parsed = Jsonata.jsonata(text);
+    } catch (RuntimeException | StackOverflowError e) {
+      throw new IllegalArgumentException(
+          "is not a JSONata expression: "
+              + problem(e)
+              + (text.matches("(?s).*(==|&&|\\|\\|).*")
+                  ? ". Write = for ==, and for &&, or for ||"
+                  : ""),
+          e);
+    }
+    if (parsed.getErrors() != null) {
+      throw new IllegalArgumentException(
+          "is not a JSONata expression: " + problem(parsed.getErrors().getFirst()));
+    }
+    this.timeout = timeout;
+    effort = new Effort(timeout);
+    parsed.setValidateInput(false);
+    parsed.setOutputConvertNulls(false);
+    new GuardedFunctions(() -> effort, () -> millis).addTo(parsed);
+  }
+
+  @Override
+  public @Nullable Object evaluate(@Nullable Object input, Map<String, ?> variables, long nowMillis)
+      throws Unreadable {
+    effort = new Effort(timeout);
+    millis = nowMillis;
+    depth = 0;
+    rootUnits = 0;
+    root = copy(input);
+    Jsonata.Frame frame = parsed.createFrame();
+    variables.forEach(frame::bind);
+    frame.setEvaluateEntryCallback((_, context, _) -> onEntry(context));
+    frame.setEvaluateExitCallback((_, _, _, result) -> onExit(result));
+    try {
+      return copy(parsed.evaluate(root, frame));
+    } catch (OutOfMemoryError | LinkageError e) {
+      throw e;
+    } catch (RuntimeException | Error e) { // the library throws a plain Error for some arguments
+
+      effort.throwIfExceeded("The expression");
+      throw new Unreadable(Reason.EXPRESSION, "The expression has failed: " + problem(e) + ".");
+    } finally {
+      root = null;
+      patterns.clear();
+      texts.clear();
+    }
+  }
+
+  private void onEntry(@Nullable Object context) {
+    effort.require(++depth <= DEPTH_MAX, "calls itself too deeply");
+    effort.spend(Effort.STEP);
+    rehearse(context);
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private void onExit(@Nullable Object result) {
+    depth--;
+    if (result == root) {
+      effort.spend(rootUnits / ROOT_DISCOUNT);
+    } else {
+      weigh(result, 0);
+      rehearse(result);
+    }
+  }
+
+  private void weigh(@Nullable Object value, int level) {
+    effort.require(level <= Trees.DEPTH_MAX, "makes a value that is nested too deeply");
+    effort.spend(Effort.VALUE + (value instanceof String text ? (long) text.length() : 0));
+    if (value instanceof List<?> list) {
+      list.forEach(element -> weigh(element, level + 1));
+    } else if (value instanceof Map<?, ?> map) {
+      map.forEach(
+          (key, member) -> {
+            effort.spend(key.toString().length());
+            weigh(member, level + 1);
+          });
+    }
+  }
+
+  /// The library runs regular expressions without a limit. So each one first meets each text here.
+  private void rehearse(@Nullable Object value) {
+    if (value instanceof Pattern pattern && !patterns.contains(pattern)) {
+      patterns.add(pattern);
+      texts.forEach(text -> GuardedFunctions.matches(pattern, text, effort));
+    } else if (value instanceof String text) {
+      texts.add(text);
+      patterns.forEach(pattern -> GuardedFunctions.matches(pattern, text, effort));
+    }
+  }
+
+  /// The library changes its input in places, and its results can contain functions.
+  private @Nullable Object copy(@Nullable Object value) {
+    rootUnits += Effort.VALUE;
+    return switch (value) {
+      case Map<?, ?> map -> {
+        Map<String, @Nullable Object> members = new LinkedHashMap<>();
+        map.forEach((key, member) -> members.put(key.toString(), copy(member)));
+        yield members;
+      }
+      case List<?> list -> {
+        List<@Nullable Object> elements = new ArrayList<>(list.size());
+        list.forEach(element -> elements.add(copy(element)));
+        yield elements;
+      }
+      case BigDecimal number -> number.doubleValue();
+      case Double number when !Double.isFinite(number) -> null;
+      case String _, Number _, Boolean _ -> value;
+      case null, default -> null;
+    };
+  }
+
+  private static String problem(Throwable e) {
+    if (e instanceof StackOverflowError) {
+      return "it is nested too deeply";
+    }
+    String what =
+        String.valueOf(e.getMessage())
+            .replace("JSonataException ", "")
+            .replaceAll(" ?\\{\\{\\w+}}", "");
+    return e instanceof JException known && known.getLocation() > 0
+        ? what + ", at character " + known.getLocation()
+        : what;
+  }
+}

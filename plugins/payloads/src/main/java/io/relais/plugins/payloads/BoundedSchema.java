@@ -1,0 +1,114 @@
+package io.relais.plugins.payloads;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.OutputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.regex.RegularExpression;
+import io.relais.telemetry.rule.Libraries;
+import io.relais.telemetry.rule.Trees;
+import io.relais.telemetry.rule.Unreadable;
+import io.relais.telemetry.rule.Unreadable.Reason;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// A JSON Schema within an [Effort]. It loads nothing but the drafts, which the library contains.
+///
+/// Owner: one thread at a time.
+final class BoundedSchema implements Libraries.Schema {
+  private static final Pattern DRAFT =
+      Pattern.compile("(https?://json-schema\\.org/|classpath:)draft[\\w/#-]+");
+
+  private final Schema schema;
+  private final Duration timeout;
+  private Effort effort;
+
+  BoundedSchema(String text, Duration timeout) {
+    this.timeout = timeout;
+    effort = new Effort(Duration.ofMinutes(1)); // the library loads its classes first
+    SchemaRegistry registry =
+        SchemaRegistry.withDefaultDialect(
+            SpecificationVersion.DRAFT_2020_12,
+            how ->
+                how.schemaLoader(
+                        loader ->
+                            loader
+                                .fetchRemoteResources(false)
+                                .allow(address -> DRAFT.matcher(address.toString()).matches()))
+                    .schemaRegistryConfig(
+                        SchemaRegistryConfig.builder()
+                            .locale(Locale.ENGLISH)
+                            .preloadSchema(false)
+                            .regularExpressionFactory(this::pattern)
+                            .build()));
+    String wrong;
+    try {
+      JsonNode json = JsonMapper.shared().readTree(text);
+      wrong =
+          firstError(
+              registry.getSchema(
+                  SchemaLocation.of(
+                      json.path("$schema")
+                          .asString(SpecificationVersion.DRAFT_2020_12.getDialectId()))),
+              json);
+      schema = registry.getSchema(json);
+      schema.initializeValidators();
+    } catch (JacksonException e) {
+      throw new IllegalArgumentException("is not JSON: " + e.getOriginalMessage(), e);
+    } catch (RuntimeException | StackOverflowError e) {
+      throw new IllegalArgumentException(
+          "is not a JSON Schema that needs no other files: " + e.getMessage(), e);
+    }
+    if (wrong != null) {
+      throw new IllegalArgumentException("is not a JSON Schema: " + wrong);
+    }
+  }
+
+  private RegularExpression pattern(String regex) {
+    Pattern pattern = Pattern.compile(regex);
+    return text -> effort.matcher(pattern, text).find();
+  }
+
+  @Override
+  public void check(@Nullable Object value) throws Unreadable {
+    effort = new Effort(timeout);
+    String wrong;
+    try {
+      wrong = firstError(schema, JsonMapper.shared().readTree(Trees.json(value)));
+    } catch (RuntimeException | StackOverflowError e) {
+      effort.throwIfExceeded("The schema");
+      wrong = requireNonNullElse(e.getMessage(), "the schema refers to itself without end");
+    }
+    if (wrong != null) {
+      throw new Unreadable(Reason.SCHEMA, "The payload does not fit the schema: " + wrong + ".");
+    }
+  }
+
+  private @Nullable String firstError(Schema by, JsonNode json) {
+    var context =
+        new ExecutionContext(by.createExecutionContext().getExecutionConfig()) {
+          @Override
+          public void evaluationPathAddLast(String keyword) {
+            effort.spend(Effort.STEP);
+            super.evaluationPathAddLast(keyword);
+          }
+        };
+    Consumer<ExecutionContext> failingFast =
+        own -> own.executionConfig(config -> config.failFast(true));
+    return by.validate(context, json, OutputFormat.DEFAULT, failingFast).stream()
+        .findFirst()
+        .map(error -> (error.getInstanceLocation() + " " + error.getMessage()).strip())
+        .orElse(null);
+  }
+}

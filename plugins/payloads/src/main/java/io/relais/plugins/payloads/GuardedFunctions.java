@@ -1,0 +1,128 @@
+package io.relais.plugins.payloads;
+
+import com.dashjoin.jsonata.Functions;
+import com.dashjoin.jsonata.JException;
+import com.dashjoin.jsonata.Jsonata;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Replaces the functions of JSONata that could make a huge result from small arguments, and those
+/// whose result would differ between nodes.
+///
+/// Owner: that of its expression.
+final class GuardedFunctions {
+  private static final int MATCH_UNITS = 10 * Effort.VALUE;
+  private static final Pattern WIDE = Pattern.compile(",[^\\]]*\\d{3}");
+
+  private final Supplier<Effort> effort;
+  private final LongSupplier millis;
+
+  GuardedFunctions(Supplier<Effort> effort, LongSupplier millis) {
+    this.effort = effort;
+    this.millis = millis;
+  }
+
+  void addTo(Jsonata to) {
+    guard(to, "pad", "pad", "<s-ns?:s>", args -> size(args, 1) * (1 + size(args, 2)));
+    guard(to, "join", "join", "<a<s>s?:s>", args -> size(args, 0) * size(args, 1));
+    guard(to, "split", "split", "<s-(sf)n?:a<s>>", this::matches);
+    guard(to, "replace", "replace", "<s-(sf)(sf)n?:s>", this::replacing);
+    guard(to, "round", "round", "<n-n?:n>", args -> size(args, 1) * size(args, 1));
+    guard(
+        to,
+        "formatInteger",
+        "formatInteger",
+        "<n-s:s>",
+        args -> text(args, 1).matches("[iI].*") ? size(args, 0) : 0);
+    guard(to, "fromMillis", "dateTimeFromMillis", "<n-s?s?:s>", args -> picture(text(args, 1)));
+    to.registerFunction("millis", new Jsonata.JFunction((_, _) -> millis.getAsLong(), "<:n>"));
+    to.registerFunction(
+        "now",
+        new Jsonata.JFunction(
+            (_, args) -> {
+              effort.get().spend((long) picture(text(args, 0)));
+              return Functions.dateTimeFromMillis(
+                  millis.getAsLong(), (String) at(args, 0), (String) at(args, 1));
+            },
+            "<s?s?:s>"));
+    for (String name : List.of("eval", "random", "shuffle")) {
+      to.registerFunction(
+          name,
+          new Jsonata.JFunction(
+              (_, _) -> {
+                throw new JException("$" + name + " is not available in rules");
+              },
+              null));
+    }
+  }
+
+  private void guard(
+      Jsonata to, String name, String method, String signature, ToDoubleFunction<List<?>> units) {
+    to.registerFunction(
+        name,
+        new Jsonata.JFunction(name, signature, Functions.class, null, method) {
+          @Override
+          @SuppressWarnings("rawtypes")
+          public Object call(Object input, List args) {
+            effort.get().spend((long) units.applyAsDouble(args));
+            return super.call(input, args);
+          }
+        });
+  }
+
+  /// Pays for finding them.
+  static long matches(Pattern pattern, String text, Effort effort) {
+    long count = 0;
+    effort.spend(1);
+    for (Matcher match = effort.matcher(pattern, text); match.find(); count++) {
+      effort.spend(MATCH_UNITS);
+      for (int group = 1; group <= match.groupCount(); group++) {
+        effort.spend((long) Effort.VALUE + match.end(group) - match.start(group));
+      }
+    }
+    return count;
+  }
+
+  private double matches(List<?> args) {
+    return (double)
+        matches(
+            at(args, 1) instanceof Pattern given
+                ? given
+                : Pattern.compile(text(args, 1), Pattern.LITERAL),
+            text(args, 0),
+            effort.get());
+  }
+
+  private double replacing(List<?> args) {
+    if (at(args, 3) != null) { // the library would replace within its own replacements
+      throw new JException("$replace takes no limit in rules");
+    }
+    double groups = (double) text(args, 2).chars().filter(c -> c == '$').count();
+    return matches(args) * (size(args, 2) + groups * size(args, 0));
+  }
+
+  private static double picture(String picture) {
+    return picture.length() > 200 || WIDE.matcher(picture).find() ? Double.POSITIVE_INFINITY : 0;
+  }
+
+  private static double size(List<?> args, int index) {
+    return switch (at(args, index)) {
+      case Number number -> Math.abs(number.doubleValue());
+      case List<?> list -> list.size();
+      case null, default -> text(args, index).length();
+    };
+  }
+
+  private static String text(List<?> args, int index) {
+    return at(args, index) instanceof String text ? text : "";
+  }
+
+  private static @Nullable Object at(List<?> args, int index) {
+    return index < args.size() ? args.get(index) : null;
+  }
+}

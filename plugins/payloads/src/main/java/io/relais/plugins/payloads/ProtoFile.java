@@ -1,0 +1,198 @@
+package io.relais.plugins.payloads;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.squareup.wire.Syntax;
+import com.squareup.wire.schema.Field.Label;
+import com.squareup.wire.schema.Location;
+import com.squareup.wire.schema.internal.parser.EnumElement;
+import com.squareup.wire.schema.internal.parser.FieldElement;
+import com.squareup.wire.schema.internal.parser.MessageElement;
+import com.squareup.wire.schema.internal.parser.ProtoFileElement;
+import com.squareup.wire.schema.internal.parser.ProtoParser;
+import com.squareup.wire.schema.internal.parser.TypeElement;
+import io.relais.telemetry.rule.Trees;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The messages and enums of a `.proto` file. It reads no other files. Immutable.
+final class ProtoFile {
+  static final String TIMESTAMP = "google.protobuf.Timestamp";
+
+  private static final Pattern SCALAR =
+      Pattern.compile("double|float|bool|string|bytes|([us]?int|s?fixed)(32|64)");
+  private static final Pattern MAP = Pattern.compile("map<(\\w+), *(\\S+)>");
+  private static final String WELL_KNOWN =
+      """
+      syntax = "proto3"; package google.protobuf;
+      message Timestamp { int64 seconds = 1; int32 nanos = 2; }
+      message Duration { int64 seconds = 1; int32 nanos = 2; }
+      message Any { string type_url = 1; bytes value = 2; }
+      message Empty {}
+      """
+          + Stream.of(
+                  "Double", "Float", "Int64", "UInt64", "Int32", "UInt32", "Bool", "String",
+                  "Bytes")
+              .map(
+                  type ->
+                      "message %sValue { %s value = 1; }"
+                          .formatted(type, type.toLowerCase(Locale.ROOT)))
+              .collect(Collectors.joining());
+
+  /// How often a field comes.
+  enum Count {
+    /// If it is missing, it is 0.
+    IMPLICIT,
+    OPTIONAL,
+    REPEATED,
+    MAP
+  }
+
+  /// @param type a scalar, or the full name of a message or enum
+  record Field(String name, String type, Count count) {}
+
+  private final Map<String, Map<Integer, Field>> messages = new LinkedHashMap<>();
+  private final Map<String, Map<Integer, String>> enums = new HashMap<>();
+
+  /// @throws IllegalArgumentException with the end of a sentence
+  ProtoFile(String text) {
+    declare(WELL_KNOWN);
+    declare(text.replace("\uFEFF", ""));
+    messages.forEach(
+        (name, fields) ->
+            fields.replaceAll(
+                (_, field) -> new Field(field.name, resolve(name, field.type), field.count)));
+  }
+
+  private void declare(String text) {
+    try {
+      ProtoFileElement file = ProtoParser.Companion.parse(Location.get("proto"), text);
+      file.getTypes()
+          .forEach(
+              type ->
+                  declare(
+                      requireNonNullElse(file.getPackageName(), ""),
+                      type,
+                      file.getSyntax() == Syntax.PROTO_3));
+    } catch (RuntimeException | StackOverflowError e) {
+      throw new IllegalArgumentException(
+          "is not the text of a .proto file: "
+              + requireNonNullElse(e.getMessage(), "it is nested too deeply"),
+          e);
+    }
+  }
+
+  private void declare(String scope, TypeElement type, boolean isProto3) {
+    String name = Trees.join(scope, type.getName());
+    if (type instanceof EnumElement declared) {
+      Map<Integer, String> constants = new HashMap<>();
+      declared.getConstants().forEach(one -> constants.putIfAbsent(one.getTag(), one.getName()));
+      enums.put(name, constants);
+    } else if (type instanceof MessageElement declared) {
+      Map<Integer, Field> fields = new LinkedHashMap<>();
+      declared.getFields().forEach(one -> fields.put(one.getTag(), field(name, one, isProto3)));
+      declared
+          .getOneOfs()
+          .forEach(
+              choice ->
+                  choice
+                      .getFields()
+                      .forEach(one -> fields.put(one.getTag(), field(name, one, false))));
+      messages.put(name, fields);
+      declared.getNestedTypes().forEach(inner -> declare(name, inner, isProto3));
+    }
+  }
+
+  private Field field(String message, FieldElement declared, boolean mayBeImplicit) {
+    Matcher map = MAP.matcher(declared.getType());
+    if (map.matches()) {
+      String entry = declared.getName() + " entry";
+      messages.put(
+          message + "." + entry,
+          new HashMap<>(
+              Map.of(
+                  1,
+                  new Field("key", map.group(1), Count.IMPLICIT),
+                  2,
+                  new Field("value", map.group(2), Count.IMPLICIT))));
+      return new Field(declared.getName(), entry, Count.MAP);
+    }
+    Label label = declared.getLabel();
+    return new Field(
+        declared.getName(),
+        declared.getType(),
+        label == Label.REPEATED
+            ? Count.REPEATED
+            : label == null && mayBeImplicit ? Count.IMPLICIT : Count.OPTIONAL);
+  }
+
+  /// From the innermost scope outwards.
+  private String resolve(String scope, String type) {
+    if (SCALAR.matcher(type).matches()) {
+      return type;
+    }
+    String name = type.startsWith(".") ? type.substring(1) : Trees.join(scope, type);
+    if (messages.containsKey(name) || enums.containsKey(name)) {
+      return name;
+    }
+    if (scope.isEmpty()) {
+      throw new IllegalArgumentException(
+          "uses the type "
+              + type
+              + ", which it does not define; copy it here from the imported file");
+    }
+    return resolve(scope.substring(0, Math.max(0, scope.lastIndexOf('.'))), type);
+  }
+
+  /// @param wanted with or without its package; null: the one that no other message contains
+  String choose(@Nullable String wanted) {
+    List<String> own =
+        messages.keySet().stream()
+            .filter(name -> !name.startsWith("google.protobuf.") && !name.contains(" "))
+            .toList();
+    Set<String> inner = new HashSet<>();
+    messages.forEach(
+        (name, fields) ->
+            fields.values().stream()
+                .map(Field::type)
+                .filter(type -> !type.equals(name))
+                .forEach(inner::add));
+    List<String> found =
+        own.stream()
+            .filter(
+                name ->
+                    wanted == null
+                        ? !inner.contains(name)
+                        : own.contains(wanted) ? name.equals(wanted) : name.endsWith("." + wanted))
+            .toList();
+    if (found.size() != 1) {
+      throw new IllegalArgumentException(
+          own.isEmpty()
+              ? "defines no message"
+              : "has the messages "
+                  + String.join(", ", own)
+                  + "; name one of them in proto-message");
+    }
+    return found.getFirst();
+  }
+
+  /// @return null if the type is no message
+  @Nullable Map<Integer, Field> fields(String type) {
+    return messages.get(type);
+  }
+
+  /// @return null if the type is no enum
+  @Nullable Map<Integer, String> constants(String type) {
+    return enums.get(type);
+  }
+}

@@ -1,0 +1,88 @@
+package io.relais.plugins.payloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.telemetry.rule.JsonPayload;
+import io.relais.telemetry.rule.Libraries;
+import io.relais.telemetry.rule.Trees;
+import io.relais.telemetry.rule.Unreadable;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ExpressionsTest {
+  private final Libraries libraries = new PayloadSettings(Duration.ofSeconds(10));
+
+  private String result(String expression) throws Unreadable {
+    Object input =
+        JsonPayload.read(
+            "{\"t\": 21.50, \"none\": null, \"list\": [{\"n\": 1}, {\"n\": 2}]}", false);
+    return Trees.json(
+        libraries
+            .expression(expression)
+            .evaluate(input, Map.of("topic", "a/b"), 1_772_366_400_000L));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      {"f": $round(t * 1.8 + 32, 1), "x": none} | {"f":70.7,"x":null}
+      $sum(list[n > 0].n)                       | 3
+      $split($topic, "/") ~> $join("-")         | "a-b"
+      $replace($topic, /(a)/, "$1$1")           | "aa/b"
+      $pad($string($round(t)), -4, "0")         | "0022"
+      $now()                                    | "2026-03-01T12:00:00.000Z"
+      $fromMillis($millis(), "[H01]", "+0100")  | "13"
+      missing > 1                               | null
+      """)
+  void usual_expressions_work(String expression, String expected) throws Unreadable {
+    assertThat(result(expression)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "($f := function() { $f() }; $f())",
+        "($f := function() { 1 + $f() }; $f())",
+        "($f := function($s) { $f($s & $s) }; $f('a'))",
+        "($f := function($s) { $f({'a': $s, 'b': $s}) }; $f(1))",
+        "[1..9000000]",
+        "$pad('', 2000000000)",
+        "$replace($pad('', 50000), ' ', $pad('', 50000))",
+        "$contains($pad('', 60, 'a'), /(.*a){25}b/)"
+      })
+  void greedy_expressions_are_ended(String expression) {
+    assertThatThrownBy(() -> result(expression))
+        .isInstanceOfSatisfying(
+            Unreadable.class, why -> assertThat(why.reason()).isEqualTo("too-large"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "$eval('1')",
+        "$random()",
+        "t + 'a'",
+        "$contains('a', function() { 1 })",
+        "$assert(false, 'no')"
+      })
+  void a_failure_belongs_to_its_message(String expression) {
+    assertThatThrownBy(() -> result(expression))
+        .isInstanceOf(Unreadable.class)
+        .hasMessageStartingWith("The expression has failed");
+  }
+
+  @Test
+  void a_greedy_schema_is_ended() {
+    Libraries.Schema schema = libraries.schema("{\"pattern\": \"(.*a){25}b\"}");
+
+    assertThatThrownBy(() -> schema.check("a".repeat(60))).hasMessageContaining("too many steps");
+  }
+}

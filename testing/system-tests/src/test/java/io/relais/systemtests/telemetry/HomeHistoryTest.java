@@ -1,0 +1,192 @@
+package io.relais.systemtests.telemetry;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.api.Api.json;
+import static io.relais.systemtests.telemetry.Asking.alarms;
+import static io.relais.systemtests.telemetry.Asking.rule;
+import static io.relais.systemtests.telemetry.Asking.settled;
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static io.relais.systemtests.telemetry.Asking.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.MqttSocket;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Meters, local days and spreadsheets.
+class HomeHistoryTest {
+  @RegisterExtension
+  private static final EmbeddedRelais RELAIS =
+      EmbeddedRelais.start("admin.password=" + Api.PASSWORD, "telemetry.history.retention=never");
+
+  @AutoClose private static final Api API = Api.ready(RELAIS.api());
+
+  private final MqttSocket device =
+      RELAIS.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+
+  private static Api.Answer upload(String query, String file) {
+    return API.post("/api/v1/history/import?measurement=" + query, file);
+  }
+
+  private static List<String> curve(String query) {
+    return API.get("/api/v1/history/query?measurement=" + query)
+        .is(200)
+        .content()
+        .at("/series/0/points")
+        .valueStream()
+        .map(one -> Instant.ofEpochMilli(one.get(0).asLong()) + " " + one.get(1).asString())
+        .toList();
+  }
+
+  @Test
+  void a_counter_gives_the_consumption_of_local_days_across_summer_time_and_a_reset() {
+    rule(API, "meter", "{'filter': 'meter'}");
+    upload(
+            "meter&timeZone=Europe/Paris",
+            """
+        Meter readings
+        Date;Time;kwh
+        20.03.2026;12:00;100
+        28.03.2026;00:30;101,5
+        28.03.2026;23:30;110
+        29.03.2026;00:30;112
+        29.03.2026;12:00;3
+        29.03.2026;23:30;5
+        30.03.2026;00:30;6
+        """)
+        .is(200);
+
+    assertThat(
+            curve(
+                "meter&field=kwh&aggregate=increase&step=1d&timeZone=Europe/Paris&from=2026-03-27T23:00:00Z&to=2026-04-01T00:00:00Z"))
+        .containsExactly(
+            "2026-03-27T23:00:00Z 10.0", "2026-03-28T23:00:00Z 7.0", "2026-03-29T22:00:00Z 1.0");
+  }
+
+  @Test
+  void a_range_can_begin_with_the_last_state_before_it() {
+    rule(API, "door", "{'filter': 'door'}");
+    upload("door", "time,state\n2026-01-01,closed\n2026-01-02,open\n").is(200);
+    String query = "door&field=state&aggregate=none&from=2026-03-01T00:00:00Z";
+
+    assertThat(curve(query)).isEmpty();
+    assertThat(curve(query + "&previous=true")).containsExactly("2026-01-02T00:00:00Z open");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "time = '2026-03-01T12:00:00+01:00'",
+        "time BETWEEN '2026-03-01 06:00-05' AND '2026-03-01 06:01-05'",
+        "time = TIMESTAMPTZ '2026-03-01 12:00:00+01'",
+        "time >= to_timestamp(1772362800)",
+        "hour(time AT TIME ZONE 'Europe/Paris') = 12",
+        "note = '2026-03-01T12:00:00+01:00'"
+      })
+  void sql_knows_offsets_and_zones(String condition) {
+    rule(API, "zones", "{'filter': 'zones', 'timeField': 'at', 'timeZone': 'Europe/Paris'}");
+    device.publish(
+        "zones",
+        json(
+            "[{'at': '2026-03-01 11:00', 'n': 1}, {'at': '2026-03-01 12:00', 'n': 2, 'note': '2026-03-01T12:00:00+01:00'}]"),
+        1);
+    settled(API, "zones");
+
+    assertThat(sql(API, "SELECT n FROM zones WHERE " + condition)).isEqualTo("[[2.0]]");
+  }
+
+  @Test
+  void a_buffer_that_is_sent_again_counts_once() {
+    rule(API, "buffer", "{'filter': 'buffer', 'timeField': 'ts', 'readings': 'r'}");
+    String first = "{'battery': 9, 'r': [{'ts': 1772366400, 'n': 1}, {'ts': 1772366401, 'n': 2}";
+    device.publish("buffer", json(first + "]}"), 1).publish("buffer", json(first + "]}"), 1);
+    settled(API, "buffer");
+
+    device.publish("buffer", json(first + ", {'ts': 1772366402, 'n': 4}]}"), 1);
+
+    settled(API, "buffer");
+    assertThat(sql(API, "SELECT count(*), sum(n) FROM buffer")).isEqualTo("[[3,7.0]]");
+    assertThat(curve("buffer&field=n&aggregate=sum&step=1d&from=2026-03-01T00:00:00Z"))
+        .containsExactly("2026-03-01T00:00:00Z 7.0");
+  }
+
+  @Test
+  void texts_do_not_become_formulas_and_come_back_unchanged() {
+    rule(API, "sheet", "{'filter': 'sheet/{name}'}");
+    rule(API, "copy", "{'filter': 'copy/{name}'}");
+    device.publish("sheet/@a", json("{'=b': '=1+1', 'n': -2}"), 1);
+    settled(API, "sheet");
+    String export = "/api/v1/history/export?measurement=sheet";
+
+    String file = API.get(export).is(200).body();
+
+    assertThat(file).startsWith("time,name,'=b,n\n").endsWith(",'@a,'=1+1,-2.0\n");
+    assertThat(API.get(export + "&raw=true").body()).isEqualTo(file.replace("'", ""));
+    assertThat(API.post("/api/v1/history/sql/export", json("{'sql': 'FROM sheet'}")).body())
+        .contains("'=b", ",'@a,'=1+1,-2.0");
+    upload("copy", file).is(200);
+    assertThat(sql(API, "FROM copy")).isEqualTo(sql(API, "FROM sheet"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      yesterday,1     | is not a time
+      2026-01-02,1,5  | the header has 2 columns
+      2026-01-02,"1   | not closed
+      """)
+  void a_wrong_line_is_named_and_nothing_is_imported(String line, String cause) {
+    rule(API, "wrong", "{'filter': 'wrong'}");
+
+    assertThat(upload("wrong", "time,n\r\n2026-01-01,1\r\n" + line).is(400).body())
+        .contains("Line 3", cause);
+    assertThat(settled(API, "wrong").get("received").asInt()).isZero();
+  }
+
+  @Test
+  void alarms_see_a_decimal_comma_and_a_probe_that_only_says_unavailable() {
+    rule(
+        API,
+        "fridge",
+        "{'filter': 'fridge', 'alarms': [{'name': 'warm', 'field': 'value', 'above': 8}, {'name': 'dead', 'silenceSeconds': 2}]}");
+
+    device.publish("fridge", "9,5 °C", 1);
+
+    soon(
+        () -> {
+          device.publish("fridge", "unavailable", 1);
+          assertThat(alarms(API))
+              .contains("value-out-of-range fridge/warm", "value-missing fridge/dead");
+        });
+  }
+
+  @Test
+  void wide_rules_leave_columns_for_the_others() {
+    try (var small = EmbeddedRelais.start()) {
+      Api api = Api.ready(small);
+      MqttSocket client = small.clients().connected(MQTT_5);
+      IntStream.range(0, 11).forEach(i -> rule(api, "wide" + i, "{'filter': 'wide'}"));
+      rule(api, "narrow", "{'filter': 'narrow'}");
+      client.publish("wide", Collections.nCopies(200, 1).toString(), 1);
+      IntStream.range(0, 11).forEach(i -> settled(api, "wide" + i));
+
+      client.publish("narrow", "[1, 2, 3]", 1);
+
+      settled(api, "narrow");
+      assertThat(sql(api, "SELECT \"2\" FROM narrow")).isEqualTo("[[3.0]]");
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package io.relais.systemtests.telemetry;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.api.Api.json;
+import static io.relais.systemtests.telemetry.Asking.publish;
+import static io.relais.systemtests.telemetry.Asking.rule;
+import static io.relais.systemtests.telemetry.Asking.settled;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.api.Json;
+import io.relais.protocol.Properties;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Stores the samples of `payloads.jsonl`, which are written after what real devices send. Their
+/// right rows are model-labelled. A sample of the class `option` needs more than its own rule says.
+@Tag("slow")
+class PayloadSamplesTest {
+  @RegisterExtension
+  private static final EmbeddedRelais RELAIS =
+      EmbeddedRelais.start("admin.password=" + Api.PASSWORD, "telemetry.history.retention=never");
+
+  @AutoClose private static final Api API = Api.ready(RELAIS.api());
+
+  /// These expect the columns of their own rule. The proposal has other names, maps a state, or
+  /// takes no time.
+  private static final Map<String, String> PROPOSED_ROWS =
+      Map.of(
+          "tasmota-power-plain",
+          "[{'POWER': 1}]",
+          "shelly1-relay",
+          "[{'device': 'plug-A1B2C3', 'value': 1}]",
+          "ttn-uplink-13-gateways-listed",
+          "[{'uplink_message.decoded_payload.temperature': 24.6}]",
+          "ttn-only-the-decoded-part",
+          "[{'uplink_message.decoded_payload.humidity': 62.5}]",
+          "victron-value",
+          "[{'Soc': 87.5}]",
+          "victron-null-and-empty",
+          "[{'Power': 936}]",
+          "victron-field-level",
+          "[{'Soc': 87.5}]",
+          "homie-property",
+          "[{'temperature': 61.5}]",
+          "meter-zero-padded-with-scale",
+          "[{'BASE': 20966534}]",
+          "time-is-uptime",
+          "[{'ts': 123456, 'temp': 21.5}]");
+
+  private static int rules;
+
+  private final MqttSocket device =
+      RELAIS.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+
+  static Stream<Named<JsonNode>> samples() throws IOException {
+    return Files.readAllLines(Path.of("src/test/resources/payloads.jsonl")).stream()
+        .map(Json.MAPPER::readTree)
+        .map(one -> Named.of(one.get("name").asString(), one));
+  }
+
+  @ParameterizedTest
+  @MethodSource("samples")
+  void a_sample_is_stored_right_by_its_own_rule_and_by_the_proposed_one(JsonNode sample) {
+    List<Map<String, String>> messages =
+        Stream.concat(Stream.of(sample), sample.path("more").valueStream())
+            .map(one -> message(sample, one))
+            .toList();
+    JsonNode proposal =
+        API.post(
+                "/api/v1/rules/proposal",
+                Json.MAPPER.writeValueAsString(Map.of("messages", messages)))
+            .is(200)
+            .get("rule");
+    String own = add(sample.get("rule"));
+    String proposed = add(proposal);
+
+    messages.forEach(one -> publish(device, one.get("topic"), one.get("payload"), Properties.NONE));
+
+    String other = PROPOSED_ROWS.get(sample.get("name").asString());
+    if (!sample.get("class").asString().equals("option") || other != null) {
+      check(own, sample, sample.get("rows"));
+    }
+
+    check(proposed, sample, other == null ? sample.get("rows") : Json.MAPPER.readTree(json(other)));
+  }
+
+  private static Map<String, String> message(JsonNode sample, JsonNode one) {
+    String text =
+        Base64.getEncoder().encodeToString(one.path("payload").asString("").getBytes(UTF_8));
+    return Map.of(
+        "topic",
+        (one.has("topic") ? one : sample).get("topic").asString(),
+        "payload",
+        one.has("payload") ? text : one.get("payload_base64").asString(),
+        "encoding",
+        "base64");
+  }
+
+  private static String add(JsonNode rule) {
+    String name = "r" + rules++;
+    API.put("/api/v1/rules/" + name, rule.toString()).is(204);
+    RELAIS.closing(() -> API.delete("/api/v1/rules/" + name).is(204));
+    return name;
+  }
+
+  private static void check(String rule, JsonNode sample, JsonNode expected) {
+    JsonNode state = settled(API, rule);
+    List<ObjectNode> rows = rows(rule);
+    boolean isRefused = rows.isEmpty() && state.get("failed").asInt() > 0;
+    assertThat(
+            fit(rows, expected)
+                || (sample.has("or_rows") && fit(rows, sample.get("or_rows")))
+                || (isRefused && sample.has("or_refused")))
+        .withFailMessage(
+            "%s: expected %s, but found %s with %s", sample.get("name"), expected, rows, state)
+        .isTrue();
+  }
+
+  private static List<ObjectNode> rows(String rule) {
+    if (API.get("/api/v1/history/series?measurement=" + rule).get("items").isEmpty()) {
+      return List.of();
+    }
+    Api.Answer answer =
+        API.post("/api/v1/history/sql", json("{'sql': 'FROM " + rule + "'}")).is(200);
+    API.delete("/api/v1/history/measurements/" + rule).is(204);
+    List<ObjectNode> rows = new ArrayList<>();
+    for (JsonNode values : answer.get("rows")) {
+      rows.add(Json.MAPPER.createObjectNode());
+      for (int i = 0; i < values.size(); i++) {
+        rows.getLast().set(answer.get("columns").get(i).asString(), values.get(i));
+      }
+    }
+    return rows;
+  }
+
+  private static boolean fit(List<ObjectNode> rows, JsonNode expected) {
+    return rows.size() == expected.size()
+        && expected
+            .valueStream()
+            .allMatch(
+                wanted ->
+                    rows.stream()
+                        .anyMatch(
+                            row ->
+                                wanted
+                                    .propertyStream()
+                                    .allMatch(
+                                        one ->
+                                            isSame(
+                                                one.getKey(),
+                                                one.getValue(),
+                                                row.path(one.getKey())))));
+  }
+
+  private static boolean isSame(String column, JsonNode wanted, JsonNode found) {
+    if (column.equals("time")) {
+      return Instant.parse(wanted.asString())
+          .equals(Instant.parse(found.asString()).truncatedTo(ChronoUnit.MICROS));
+    }
+    return wanted.isNumber() && found.isNumber()
+        ? wanted.decimalValue().compareTo(found.decimalValue()) == 0
+        : wanted.equals(found) || (wanted.isNull() && found.isMissingNode());
+  }
+}

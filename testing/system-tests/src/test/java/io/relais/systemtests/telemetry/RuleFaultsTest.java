@@ -1,0 +1,131 @@
+package io.relais.systemtests.telemetry;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.telemetry.Asking.alarms;
+import static io.relais.systemtests.telemetry.Asking.next;
+import static io.relais.systemtests.telemetry.Asking.publish;
+import static io.relais.systemtests.telemetry.Asking.rule;
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What rules remember in the store: how far they have republished, and the births of Sparkplug.
+@Tag("slow")
+class RuleFaultsTest {
+  /// From sparkplug-payload 1.0.3. The alias 1 is the Int32 `level`, and 2 the UInt32 `count`.
+  private static final String BIRTH = "Eg0KBWxldmVsEAEgA1ABEg0KBWNvdW50EAIgB1gCGAA=";
+
+  private static final String SWAPPED_BIRTH = "Eg0KBWxldmVsEAIgA1ABEg0KBWNvdW50EAEgB1gCGAA=";
+
+  /// Only the alias 1, with the bits of -12.
+  private static final String DATA = "EggQAVD0////DxgB";
+
+  private static final String[] ALL = {"n1", "n2", "n3"};
+  private static final int ROUND = 200;
+
+  @RegisterExtension private final ProcessCluster nodes = new ProcessCluster();
+
+  @Test
+  void killed_leaders_neither_lose_nor_double_a_message_nor_forget_a_birth() {
+    nodes.create(ALL);
+    // The expression is slow, so that the leader dies in the middle of its backlog.
+    soon(
+        () ->
+            rule(
+                nodes.api("n1"),
+                "copy",
+                "{'filter': 'in', 'to': [], 'condition': '$sum([1..5000].($ * 2)) > 0', 'republish': {'topic': 'out'}}"));
+    rule(
+        nodes.api("n1"),
+        "edge",
+        "{'filter': 'spBv1.0/g/NDATA/e', 'to': [], 'republish': {'topic': 'edge', 'split': true}}");
+    nodes.connect("n1", "keeper", Connecting::persistent).subscribe("out", 1).disconnect();
+    publish(nodes.connect("n1", "edge", how -> how), "spBv1.0/g/NBIRTH/e", BIRTH, Properties.NONE);
+
+    for (int round = 0; round < 3; round++) {
+      String leader = leader();
+      MqttSocket device = nodes.connect(leader, "device", how -> how);
+      IntStream.range(round * ROUND, (round + 1) * ROUND)
+          .forEach(i -> device.publish("in", "" + i, 1));
+      nodes.kill(leader);
+      nodes.launch(leader, ALL);
+      nodes.awaitReady(ALL);
+    }
+
+    MqttSocket edge = nodes.connect("n2", "edge", how -> how).publish("in", "" + 3 * ROUND, 1);
+    assertThat(next(nodes.connect("n3", "keeper", Connecting::persistent), 3 * ROUND + 1))
+        .isEqualTo(IntStream.rangeClosed(0, 3 * ROUND).mapToObj(i -> "out " + i).toList());
+    MqttSocket host = nodes.connect("n3", "host", how -> how).subscribe("edge/#", 1);
+    publish(edge, "spBv1.0/g/NDATA/e", DATA, Properties.NONE);
+    assertThat(next(host, 1)).containsExactly("edge/level -12");
+    Packet.Publish certificate =
+        host.subscribe("$sparkplug/certificates/spBv1.0/g/NBIRTH/e", 1).receive();
+    assertThat(certificate.retain()).isTrue();
+    assertThat(certificate.payload()).asBase64Encoded().isEqualTo(BIRTH);
+    assertThat(alarms(nodes.api("n1"))).noneMatch(one -> one.startsWith("replica-differs"));
+  }
+
+  private String leader() {
+    return await()
+        .atMost(ProcessCluster.PATIENCE)
+        .until(
+            () ->
+                nodes.status("n1", "role").entrySet().stream()
+                    .filter(one -> one.getValue().equals("leader"))
+                    .findFirst(),
+            Optional::isPresent)
+        .orElseThrow()
+        .getKey();
+  }
+
+  @Test
+  void a_backlog_is_read_with_the_birth_of_its_time_after_a_restart(@TempDir Path data)
+      throws IOException {
+    try (var service = new Service()) {
+      String rule = "telemetry.rules.edge.";
+      String[] settings = {
+        "store=disk",
+        "data=" + data,
+        "telemetry.sinks.web.type=http",
+        "telemetry.sinks.web.url=" + service.url(),
+        rule + "filter=spBv1.0/g/NDATA/e",
+        rule + "to=web",
+        rule + "computed.0.name=value",
+        rule
+            + "computed.0.expression=$exists(metrics.level) ? metrics.level : metrics.count - 4294967000"
+      };
+      service.status = 503;
+      try (var relais = EmbeddedRelais.start(settings)) {
+        MqttSocket edge = relais.clients().connected(MQTT_5);
+        for (String payload : List.of(BIRTH, DATA, SWAPPED_BIRTH, DATA)) {
+          publish(
+              edge,
+              "spBv1.0/g/" + (payload.equals(DATA) ? "NDATA" : "NBIRTH") + "/e",
+              payload,
+              Properties.NONE);
+        }
+
+        relais.restart(settings);
+        service.status = 204;
+
+        soon(() -> assertThat(service.values()).containsExactlyInAnyOrder(-12, 284));
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.relais.cli.client;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.formats.SavedText;
+import io.relais.formats.protobuf.Sparkplug;
+import io.relais.server.PayloadPrinter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// How `sub` decodes binary payloads.
+///
+/// Owner: the main thread while options are read, then the event loop.
+final class DecodeOptions {
+  @Option(
+      names = "--decode",
+      paramLabel = "FORMAT",
+      arity = "0..1",
+      fallbackValue = "auto",
+      description =
+          "Print binary payloads as JSON. FORMAT is cbor, msgpack or sparkplug. Without it, the content type, the topic or the bytes tell.")
+  @Nullable String format;
+
+  @Option(
+      names = "--proto",
+      paramLabel = "FILE",
+      description = "Decode Protobuf with this .proto file.")
+  @Nullable Path proto;
+
+  @Option(
+      names = "--proto-message",
+      paramLabel = "NAME",
+      description = "The message in that file. Default: the one that no other contains.")
+  @Nullable String protoMessage;
+
+  private @Nullable PayloadPrinter printer;
+
+  void check(ConnectOptions options) {
+    String wanted = requireNonNullElse(format, "auto");
+    if (!wanted.matches(proto == null ? "auto|cbor|msgpack|sparkplug" : "auto|protobuf")
+        || (proto == null && protoMessage != null)) {
+      throw options.wrong(
+          "Use either --decode, alone or with cbor, msgpack or sparkplug, or --proto FILE.");
+    }
+    try {
+      printer =
+          format == null && proto == null
+              ? null
+              : new PayloadPrinter(
+                  wanted,
+                  proto == null ? null : SavedText.lenient(Files.readAllBytes(proto)),
+                  protoMessage);
+    } catch (IOException e) {
+      throw options.wrong("--proto " + proto + " does not exist, or cannot be read.");
+    } catch (IllegalArgumentException e) {
+      throw options.wrong(proto + " " + e.getMessage() + ".");
+    }
+  }
+
+  /// The further filters that bring the Sparkplug births for these.
+  List<String> birthFilters(List<String> filters) {
+    boolean needsBirths =
+        printer != null
+            && filters.stream()
+                .anyMatch(one -> one.equals("#") || one.startsWith(Sparkplug.NAMESPACE));
+    return needsBirths
+        ? List.of(
+            Sparkplug.CERTIFICATES + "#",
+            Sparkplug.NAMESPACE + "+/NBIRTH/+",
+            Sparkplug.NAMESPACE + "+/DBIRTH/+/+")
+        : List.of();
+  }
+
+  void see(Message message) {
+    if (printer != null) {
+      printer.see(message.topic(), message.payload());
+    }
+  }
+
+  Message decoded(Message message, Consumer<String> complaint) {
+    return printer == null
+        ? message
+        : message.withPayload(
+            printer.decode(
+                message.topic(),
+                message.payload(),
+                message.properties().contentType(),
+                why -> complaint.accept("Warning: " + why)));
+  }
+}

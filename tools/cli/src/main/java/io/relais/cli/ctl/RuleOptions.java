@@ -1,0 +1,216 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.Json;
+import io.relais.formats.SavedText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// A rule from a file, from options, or from both.
+final class RuleOptions {
+  private static final long NEVER_SECONDS = 0xFFFF_FFFFL;
+
+  @Option(
+      names = "--filter",
+      paramLabel = "FILTER",
+      description = "Topics to read, like 'plant/{site}/{machine}'.")
+  @Nullable String filter;
+
+  @Option(
+      names = "--to",
+      paramLabel = "SINK",
+      description = "Where the points go. Default: history, or with --republish nowhere.",
+      split = ",")
+  @Nullable List<String> to;
+
+  @Option(
+      names = "--retention",
+      paramLabel = "DURATION",
+      description = "When the history deletes points, like 365d, or never.")
+  @Nullable String retention;
+
+  @Option(
+      names = "--field",
+      paramLabel = "FROM[=NAME]",
+      description = "Keep this field, and rename it. Repeatable. Default: all fields.")
+  List<String> fields = new ArrayList<>();
+
+  @Option(
+      names = "--time-field",
+      paramLabel = "FIELD",
+      description = "Take the time from this field of the payload.")
+  @Nullable String timeField;
+
+  @Option(
+      names = "--time-unit",
+      paramLabel = "UNIT",
+      description = "s, ms, us or ns. Default: guessed.")
+  @Nullable String timeUnit;
+
+  @Option(
+      names = "--time-zone",
+      paramLabel = "ZONE",
+      description = "Of times without an offset, like Europe/Paris.")
+  @Nullable String timeZone;
+
+  @Option(
+      names = "--summary-retention",
+      paramLabel = "DURATION",
+      description = "When the history deletes summaries, like 3650d, or never.")
+  @Nullable String summaryRetention;
+
+  @Option(
+      names = "--tag",
+      paramLabel = "FIELD",
+      description = "Make this field of the payload a tag. Repeatable.")
+  @Nullable List<String> tags;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description = "Like cbor, msgpack, senml, pairs or text. Default: auto.")
+  @Nullable String format;
+
+  @Option(
+      names = "--proto",
+      paramLabel = "FILE",
+      description = "Read Protobuf with this .proto file.")
+  @Nullable Path proto;
+
+  @Option(names = "--proto-message", paramLabel = "NAME", description = "The message in that file.")
+  @Nullable String protoMessage;
+
+  @Option(
+      names = "--schema",
+      paramLabel = "FILE",
+      description = "Payloads must fit this JSON Schema.")
+  @Nullable Path schema;
+
+  @Option(
+      names = "--condition",
+      paramLabel = "EXPRESSION",
+      description = "Take only messages for which this is true, like 'temp > 30'.")
+  @Nullable String condition;
+
+  @Option(
+      names = "--republish",
+      paramLabel = "TOPIC",
+      description = "Publish the result there, like 'home/{device}'.")
+  @Nullable String topic;
+
+  @Option(names = "--split", description = "Republish each value on a topic of its own.")
+  @Nullable Boolean split;
+
+  @Option(
+      names = "--payload",
+      paramLabel = "EXPRESSION",
+      description = "Republish the result of this JSONata expression.")
+  @Nullable String payload;
+
+  @Option(names = "--add-time", description = "Republish with the time of arrival.")
+  @Nullable Boolean addTime;
+
+  @Option(names = "--add-publisher", description = "Republish with the client ID of the publisher.")
+  @Nullable Boolean addPublisher;
+
+  @Option(names = "--on-change", description = "Republish only what has changed.")
+  @Nullable Boolean onChange;
+
+  @Option(
+      names = "--throttle",
+      paramLabel = "DURATION",
+      description = "Republish at most once in this time on each topic.")
+  @Nullable String throttle;
+
+  @Option(
+      names = "--expiry",
+      paramLabel = "DURATION",
+      description = "Let republished messages expire after this time.")
+  @Nullable String expiry;
+
+  @Option(names = "--qos", paramLabel = "QOS", description = "Republish with this QoS.")
+  @Nullable Integer qos;
+
+  @Option(names = "--retain", description = "Republish as retained messages.")
+  @Nullable Boolean retain;
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "The rule as JSON, as 'show --json' prints it. Other options override it.")
+  @Nullable Path file;
+
+  JsonNode json(ApiOptions asked) throws IOException {
+    if (filter == null && file == null) {
+      throw asked.wrong("Add --filter or --file");
+    }
+    ObjectNode rule = file == null ? Json.MAPPER.createObjectNode() : JsonFile.object(file);
+    override(rule, "filter", filter);
+    override(rule, "to", to);
+    override(rule, "timeField", timeField);
+    override(rule, "timeUnit", timeUnit);
+    override(rule, "timeZone", timeZone);
+    override(rule, "tags", tags);
+    override(rule, "format", format);
+    override(rule, "protoMessage", protoMessage);
+    override(rule, "condition", condition);
+    override(rule, "proto", proto == null ? null : SavedText.lenient(Files.readAllBytes(proto)));
+    override(rule, "schema", schema == null ? null : JsonFile.object(schema));
+    override(rule, "retentionSeconds", seconds(asked, "--retention", retention));
+    override(
+        rule, "summaryRetentionSeconds", seconds(asked, "--summary-retention", summaryRetention));
+    addRepublish(rule, asked);
+    if (!fields.isEmpty()) {
+      ArrayNode list = rule.putArray("fields");
+      for (String field : fields) {
+        String[] names = field.split("=", 2);
+        list.addObject().put("from", names[0]).put("name", names[names.length - 1]);
+      }
+    }
+    return rule;
+  }
+
+  private void addRepublish(ObjectNode rule, ApiOptions asked) {
+    ObjectNode given = Json.MAPPER.createObjectNode();
+    override(given, "topic", topic);
+    override(given, "split", split);
+    override(given, "payload", payload);
+    override(given, "addTime", addTime);
+    override(given, "addPublisher", addPublisher);
+    override(given, "onChange", onChange);
+    override(given, "qos", qos);
+    override(given, "retain", retain);
+    override(given, "throttleSeconds", seconds(asked, "--throttle", throttle));
+    override(given, "expirySeconds", seconds(asked, "--expiry", expiry));
+    if (rule.path("republish") instanceof ObjectNode before) {
+      before.setAll(given);
+    } else if (topic != null) {
+      rule.set("republish", given);
+    } else if (!given.isEmpty()) {
+      throw asked.wrong("Add --republish TOPIC");
+    }
+    if (topic != null && file == null && to == null) {
+      rule.putArray("to");
+    }
+  }
+
+  private static @Nullable Long seconds(ApiOptions asked, String option, @Nullable String time) {
+    if (time == null) {
+      return null;
+    }
+    return time.equals("never") ? NEVER_SECONDS : asked.duration(option, time).toSeconds();
+  }
+
+  private static void override(ObjectNode rule, String field, @Nullable Object value) {
+    if (value != null) {
+      rule.putPOJO(field, value);
+    }
+  }
+}
