@@ -40,6 +40,8 @@ final class RowPoints {
   private final Map<String, Rule.Mapping> fields = new HashMap<>();
   private final long nowNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
   private long lastNanos;
+  private int direction;
+  private Map<String, String> lastTags = Map.of();
 
   /// @param stored what the history has of the rule; null: nothing
   RowPoints(Rule rule, @Nullable Measurement stored, Import.Options options) {
@@ -59,6 +61,8 @@ final class RowPoints {
       }
     }
     tags.addAll(needed);
+    tags.add("entity_id"); // as Home Assistant exports it
+
     tags.addAll(rule.layout().tags());
     needed.removeAll(fixedTags.keySet());
     rule.fields().forEach(one -> fields.put(one.name(), field(one.name(), one.type(), one.map())));
@@ -94,8 +98,8 @@ final class RowPoints {
       }
     }
     Map<?, ?> rest = new LinkedHashMap<>(cells);
-    lastNanos = times.nanos(takeTime(rest), nowNanos, lastNanos);
-    var row = new Points.Row(lastNanos, new TreeMap<>(), new LinkedHashMap<>());
+    String time = takeTime(rest);
+    var row = new Points.Row(0, new TreeMap<>(), new LinkedHashMap<>());
     var points = new Points();
     for (Map.Entry<?, ?> cell : rest.entrySet()) {
       String name = Texts.name(cell.getKey().toString());
@@ -114,10 +118,25 @@ final class RowPoints {
     }
     row.tags().putAll(fixedTags);
     row.tags().values().removeIf(String::isEmpty);
+    long nanos = nanos(time, row.tags());
     if (!row.values().isEmpty()) {
-      points.add(row, false);
+      points.add(new Points.Row(nanos, row.tags(), row.values()), false);
     }
     return points.points();
+  }
+
+  /// In the hour that comes twice, a file goes on in its direction.
+  private long nanos(String time, Map<String, String> series) throws Unreadable {
+    long nanos = times.nanos(time, nowNanos, lastNanos);
+    if (nanos == lastNanos
+        ? series.equals(lastTags)
+        : Long.signum(nanos - lastNanos) == -direction) {
+      nanos = times.nanos(time, nowNanos, nanos + direction * TimeUnit.HOURS.toNanos(1));
+    }
+    direction = nanos == lastNanos ? direction : Long.signum(nanos - lastNanos);
+    lastNanos = nanos;
+    lastTags = series;
+    return nanos;
   }
 
   private static @Nullable Object convert(Object value, Rule.Mapping field) throws Unreadable {
@@ -142,6 +161,18 @@ final class RowPoints {
       if (time != null) {
         int colon = time.indexOf(':');
         String date = colon == 1 || colon == 2 ? take(cells, "date") : null;
+        String hour =
+            colon < 0
+                    && cells.entrySet().stream()
+                        .anyMatch(
+                            one ->
+                                "hour".equalsIgnoreCase(one.getKey().toString())
+                                    && String.valueOf(one.getValue()).contains(":"))
+                ? take(cells, "hour")
+                : null;
+        if (hour != null) {
+          return time + " " + hour;
+        }
         return date == null ? time : date + " " + time;
       }
     }

@@ -13,6 +13,7 @@ import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,12 @@ final class TableFile implements Closeable {
 
   private static final Pattern THOUSANDS = Pattern.compile("-?[1-9]\\d{0,2},\\d{3}");
 
+  private static final Pattern POINT_OR_THOUSANDS = Pattern.compile("-?[1-9]\\d{0,2}\\.\\d{3}");
+  private static final Pattern DECIMAL_COMMA = Pattern.compile("-?[\\d.]+,\\d+");
+
   private final BufferedReader in;
+  private final BitSet withPoints = new BitSet();
+  private final BitSet withCommas = new BitSet();
   private final boolean isJson;
   private final Predicate<String> isTime;
   private final char[] buffer = new char[8_192];
@@ -117,6 +123,7 @@ final class TableFile implements Closeable {
     for (int i = 0; i < columns.size(); i++) {
       String cell = i < cells.size() ? cells.get(i) : "";
       String text = unguarded(cell);
+      checkMarks(i, cell);
       boolean isGrouped =
           separator == ',' && cell.indexOf(',') > 0 && THOUSANDS.matcher(cell).matches();
       row.put(
@@ -129,6 +136,24 @@ final class TableFile implements Closeable {
     }
     row.remove("");
     return row;
+  }
+
+  /// Beside `2,5`, the number `1.001` is probably more than a thousand.
+  private void checkMarks(int column, String cell) {
+    if (separator == ',') {
+      return;
+    }
+    if (POINT_OR_THOUSANDS.matcher(cell).matches()) {
+      withPoints.set(column);
+    } else if (DECIMAL_COMMA.matcher(cell).matches()) {
+      withCommas.set(column);
+    }
+    if (withPoints.get(column) && withCommas.get(column)) {
+      throw wrong(
+          "The column "
+              + columns.get(column)
+              + " has decimal commas, and numbers like 1.001. Save it without separators for thousands.");
+    }
   }
 
   private static String unguarded(String cell) {

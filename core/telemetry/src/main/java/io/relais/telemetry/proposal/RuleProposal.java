@@ -56,7 +56,7 @@ public final class RuleProposal {
   /// These name one if they differ between the readings of a topic.
   private static final Pattern SOURCE =
       Pattern.compile(
-          "(?i)(device\\.|tags\\.)?(id|idx|model|channel|device|sensor|node|station|meter|mac|serial|sn|addr|address|slave|name|host|room|location|zone|phase)");
+          "(?i)(device\\.|tags\\.)?(id|idx|model|channel|device|sensor|node|station|meter|mac|serial|sn|addr|address|slave|register|name|host|room|location|zone|phase)");
 
   private static final List<List<String>> KNOWN_TAGS =
       List.of(List.of("model", "id", "channel"), List.of("model", "id"), List.of("idx"));

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class TypeProposal {
   private static final Pattern ID_NAME =
       Pattern.compile(
-          "(?i:.*(version|firmware|serial|build|imei|imsi|iccid|eui|uuid|rfid|phone|barcode)[a-z_]*|(.*[._ -])?(id|uid|sn|fw|sw|hw|ver|mac|tid|zip|pin|card|tag|code|addr|address|adco|adsc|prm))|.*[a-z](Id|ID|Code)|RfReceived\\.Data");
+          "(?i:.*(version|firmware|serial|build|imei|imsi|iccid|eui|uuid|rfid|phone|barcode)[a-z_]*|(.*[._ -])?(id|uid|sn|fw|sw|hw|ver|mac|tid|zip|pin|card|tag|code|addr|address|batch|lot|adco|adsc|prm))|.*[a-z](Id|ID|Code)|RfReceived\\.Data");
   private static final List<List<String>> STATES =
       Stream.of(
               "ON OFF",
@@ -124,9 +124,24 @@ final class TypeProposal {
             .filter(
                 one ->
                     Quantities.guess(one) != null
-                        && !one.matches(".*,.*,.*|.*\\..*\\..*|\\+\\d{7,}|0\\d{12,}"))
+                        && !one.matches(".*,.*,.*|.*\\..*\\..*|\\+\\d{7,}|0\\d{12,}|\\d{12}W"))
             .toList();
-    return 2 * numbers.size() >= texts.size() && !numbers.stream().allMatch(Texts::isQuantity)
+    // 950 W beside 1.2 kW, 1.235 beside 1.234,5 and 70.6 W as a longitude would be wrong numbers.
+    boolean isUnclear =
+        numbers.stream()
+                    .map(one -> one.replaceAll("[-+−.,'\\d\\h]", ""))
+                    .filter(unit -> !unit.isEmpty())
+                    .distinct()
+                    .count()
+                > 1
+            || (numbers.stream().anyMatch(one -> one.contains(".") && one.contains(","))
+                && numbers.stream()
+                    .anyMatch(one -> one.matches("-?\\d{1,3}[.,]\\d{3}(?![.,\\d]).*")))
+            || (name.matches("(?i)(.*\\.)?(lon|lng|longitude)")
+                && texts.stream().anyMatch(one -> one.endsWith("W")));
+    return !isUnclear
+            && 2 * numbers.size() >= texts.size()
+            && !numbers.stream().allMatch(Texts::isQuantity)
         ? Rule.Type.NUMBER
         : Rule.Type.AUTO;
   }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The topic of a republished message, like `home/{room}/temperature`. Immutable.
 public final class TopicTemplate {
   private static final Pattern NAME = Pattern.compile("\\{([^{}]+)}");
+  private static final Pattern SEPARATOR = Pattern.compile("(?i)(?<!pm\\d)\\.|\\.(?!\\d)");
   private static final int LENGTH_MAX = 1_024;
 
   /// Texts and names in turn.
@@ -80,9 +81,9 @@ public final class TopicTemplate {
     return withoutWildcards(text).replace('/', '_');
   }
 
-  /// The levels of a field like `ENERGY.Power`.
+  /// The levels of a field like `ENERGY.Power`. `PM2.5` is one name.
   static String levels(String field) {
-    return withoutWildcards(field).replace('.', '/');
+    return SEPARATOR.matcher(withoutWildcards(field)).replaceAll("/");
   }
 
   private static String withoutWildcards(String text) {

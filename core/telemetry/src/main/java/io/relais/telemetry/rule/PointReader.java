@@ -65,7 +65,8 @@ public final class PointReader {
   /// @return null if it does not meet the condition
   public @Nullable Decoded admit(Arrival arrival) throws Unreadable {
     Decoded payload = decoder.decode(arrival);
-    if (schema != null && (payload.tree() != null || arrival.message().payload().length > 0)) {
+    if (schema != null
+        && !(arrival.message().retain() && arrival.message().payload().length == 0)) {
       schema.check(payload.tree());
     }
     return condition == null || isTrue(evaluate(condition, arrival, payload.tree()))

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the readings of a payload, with their times, tags and names, as a rule says.
@@ -25,6 +26,9 @@ final class Readings {
     List<Reading> readings = new ArrayList<>(1);
     for (Object part : parts(rule, payload.tree())) {
       String name = layout.nameField() == null ? "" : Trees.textAt(part, layout.nameField());
+      if (layout.valueField() != null && hasBadQuality(part)) {
+        continue;
+      }
       if (name != null) {
         Object values = layout.valueField() == null ? part : Trees.at(part, layout.valueField());
         readings.add(
@@ -37,6 +41,15 @@ final class Readings {
       }
     }
     return readings;
+  }
+
+  /// Gateways for PLCs send 0 or an old value when they cannot read one, and say so beside it.
+  private static boolean hasBadQuality(@Nullable Object reading) {
+    return Stream.of("q", "quality", "Quality")
+        .map(key -> Trees.textAt(reading, key))
+        .anyMatch(
+            said ->
+                said != null && (said.equals("false") || said.regionMatches(true, 0, "bad", 0, 3)));
   }
 
   /// Whether the readings are in an array inside the payload, which can have other values too.

@@ -110,4 +110,12 @@ class RuleProposalTest {
     assertThat(propose(Stream.of(message(topic, OBJECT)), "plant", "plant-2").name())
         .isEqualTo(name);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"950 W | 1.2 kW", "1.234,5 kWh | 1.235 kWh", "1,234 kWh | 1,234.5 kWh"})
+  void texts_that_would_be_wrong_numbers_get_no_type(String one, String other) {
+    assertThat(propose(Stream.of(message("a", one), message("a", other))).fields()).isEmpty();
+  }
 }

@@ -16,7 +16,9 @@ import io.relais.testkit.MqttSocket;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -188,5 +190,33 @@ class HomeHistoryTest {
       settled(api, "narrow");
       assertThat(sql(api, "SELECT \"2\" FROM narrow")).isEqualTo("[[3.0]]");
     }
+  }
+
+  @Test
+  void a_file_goes_on_through_the_hour_that_comes_twice() {
+    rule(API, "autumn", "{'filter': 'autumn'}");
+
+    upload(
+            "autumn&timeZone=Europe/Paris",
+            Stream.of("01:30,1", "02:00,2", "02:30,3", "02:00,4", "02:30,5", "03:00,6")
+                .map(one -> "2026-10-25," + one + "\n")
+                .collect(Collectors.joining("", "Date,Hour,n\n", "")))
+        .is(200);
+
+    assertThat(sql(API, "SELECT n::INT FROM autumn ORDER BY time"))
+        .isEqualTo("[[1],[2],[3],[4],[5],[6]]");
+    assertThat(upload("autumn", "time;n\n2026-01-01;1.001\n2026-01-02;1.002,5").is(400).body())
+        .contains("Line 3", "thousands");
+  }
+
+  @Test
+  void a_value_of_bad_quality_is_left_out() {
+    rule(API, "plc", "{'filter': 'plc', 'nameField': 'id', 'valueField': 'v'}");
+
+    device.publish(
+        "plc", json("[{'id': 'a', 'v': 5, 'q': true}, {'id': 'b', 'v': 0, 'q': false}]"), 1);
+
+    settled(API, "plc");
+    assertThat(sql(API, "SELECT * EXCLUDE time FROM plc")).isEqualTo("[[5.0]]");
   }
 }

@@ -54,14 +54,14 @@ class RepublishTest {
 
     send(
         "tele/washer",
-        "{'Id': '007', 'ENERGY': {'Total': 3.210, 'Power': [45]}, 'a+b': true, 'broken': nan}");
+        "{'Id': '007', 'ENERGY': {'Total': 3.210, 'Power': [45]}, 'PM2.5+': true, 'broken': nan}");
 
     assertThat(next(reader, 4))
         .containsExactly(
             "out/tele/washer/Id 007",
             "out/tele/washer/ENERGY/Total 3.210",
             "out/tele/washer/ENERGY/Power/0 45",
-            "out/tele/washer/a_b true");
+            "out/tele/washer/PM2.5_ true");
     assertThat(settled(API, "tele").get("republished").asInt()).isEqualTo(4);
     assertThat(
             API.post("/api/v1/explain/publish", json("{'clientId': 'c', 'topic': 'tele/washer'}"))
@@ -138,9 +138,9 @@ class RepublishTest {
   void a_payload_that_does_not_fit_the_schema_is_kept_back_with_the_cause() {
     republish(
         "valid",
-        "'schema': {'properties': {'t': {'maximum': 50}}}, 'republish': {'topic': 'out/valid'}");
+        "'schema': {'type': 'object', 'properties': {'t': {'maximum': 50}}}, 'republish': {'topic': 'out/valid'}");
 
-    send("valid/a", "{'t': 85}", "{'t': 21}");
+    send("valid/a", "", "{'t': 85}", "{'t': 21}");
 
     assertThat(next(reader, 1)).containsExactly("out/valid {'t': 21}");
     assertThat(API.get("/api/v1/rules/valid/failures").body())
