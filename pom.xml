@@ -71,6 +71,7 @@
     <jsonata.version>0.9.10</jsonata.version>
     <json-schema.version>3.0.9</json-schema.version>
     <msgpack.version>0.9.12</msgpack.version>
+    <angus-mail.version>2.0.5</angus-mail.version>
     <wire.version>7.2.2</wire.version>
     <postgresql.version>42.7.14</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
@@ -343,6 +344,11 @@
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <version>${json-schema.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.angus</groupId>
+        <artifactId>angus-mail</artifactId>
+        <version>${angus-mail.version}</version>
       </dependency>
       <dependency>
         <groupId>org.msgpack</groupId>

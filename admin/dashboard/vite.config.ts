@@ -4,7 +4,8 @@ import { defineConfig } from "vite";
 const node = process.env["RELAIS_URL"] ?? "http://127.0.0.1:18083";
 
 export default defineConfig({
-  base: "/",
+  // Relative, so that the dashboard works below a path prefix.
+  base: "./",
   build: {
     // Maven packs it from here: the dashboard is a part of the program's classpath.
     outDir: process.env["RELAIS_DASHBOARD_OUT"] ?? "target/web",

@@ -10,6 +10,10 @@ import { App } from "./frame/App";
 import { loadLanguage } from "./text";
 import { drawTheme } from "./theme";
 
+// These addresses are relative to the first page, and browsers read them again on later ones.
+for (const link of document.querySelectorAll<HTMLLinkElement>("link[rel$=icon], link[rel=manifest]")) {
+  link.setAttribute("href", link.href);
+}
 drawTheme();
 followWhileSignedIn();
 await Promise.all([loadLanguage(), askTabs()]);

@@ -19,6 +19,7 @@ import {
   KeyRound,
   Layers,
   LayoutDashboard,
+  LayoutGrid,
   ListTree,
   Pin,
   Plug,
@@ -48,6 +49,10 @@ export type PageOf = {
   path: string;
   /** Its name in the navigation; a page without one is reached from another. */
   name?: keyof Text["frame"]["pages"];
+  /** It shares the entry of this page in the navigation, and is a tab beside it. */
+  beside?: string;
+  /** The name of that entry, if it is another than that of its first page. */
+  entry?: keyof Text["home"]["entries"];
   icon?: IconNode;
   role?: "operator" | "administrator";
   load(): Promise<{ default: FunctionComponent<Names> }>;
@@ -59,6 +64,13 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
     name: "start",
     pages: [
       { path: "/", name: "overview", icon: LayoutDashboard, load: () => import("./pages/overview") },
+      { path: "/boards", name: "boards", icon: LayoutGrid, load: () => import("./pages/home/boards") },
+      { path: "/boards/:name", load: () => import("./pages/home/board") },
+      { path: "/devices", name: "devices", icon: Cpu, load: () => import("./pages/devices") },
+      { path: "/devices/:clientId", load: () => import("./pages/device") },
+      { path: "/devices/named/:id", load: () => import("./pages/home/device") },
+      { path: "/history", name: "history", icon: ChartLine, load: () => import("./pages/telemetry/history") },
+      { path: "/alarms", name: "alarms", icon: Bell, load: () => import("./pages/alarms") },
       { path: "/learn", name: "learn", icon: GraduationCap, load: () => import("./pages/start/learn") },
       { path: "/connect", name: "connect", icon: Plug, load: () => import("./pages/start/connect") },
     ],
@@ -67,26 +79,24 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
     name: "monitoring",
     pages: [
       { path: "/nodes", name: "nodes", icon: Server, load: () => import("./pages/nodes") },
-      { path: "/devices", name: "devices", icon: Cpu, load: () => import("./pages/devices") },
-      { path: "/devices/:clientId", load: () => import("./pages/device") },
       { path: "/clients", name: "clients", icon: Cable, load: () => import("./pages/clients") },
       { path: "/clients/:clientId", load: () => import("./pages/client") },
-      { path: "/subscriptions", name: "subscriptions", icon: Filter, load: () => import("./pages/subscriptions") },
+      { path: "/subscriptions", name: "subscriptions", beside: "/clients", icon: Filter, load: () => import("./pages/subscriptions") },
       { path: "/topics", name: "topics", icon: ListTree, load: () => import("./pages/topics") },
-      { path: "/retained", name: "retained", icon: Pin, load: () => import("./pages/retained") },
-      { path: "/delayed", name: "delayed", icon: ClockFading, role: "operator", load: () => import("./pages/delayed") },
-      { path: "/queues", name: "queues", icon: Layers, load: () => import("./pages/queues") },
-      { path: "/alarms", name: "alarms", icon: Bell, load: () => import("./pages/alarms") },
+      { path: "/retained", name: "retained", entry: "stored", icon: Pin, load: () => import("./pages/retained") },
+      { path: "/delayed", name: "delayed", beside: "/retained", icon: ClockFading, role: "operator", load: () => import("./pages/delayed") },
+      { path: "/queues", name: "queues", beside: "/retained", icon: Layers, load: () => import("./pages/queues") },
     ],
   },
   {
     name: "telemetry",
     pages: [
-      { path: "/history", name: "history", icon: ChartLine, load: () => import("./pages/telemetry/history") },
       { path: "/rules", name: "rules", icon: TableProperties, load: () => import("./pages/telemetry/rules") },
       { path: "/rules/:name", load: () => import("./pages/telemetry/rule") },
-      { path: "/sinks", name: "sinks", icon: Database, load: () => import("./pages/telemetry/sinks") },
-      { path: "/sources", name: "sources", icon: Import, load: () => import("./pages/telemetry/sources") },
+      { path: "/sinks", name: "sinks", entry: "connectors", icon: Database, load: () => import("./pages/telemetry/sinks") },
+      { path: "/sources", name: "sources", beside: "/sinks", icon: Import, load: () => import("./pages/telemetry/sources") },
+      { path: "/bridges", name: "bridges", beside: "/sinks", icon: ArrowLeftRight, load: () => import("./pages/bridges") },
+      { path: "/webhooks", name: "webhooks", beside: "/sinks", icon: Webhook, load: () => import("./pages/webhooks") },
     ],
   },
   {
@@ -116,8 +126,8 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
       { path: "/explain", name: "explain", icon: Waypoints, role: "operator", load: () => import("./pages/explain") },
       { path: "/traces", name: "traces", icon: Activity, role: "operator", load: () => import("./pages/traces") },
       { path: "/topic-metrics", name: "topicMetrics", icon: CircleGauge, load: () => import("./pages/topic-metrics") },
-      { path: "/slow-subscribers", name: "slow", icon: Snail, load: () => import("./pages/slow-subscribers") },
-      { path: "/drops", name: "drops", icon: Trash2, load: () => import("./pages/drops") },
+      { path: "/slow-subscribers", name: "slow", entry: "delivery", icon: Snail, load: () => import("./pages/slow-subscribers") },
+      { path: "/drops", name: "drops", beside: "/slow-subscribers", icon: Trash2, load: () => import("./pages/drops") },
       { path: "/websocket", name: "websocket", icon: Globe, load: () => import("./pages/websocket") },
     ],
   },
@@ -125,7 +135,6 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
     name: "management",
     pages: [
       { path: "/listeners", name: "listeners", icon: Workflow, load: () => import("./pages/listeners") },
-      { path: "/bridges", name: "bridges", icon: ArrowLeftRight, load: () => import("./pages/bridges") },
       {
         path: "/configuration",
         name: "configuration",
@@ -134,7 +143,6 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
         load: () => import("./pages/configuration"),
       },
       { path: "/rewrite", name: "rewrite", icon: Replace, role: "operator", load: () => import("./pages/rewrite") },
-      { path: "/webhooks", name: "webhooks", icon: Webhook, load: () => import("./pages/webhooks") },
       { path: "/plugins", name: "plugins", icon: Puzzle, load: () => import("./pages/plugins") },
     ],
   },
@@ -148,7 +156,7 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
         role: "administrator",
         load: () => import("./pages/accounts"),
       },
-      { path: "/keys", name: "keys", icon: KeyRound, role: "administrator", load: () => import("./pages/keys") },
+      { path: "/keys", name: "keys", beside: "/accounts", icon: KeyRound, role: "administrator", load: () => import("./pages/keys") },
       { path: "/audit", name: "audit", icon: FileClock, role: "administrator", load: () => import("./pages/audit") },
       { path: "/reference", name: "reference", icon: Book, load: () => import("./pages/reference") },
       { path: "/settings", name: "settings", icon: Settings, load: () => import("./pages/settings") },
@@ -157,3 +165,6 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
 ];
 
 export const PAGES: readonly PageOf[] = GROUPS.flatMap((group) => group.pages);
+
+/** Needs no account, and has no frame. */
+export const WALL: PageOf = { path: "/wall", load: () => import("./pages/home/wall") };

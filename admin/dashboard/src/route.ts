@@ -1,4 +1,5 @@
 import { signal } from "@preact/signals";
+import { ROOT, segment } from "./root";
 
 /** Where the page is. Kept in the address, so that a view can be sent to somebody. */
 export const route = signal(read());
@@ -6,7 +7,7 @@ export const route = signal(read());
 export type Route = { path: string; query: URLSearchParams };
 
 function read(): Route {
-  return { path: location.pathname, query: new URLSearchParams(location.search) };
+  return { path: location.pathname.slice(ROOT.length) || "/", query: new URLSearchParams(location.search) };
 }
 
 /** Asks whether the page may be left; null: there is nothing to lose. */
@@ -42,7 +43,7 @@ addEventListener("popstate", () => {
   if (keeper && next.path !== route.value.path) {
     const { path, query } = route.value;
     const text = query.toString();
-    history.pushState(null, "", path + (text ? `?${text}` : ""));
+    history.pushState(null, "", ROOT + path + (text ? `?${text}` : ""));
     askKeeper(next.path + (next.query.size > 0 ? `?${next.query}` : ""));
     return;
   }
@@ -56,9 +57,9 @@ export function go(to: string, how: "push" | "step" | "replace" = "push"): void 
     return;
   }
   if (how !== "replace") {
-    history.pushState(null, "", to);
+    history.pushState(null, "", ROOT + to);
   } else {
-    history.replaceState(null, "", to);
+    history.replaceState(null, "", ROOT + to);
   }
   if (how === "push") {
     scrollTo(0, 0);
@@ -97,7 +98,7 @@ export function match(pattern: string, path: string): Record<string, string> | n
     const there = given[index]!;
     if (part.startsWith(":")) {
       try {
-        named[part.slice(1)] = decodeURIComponent(there);
+        named[part.slice(1)] = decodeURIComponent(there.replace(/^=(?=\.\.?$)/, ""));
       } catch {
         return null; // no percent-encoding that anybody made: no page of ours
       }
@@ -110,5 +111,5 @@ export function match(pattern: string, path: string): Record<string, string> | n
 
 /** The address of a page with a name in it that may hold anything. */
 export function at(pattern: string, named: Record<string, string>): string {
-  return pattern.replace(/:(\w+)/g, (_, name: string) => encodeURIComponent(named[name] ?? ""));
+  return pattern.replace(/:(\w+)/g, (_, name: string) => segment(named[name] ?? ""));
 }

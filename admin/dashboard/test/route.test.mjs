@@ -6,7 +6,7 @@ after(close);
 const { at, match } = await load("/src/route.ts");
 
 test("names of any kind go into an address and out of it again", () => {
-  for (const clientId of ["plain", "a/b", "50%", "ü?&#", "<b>", "\u202ertl", " "]) {
+  for (const clientId of ["plain", "..", "=..", "a/b", "50%", "ü?&#", "<b>", "\u202ertl", " "]) {
     assert.deepEqual(match("/clients/:clientId", at("/clients/:clientId", { clientId })), { clientId });
   }
 });

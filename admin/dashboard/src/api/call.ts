@@ -1,6 +1,7 @@
 import { noteMissing, ownNode } from "./cluster";
 import { forget, session } from "./session";
 import type { Calls, Problem } from "./types";
+import { ROOT, segment } from "../root";
 
 /** The API said no, or did not answer. */
 export class Failure extends Error {
@@ -29,12 +30,14 @@ type Options<K extends keyof Calls> = {
   /** A body that is no JSON of ours: a file as it is. */
   raw?: { type: string; content: string | ArrayBuffer };
   signal?: AbortSignal;
+  /** In place of that of the session. */
+  token?: string;
 };
 
 /** Where a call goes: path parameters are encoded, empty query parameters left out, lists repeated. */
 export function address<K extends keyof Calls>(name: K, options: Options<K> = {}): string {
   const path = name.slice(name.indexOf(" ") + 1).replace(/\{(\w+)\}/g, (_, parameter: string) => {
-    return encodeURIComponent((options.path as Record<string, string>)[parameter] ?? "");
+    return segment((options.path as Record<string, string>)[parameter] ?? "");
   });
   const query = new URLSearchParams();
   for (const [parameter, value] of Object.entries(options.query ?? {})) {
@@ -45,7 +48,7 @@ export function address<K extends keyof Calls>(name: K, options: Options<K> = {}
     }
   }
   const asked = query.toString();
-  return `/api/v1${path}${asked ? `?${asked}` : ""}`;
+  return `${ROOT}/api/v1${path}${asked ? `?${asked}` : ""}`;
 }
 
 /** Asks the API. A token that is over leads to the sign-in, and this to a `Failure` of status 401. */
@@ -59,7 +62,7 @@ export async function call<K extends keyof Calls>(name: K, options: Options<K> =
 /** The same, for answers that are no JSON. */
 export async function send<K extends keyof Calls>(name: K, options: Options<K> = {}): Promise<Response> {
   const headers: Record<string, string> = {};
-  const token = session.value?.token;
+  const token = options.token ?? session.value?.token;
   if (token) {
     headers["Authorization"] = `Bearer ${token}`;
   }

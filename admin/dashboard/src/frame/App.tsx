@@ -3,7 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { Lock, SearchX } from "lucide";
 import { isExcused, returns } from "../api/live";
 import { may, session } from "../api/session";
-import { type PageOf, PAGES } from "../pages";
+import { type PageOf, PAGES, WALL } from "../pages";
 import { match, route } from "../route";
 import { t } from "../text";
 import { Button, Empty, Loading, Notice, Page, Questions, Toasts } from "../ui";
@@ -15,7 +15,9 @@ export function App() {
   const signedIn = session.value;
   return (
     <>
-      {signedIn === null ? (
+      {route.value.path === WALL.path ? (
+        <Loaded page={WALL} names={{}} />
+      ) : signedIn === null ? (
         <SignIn />
       ) : signedIn.passwordChangeRequired ? (
         <NewPassword />
@@ -75,7 +77,7 @@ let isAhead = false;
  * remembers until the next reload that a module could not be fetched.
  */
 async function fetchAhead(): Promise<void> {
-  if (isAhead) {
+  if (isAhead || route.value.path === WALL.path) {
     return;
   }
   isAhead = true;

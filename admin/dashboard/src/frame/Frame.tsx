@@ -18,6 +18,8 @@ import { NavGroup } from "./NavGroup";
 import { Palette } from "./Palette";
 import { SampleNotice } from "./SampleNotice";
 import { PasswordForm, signOut } from "./SignIn";
+import { entryOf, Siblings } from "./Siblings";
+import { useStartBoard } from "./start-board";
 
 /** Navigation and top bar around a page. */
 export function Frame({ children }: { children: ComponentChildren }) {
@@ -25,6 +27,8 @@ export function Frame({ children }: { children: ComponentChildren }) {
   const [open, setOpen] = useState(false);
   const [finding, setFinding] = useState(false);
   const path = route.value.path;
+  const entry = entryOf(path);
+  useStartBoard();
   useEffect(() => setOpen(false), [path]);
   // Before the first paint, so that no key press is lost.
   useLayoutEffect(() => {
@@ -56,15 +60,15 @@ export function Frame({ children }: { children: ComponentChildren }) {
         </div>
         <div class="nav-list">
           {GROUPS.map((group) => {
-            const pages = group.pages.filter((page) => page.name && (!page.role || may(page.role)));
+            const pages = group.pages.filter((page) => page.name && !page.beside && (!page.role || may(page.role)));
             return (
               pages.length > 0 && (
-                <NavGroup key={group.name} name={group.name} current={pages.some((page) => isAt(page.path, path))}>
+                <NavGroup key={group.name} name={group.name} current={pages.some((page) => isAt(page.path, entry))}>
                   {pages.map((page) => (
                     <li>
-                      <A href={page.path} class="nav-item" current={isAt(page.path, path)}>
+                      <A href={page.path} class="nav-item" current={isAt(page.path, entry)}>
                         <Icon of={page.icon!} />
-                        {words.pages[page.name!]}
+                        {page.entry ? t().home.entries[page.entry] : words.pages[page.name!]}
                       </A>
                     </li>
                   ))}
@@ -97,6 +101,7 @@ export function Frame({ children }: { children: ComponentChildren }) {
           <Stale />
           {ownNode.value !== null && awaySince.value === undefined && <ClusterNotice />}
           <SampleNotice />
+          <Siblings />
           {children}
         </main>
       </div>
@@ -137,7 +142,7 @@ function Stale() {
 function AlarmBell() {
   const words = t().frame;
   const alarms = useAsked((signal) => call("GET /alarms", { query: { limit: 100 }, signal }), [], 10_000);
-  const count = alarms.data?.items.length ?? 0;
+  const count = alarms.data?.items.filter((one) => !one.acknowledgedBy && !one.mutedUntil).length ?? 0;
   return (
     <span class="bell">
       <Button kind="plain" icon={Bell} href="/alarms" label={count === 0 ? words.noAlarms : words.alarms(count)} />

@@ -7,6 +7,9 @@ import { Button, Notice, Problem, TextField, toast } from "../ui";
 import { LanguageMenu, ThemeMenu } from "./Choices";
 import { Mark } from "./Mark";
 
+/** The password of a sign-in that must replace it, so that nobody types it twice. */
+let firstPassword = "";
+
 /** Who are you? The page of the address stays, and is there again behind it. */
 export function SignIn() {
   const words = t().frame;
@@ -14,6 +17,7 @@ export function SignIn() {
   const [password, setPassword] = useState("");
   const signIn = useAction(async () => {
     const made = await call("POST /session", { body: { username, password } });
+    firstPassword = made.passwordChangeRequired ? password : "";
     keep({ ...made, username });
   });
   const first = useAsked((signal) => call("GET /session/first", { signal }), []);
@@ -76,7 +80,9 @@ export function NewPassword() {
           <p class="quiet">{words.newPasswordAbout}</p>
         </div>
         <PasswordForm
+          known={firstPassword}
           onDone={() => {
+            firstPassword = "";
             keep({ ...session.value!, passwordChangeRequired: false });
             toast(words.passwordChanged);
           }}
@@ -90,9 +96,9 @@ export function NewPassword() {
 }
 
 /** Changes the password of who is signed in. */
-export function PasswordForm({ onDone }: { onDone(): void }) {
+export function PasswordForm({ known = "", onDone }: { known?: string; onDone(): void }) {
   const words = t().frame;
-  const [current, setCurrent] = useState("");
+  const [current, setCurrent] = useState(known);
   const [first, setFirst] = useState("");
   const [second, setSecond] = useState("");
   const [other, setOther] = useState(false);
@@ -111,16 +117,18 @@ export function PasswordForm({ onDone }: { onDone(): void }) {
       }}
     >
       {failure && !atField && <Problem of={failure} />}
-      <TextField
-        label={words.currentPassword}
-        type="password"
-        value={current}
-        onInput={setCurrent}
-        autocomplete="current-password"
-        error={failure?.at("current")}
-        required
-        autofocus
-      />
+      {(known === "" || failure?.at("current")) && (
+        <TextField
+          label={words.currentPassword}
+          type="password"
+          value={current}
+          onInput={setCurrent}
+          autocomplete="current-password"
+          error={failure?.at("current")}
+          required
+          autofocus
+        />
+      )}
       <TextField
         label={words.newPassword}
         type="password"
@@ -128,6 +136,7 @@ export function PasswordForm({ onDone }: { onDone(): void }) {
         onInput={setFirst}
         autocomplete="new-password"
         error={failure?.at("new")}
+        autofocus={known !== ""}
         required
       />
       <TextField

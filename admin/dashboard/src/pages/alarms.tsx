@@ -26,6 +26,8 @@ import {
   visible,
 } from "../ui";
 import { here } from "./here";
+import { AlarmActions, called, headline } from "./home/alarm-actions";
+import { Channels } from "./home/channels";
 import "./alarms.css";
 
 export default function Alarms() {
@@ -41,16 +43,11 @@ export default function Alarms() {
         of={[
           { key: "active", title: words.active, view: () => <Active /> },
           { key: "history", title: words.historyTab, view: () => <Past /> },
+          ...(may("administrator") ? [{ key: "channels", title: t().home.channels, view: () => <Channels /> }] : []),
         ]}
       />
     </Page>
   );
-}
-
-/** What an alarm is called; one that this page does not know yet by its name in the API. */
-function called(of: Alarm): string {
-  const names: Record<string, string> = t().system.alarmNames;
-  return names[of.name] ?? of.name;
 }
 
 /** A value or threshold in the unit of its alarm. */
@@ -97,6 +94,7 @@ function isMeasured(of: Alarm): boolean {
     "bridge-failing",
     "source-failing",
     "webhook-failing",
+    "channel-failing",
     "messages-rejected",
     "points-rejected",
     "history-damaged",
@@ -133,19 +131,20 @@ function Active() {
             <span class={`dot dot-${one.severity === "critical" ? "bad" : "warn"}`} aria-hidden="true" />
             <div class="alarm-text">
               <div class="row">
-                <h2>{called(one)}</h2>
+                <h2>{headline(one)}</h2>
                 <Severity of={one.severity} />
-                {one.subject && <Name of={one.subject} mono />}
+                {one.subject && !one.watch && <Name of={one.subject} mono />}
                 {one.clientId && <Client id={one.clientId} alarm={one.name} />}
                 {!!one.node && ownNode.value !== null && <Badge>{one.node}</Badge>}
                 <span class="quiet small row-end">
                   {words.since} <Ago of={one.raisedAt} />
                 </span>
               </div>
-              <p lang="en">{visible(one.message)}</p>
-              {isMeasured(one) && (
+              {!one.watch && <p lang="en">{visible(one.message)}</p>}
+              {isMeasured(one) && !one.watch?.binary && (
                 <p class="quiet small num">{words.against(measured(one.name, one.value), measured(one.name, one.threshold))}</p>
               )}
+              <AlarmActions of={one} onChange={alarms.refresh} />
             </div>
           </li>
         ))}
@@ -227,6 +226,7 @@ function Past() {
                 [words.lasted, <span class="num">{lasted(open)}</span>],
               ]}
             />
+            {open.mutedUntil && <AlarmActions of={open} onChange={alarms.refresh} />}
           </div>
         </Dialog>
       )}

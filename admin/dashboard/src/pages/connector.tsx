@@ -73,7 +73,7 @@ export function Connectors({
       actions={may("operator") && <Button href={`/configuration?q=${section}`}>{t().system.webhooksChange}</Button>}
     >
       <Unanswered of={of} known={of.known} />
-      {of.items.map((one) => (
+      {of.items.toSorted((one, other) => Number(other.failing) - Number(one.failing)).map((one) => (
         <Connector key={one.name} of={one} />
       ))}
       {of.items.length > 0 ? (

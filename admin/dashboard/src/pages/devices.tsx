@@ -1,17 +1,54 @@
+import { useState } from "preact/hooks";
 import { Cpu } from "lucide";
 import { call } from "../api/call";
 import { may } from "../api/session";
 import type { Device } from "../api/types";
-import { usePaged } from "../api/use";
-import { at, go, query, setQuery } from "../route";
+import { useAsked, usePaged } from "../api/use";
+import { at, query, setQuery } from "../route";
 import { t } from "../text";
-import { A, Ago, Badge, Button, Card, type Column, Empty, List, Name, Page, SearchField, Select } from "../ui";
+import { A, Ago, Badge, Button, Card, type Column, Empty, List, Loading, Name, Page, SearchField, Select, Tabs } from "../ui";
 import { DeviceState, isCurrent, reasonText, refusedWhat } from "./device-state";
 import { Preview } from "./message";
+import { NamedDevices } from "./home/device-cards";
+import { Leftovers } from "./home/leftovers";
 
 const KINDS = ["connected", "offline", "refused", "duplicate"] as const;
 
 export default function Devices() {
+  const words = t().devices;
+  const only = query("only");
+  const named = useAsked((signal) => call("GET /discovery/devices", { query: { limit: 1 }, signal }), [], 5_000);
+  // Decided once a visit, so that a search does not change the order of the tabs.
+  const [wantsIds] = useState(only !== "" || query("filter") !== "");
+  const tabs = [
+    { key: "names", title: t().home.byName, view: () => <NamedDevices /> },
+    { key: "ids", title: t().home.byClientId, view: () => <ClientIds /> },
+  ];
+  return (
+    <Page
+      title={t().frame.pages.devices}
+      about={words.about}
+      actions={
+        only === "refused" &&
+        may("operator") && <Button href="/explain?tab=messages&outcome=denied">{t().overview.refusedMessages}</Button>
+      }
+    >
+      {named.data || named.failure ? (
+        <Tabs
+          label={t().frame.pages.devices}
+          of={[
+            ...(named.data?.items.length && !wantsIds ? tabs : tabs.toReversed()),
+            ...(may("operator") ? [{ key: "tidy", title: t().home.tidy, view: () => <Leftovers /> }] : []),
+          ]}
+        />
+      ) : (
+        <Loading />
+      )}
+    </Page>
+  );
+}
+
+function ClientIds() {
   const words = t().devices;
   const common = t().common;
   const filter = query("filter");
@@ -55,46 +92,37 @@ export default function Devices() {
     { key: "value", title: words.lastValue, width: "17%", wide: true, cell: (one) => <LastValue of={one} /> },
   ];
   return (
-    <Page
-      title={t().frame.pages.devices}
-      about={words.about}
-      actions={
-        only === "refused" &&
-        may("operator") && <Button href="/explain?tab=messages&outcome=denied">{t().overview.refusedMessages}</Button>
-      }
-    >
-      <Card flush>
-        <div class="card-head">
-          <SearchField label={t().clients.search} value={filter} onSearch={(text) => setQuery({ filter: text })} />
-          <div>
-            <Select
-              label={common.state}
-              value={only}
-              onChange={(kind) => setQuery({ only: kind })}
-              options={[["", common.all], ...KINDS.map((kind) => [kind, words.kinds[kind]] as const)]}
-            />
-          </div>
+    <Card flush>
+      <div class="card-head">
+        <SearchField label={t().clients.search} value={filter} onSearch={(text) => setQuery({ filter: text })} />
+        <div>
+          <Select
+            label={common.state}
+            value={only}
+            onChange={(kind) => setQuery({ only: kind })}
+            options={[["", common.all], ...KINDS.map((kind) => [kind, words.kinds[kind]] as const)]}
+          />
         </div>
-        <List
-          of={devices}
-          label={t().frame.pages.devices}
-          columns={columns}
-          rowKey={(one) => one.clientId}
-          href={hrefOf}
-          empty={
-            filter || only ? (
-              <Empty icon={Cpu} title={words.noneLike}>
-                <Button onClick={() => go("/devices")}>{t().clients.showAll}</Button>
-              </Empty>
-            ) : (
-              <Empty icon={Cpu} title={words.none}>
-                <p>{words.noneText}</p>
-              </Empty>
-            )
-          }
-        />
-      </Card>
-    </Page>
+      </div>
+      <List
+        of={devices}
+        label={t().frame.pages.devices}
+        columns={columns}
+        rowKey={(one) => one.clientId}
+        href={hrefOf}
+        empty={
+          filter || only ? (
+            <Empty icon={Cpu} title={words.noneLike}>
+              <Button onClick={() => setQuery({ filter: "", only: "" })}>{t().clients.showAll}</Button>
+            </Empty>
+          ) : (
+            <Empty icon={Cpu} title={words.none}>
+              <p>{words.noneText}</p>
+            </Empty>
+          )
+        }
+      />
+    </Card>
   );
 }
 

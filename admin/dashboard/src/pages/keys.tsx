@@ -27,6 +27,7 @@ import {
 } from "../ui";
 import { RowButtons } from "./row-buttons";
 import { grouped, scopesOf } from "./scopes";
+import { ROOT } from "../root";
 import "./access.css";
 
 type Role = NonNullable<Key["role"]>;
@@ -169,7 +170,7 @@ function KeyForm({ onMade, onClose }: { onMade(): void; onClose(): void }) {
             <Command line={made.key ?? ""} />
           </div>
           <p class="quiet">{words.madeUse}</p>
-          <Command line={`curl -H 'Authorization: Bearer ${made.key}' ${location.origin}/api/v1/session`} />
+          <Command line={`curl -H 'Authorization: Bearer ${made.key}' ${location.origin}${ROOT}/api/v1/session`} />
           <div class="form-actions">
             <Button kind="primary" onClick={onClose}>
               {words.madeDone}

@@ -12,6 +12,8 @@ import { Chart, ZoomNote } from "../ui/Chart";
 import { useMetricHistory, zoomed, zoomTo } from "./metric-history";
 import { NodeTable } from "./node-table";
 import { FirstSteps } from "./start/first-steps";
+import { DevicesAtAGlance } from "./home/device-cards";
+import { Health } from "./home/health";
 
 /** In seconds. */
 const RANGES = { m5: 300, h1: 3_600, h6: 21_600, h24: 86_400 } as const;
@@ -47,6 +49,8 @@ export default function Overview() {
     : figures && node && words.about(node.id, node.version ?? "–", duration(figures.uptimeSeconds));
   return (
     <Page title={words.title} about={about}>
+      <Health />
+      <DevicesAtAGlance />
       {empty.current && <FirstSteps />}
       {figures ? <Now of={figures} /> : nodes.failure ? <Problem of={nodes.failure} onRetry={nodes.refresh} /> : <Loading />}
       {cluster && (
@@ -127,11 +131,11 @@ function Now({ of }: { of: Figures }) {
         href="/slow-subscribers"
       />
       {ack !== undefined ? (
-        <Stat label={words.ack} value={millis(ack)} note={sync === undefined ? undefined : `${syncName}: ${millis(sync)}`} />
+        <Stat label={words.ack} value={ack ? millis(ack) : "–"} note={sync ? `${syncName}: ${millis(sync)}` : ack ? undefined : t().home.notMeasured} />
       ) : (
         <Stat
           label={sync === undefined ? words.cpu : words.latency}
-          value={sync === undefined ? percent(gauge("cpuPercent")) : millis(sync)}
+          value={sync === undefined ? percent(gauge("cpuPercent")) : sync ? millis(sync) : "–"}
           note={sync === undefined ? words.cpuOf : words.latencyNote}
         />
       )}

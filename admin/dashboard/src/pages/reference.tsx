@@ -21,6 +21,7 @@ import {
   type Tone,
 } from "../ui";
 import { example, type Schema, type Schemas, Shape } from "./reference-schema";
+import { ROOT } from "../root";
 import "./reference.css";
 
 type Content = Record<string, { schema?: Schema }>;
@@ -79,7 +80,7 @@ export default function Reference() {
       title={t().frame.pages.reference}
       about={words.referenceAbout}
       actions={
-        <a class="button" href={`${BASE}/openapi.json`} target="_blank" rel="noopener">
+        <a class="button" href={`${ROOT}${BASE}/openapi.json`} target="_blank" rel="noopener">
           openapi.json
         </a>
       }
@@ -256,7 +257,7 @@ function curl(of: One, schemas: Schemas): string {
   if (of.method !== "GET") {
     parts.push(`-X ${of.method}`);
   }
-  parts.push(quoted(`${location.origin}${of.path}${asked ? `?${asked}` : ""}`));
+  parts.push(quoted(`${location.origin}${ROOT}${of.path}${asked ? `?${asked}` : ""}`));
   if ((operation.security ?? []).length > 0) {
     parts.push(`-H "Authorization: Bearer $TOKEN"`);
   }

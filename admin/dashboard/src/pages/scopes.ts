@@ -1,5 +1,6 @@
 import { Failure } from "../api/call";
 import type { Key } from "../api/types";
+import { ROOT } from "../root";
 
 type Role = NonNullable<Key["role"]>;
 
@@ -13,7 +14,7 @@ type Described = { paths: Record<string, Record<string, { description?: string; 
 
 /** All scopes, out of the node's own description of its calls. */
 export async function scopesOf(signal: AbortSignal): Promise<Scope[]> {
-  const response = await fetch("/api/v1/openapi.json", { signal }).catch((error: unknown) => {
+  const response = await fetch(`${ROOT}/api/v1/openapi.json`, { signal }).catch((error: unknown) => {
     throw signal.aborted ? error : new Failure(0, null);
   });
   if (!response.ok) {

@@ -10,6 +10,7 @@ import { bytes, duration } from "../text/format";
 import { chooseTheme, chosenTheme } from "../theme";
 import { A, Badge, Button, Card, Dialog, Facts, Name, Page, Problem, SelectField, Time, toast } from "../ui";
 import { save } from "./save";
+import { ROOT } from "../root";
 
 export default function Settings() {
   const words = t().system;
@@ -125,7 +126,7 @@ function About() {
             ],
             [
               words.libraries,
-              <a href="/licences.txt" target="_blank" rel="noopener">
+              <a href={`${ROOT}/licences.txt`} target="_blank" rel="noopener">
                 licences.txt
               </a>,
             ],
@@ -133,7 +134,7 @@ function About() {
               words.apiDocument,
               <span class="row">
                 <A href="/reference">{t().frame.pages.reference}</A>
-                <a href="/api/v1/openapi.json" target="_blank" rel="noopener">
+                <a href={`${ROOT}/api/v1/openapi.json`} target="_blank" rel="noopener">
                   openapi.json
                 </a>
               </span>,

@@ -1,3 +1,6 @@
+import type { PublishRequestProperties } from "../api/types";
+import { byInterest, isDiagnostic } from "./telling";
+
 /** A message that was told. */
 export type Recorded = {
   payload: string;
@@ -9,6 +12,7 @@ export type Recorded = {
   length: number;
   qos: number;
   retain: boolean;
+  properties?: PublishRequestProperties;
   /** Who published it; null: no client did, or the node does not know. */
   clientId: string | null;
   /** Milliseconds since 1970. */
@@ -71,8 +75,10 @@ export class TopicHistory {
   alike(most: number): string[] {
     const values = this.#points[0]?.values ?? new Map<string, number>();
     const isSwitch = (field: string) => this.#points.every((point) => [0, 1, undefined].includes(point.values.get(field)));
-    const candidates = this.#fields.filter((field) => !isSwitch(field));
-    const first = candidates[0] ?? this.#fields[0];
+    const measured = this.#fields.filter((field) => !isDiagnostic(field));
+    const fields = (measured.length > 0 ? measured : this.#fields).toSorted(byInterest);
+    const candidates = fields.filter((field) => !isSwitch(field));
+    const first = candidates[0] ?? fields[0];
     if (first === undefined) {
       return [];
     }

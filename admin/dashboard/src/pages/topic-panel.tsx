@@ -13,6 +13,7 @@ import { StoredTopic } from "./telemetry/topic";
 import type { Recorded, TopicHistory } from "./topic-history";
 import { ShortValue } from "./topic-rows";
 import { CLIENT_ID_MAX, type TopicTree } from "./topic-tree";
+import { Arrival, propertyFacts } from "./message-facts";
 
 const KEY = "relais.topics.pinned";
 const PINNED_MAX = 10;
@@ -123,7 +124,7 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
           <div class="card-body stack">
             <Facts
               of={[
-                [past ? words.pastMessage : words.lastMessage, <Time of={new Date(shown.at).toISOString()} exact />],
+                [past ? words.pastMessage : words.lastMessage, <Arrival of={shown} />],
                 [t().messages.publisher, <Publisher of={shown} />],
                 [
                   t().common.qos,
@@ -132,6 +133,7 @@ export function TopicPanel({ tree, topic, onClose }: { tree: TopicTree; topic: s
                     {shown.retain && <Badge tone="accent">{words.retained}</Badge>}
                   </span>,
                 ],
+                ...propertyFacts(shown),
                 node && [
                   words.rateOf,
                   <span class="num">

@@ -9,6 +9,7 @@ export type Told = {
   retain: boolean;
   time: string;
   clientId?: string | null;
+  properties?: Recorded["properties"];
   decoded?: string;
   format?: string;
 };
@@ -24,6 +25,8 @@ export const TOPICS_MAX = 20_000;
 export const NAME_MAX = 60_000;
 /** A longer client ID is cut. It keeps one character more, which shows that it was cut. */
 export const CLIENT_ID_MAX = 256;
+/** Characters in the properties of a message that are kept. */
+const PROPERTIES_MAX = 2_000;
 /** Levels, with and without messages of their own. */
 const NODES_MAX = 60_000;
 /** Levels below this one are one name: a topic may have 30,000 of them. */
@@ -159,7 +162,8 @@ export class TopicTree {
       qos: told.qos,
       retain: told.retain,
       clientId: clientId && clientId.length > CLIENT_ID_MAX ? copied(clientId.slice(0, CLIENT_ID_MAX + 1)) : clientId,
-      at,
+      ...(told.properties && JSON.stringify(told.properties).length <= PROPERTIES_MAX && { properties: told.properties }),
+      at: told.retain ? Math.min(at, Date.parse(told.time) || at) : at,
     };
     this.#keep(node, { ...recorded, cut: isCut });
     if (!told.retain) {

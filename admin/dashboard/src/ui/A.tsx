@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { go } from "../route";
+import { ROOT } from "../root";
 
 /** A link to a page of the dashboard: no reload, unless the browser is asked for a new tab. */
 export function A({
@@ -20,7 +21,7 @@ export function A({
 }) {
   return (
     <a
-      href={href}
+      href={ROOT + href}
       class={name}
       aria-label={label}
       title={label}

@@ -15,6 +15,8 @@ export type Line = {
   values: Values;
   /** What to compare it with: a dashed line of the same colour. */
   earlier?: Values | undefined;
+  /** Its minimum and maximum, with the area between them. */
+  band?: readonly [Values, Values] | undefined;
 };
 
 /** Seconds since 1970. */
@@ -36,6 +38,8 @@ export function Chart({
   min = 0,
   range,
   stepped,
+  unit,
+  thresholds = [],
   onZoom,
 }: {
   /** What it shows, for who cannot see it. */
@@ -51,6 +55,9 @@ export function Chart({
   range?: Zoom | undefined;
   /** The values number states. Each lasts until the next. */
   stepped?: boolean;
+  unit?: string | null | undefined;
+  /** Values that get a dashed line. */
+  thresholds?: readonly number[];
   /** Somebody has dragged over these seconds. Charts that zoom share their crosshair. */
   onZoom?: ((from: number, to: number) => void) | undefined;
 }) {
@@ -69,6 +76,7 @@ export function Chart({
       return found;
     };
     const grid = { stroke: colour("--line"), width: 1 };
+    const alarming = colour("--bad");
     const font = `12px ${getComputedStyle(document.body).fontFamily}`;
     const drawn = (index: number): uPlot.Series => {
       const stroke = colour(`--chart-${index + 1}`);
@@ -105,7 +113,9 @@ export function Chart({
               shown.current.range ?? (all.length === 1 ? [all[0]! - 60, all[0]!] : [from, to]),
           },
           y: {
-            range: (_, low, high) => {
+            range: (_, least, most) => {
+              const low = Math.min(least, ...thresholds);
+              const high = Math.max(most, ...thresholds);
               if (range) {
                 const margin = stepped ? 0.4 : (high - low) * 0.08 || Math.abs(high) * 0.05 || 1;
                 return [low - margin, high + margin];
@@ -147,8 +157,16 @@ export function Chart({
           ...lines.flatMap((line, index) =>
             line.earlier ? [drawn(index), { ...drawn(index), dash: [4, 4], width: 1, alpha: 0.7 }] : [drawn(index)],
           ),
+          ...lines.flatMap((line) => line.band ?? []).map(() => ({ stroke: "transparent", points: { show: false } })),
         ],
+        bands: lines
+          .filter((line) => line.band)
+          .map((line, index) => {
+            const low = 1 + lines.length + lines.filter((one) => one.earlier).length + 2 * index;
+            return { series: [low + 1, low], fill: colour(`--chart-${lines.indexOf(line) + 1}`).replace(")", ", 0.18)") };
+          }),
         hooks: {
+          draw: [(u) => drawThresholds(u, thresholds, alarming)],
           setCursor: [(u) => setPointed(u.cursor.idx ?? null)],
           setSelect: [
             (u) => {
@@ -180,7 +198,8 @@ export function Chart({
     };
     // What is drawn with: another of these makes another chart; values alone do not.
   }, [
-    lines.map((line) => `${line.label} ${!line.earlier}`).join("\n"),
+    lines.map((line) => `${line.label} ${!line.earlier} ${!line.band}`).join("\n"),
+    thresholds.join(),
     height,
     min,
     stepped,
@@ -210,7 +229,10 @@ export function Chart({
           <span class="chart-key">
             <span class="chart-swatch" style={{ color: `var(--chart-${index + 1})` }} />
             <bdi>{line.label}</bdi>
-            <strong style={{ width: `${widths[index]![0]}ch` }}>{valueAt(line.values)}</strong>
+            <strong style={{ [unit ? "minWidth" : "width"]: `${widths[index]![0]! + (unit ? cut(unit, 20).length + 1 : 0)}ch` }}>
+              {valueAt(line.values)}
+              {unit && ` ${cut(unit, 20)}`}
+            </strong>
             {line.earlier && <span style={{ width: `${widths[index]![1]}ch` }}>({valueAt(line.earlier)})</span>}
           </span>
         ))}
@@ -240,6 +262,21 @@ export function ZoomNote({ zoom, onReset }: { zoom: Zoom | null; onReset(): void
   );
 }
 
+function drawThresholds(plot: uPlot, values: readonly number[], colour: string): void {
+  const { ctx, bbox } = plot;
+  ctx.save();
+  ctx.strokeStyle = colour;
+  ctx.lineWidth = devicePixelRatio;
+  ctx.setLineDash([6 * devicePixelRatio, 4 * devicePixelRatio]);
+  ctx.beginPath();
+  for (const y of values.map((value) => plot.valToPos(value, "y", true))) {
+    ctx.moveTo(bbox.left, y);
+    ctx.lineTo(bbox.left + bbox.width, y);
+  }
+  ctx.stroke();
+  ctx.restore();
+}
+
 function longest(values: Values, format: (value: number) => string): number {
   return [...new Set(values)].reduce<number>((most, one) => Math.max(most, format(one ?? 0).length), 3);
 }
@@ -248,6 +285,7 @@ function data(times: readonly number[], lines: readonly Line[]): uPlot.AlignedDa
   return [
     times,
     ...lines.flatMap((line) => (line.earlier ? [line.values, line.earlier] : [line.values])),
+    ...lines.flatMap((line) => line.band ?? []),
   ] as uPlot.AlignedData;
 }
 

@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import type { IconNode } from "lucide";
 import type { ComponentChildren } from "preact";
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { X } from "lucide";
 import type { Failure } from "../api/call";
 import { t } from "../text";
@@ -23,11 +23,21 @@ export function Dialog({
 }) {
   const element = useRef<HTMLDialogElement>(null);
   const id = useId();
-  useEffect(() => {
+  useLayoutEffect(() => {
     const dialog = element.current!;
+    const opener = document.activeElement as HTMLElement | null;
     dialog.showModal();
     dialog.querySelector<HTMLElement>("[autofocus], .dialog-body input, .dialog-body select, .dialog-body textarea")?.focus();
-    return () => dialog.close();
+    return () => {
+      dialog.close();
+      // What opened it may have gone with its page.
+      setTimeout(() => {
+        if (document.activeElement === document.body) {
+          const isThere = opener?.isConnected && opener !== document.body;
+          (isThere ? opener : document.getElementById("content"))?.focus({ preventScroll: true });
+        }
+      });
+    };
   }, []);
   return (
     <dialog

@@ -5,6 +5,7 @@ import { Check, Copy } from "lucide";
 import { t } from "../text";
 import { ago, dateTime, timeExact } from "../text/format";
 import { Button } from "./Button";
+import { copy } from "./copy";
 
 /** What is shown of a name; the rest would cost more to lay out than anybody reads. */
 const NAME_MAX = 256;
@@ -117,19 +118,15 @@ export function CopyButton({ text, label }: { text: string; label?: string }) {
     const timer = setTimeout(() => setCopied(false), 2_000);
     return () => clearTimeout(timer);
   }, [copied]);
-  // There is no clipboard where the page came over plain HTTP from another machine.
-  if (!navigator.clipboard) {
-    return null;
-  }
   return (
     <Button
       kind="plain"
       small
       icon={copied ? Check : Copy}
       label={copied ? t().common.copied : (label ?? t().common.copy)}
-      onClick={() => {
-        navigator.clipboard.writeText(text).then(
-          () => setCopied(true),
+      onClick={(event) => {
+        copy(text, event.currentTarget as HTMLElement).then(
+          setCopied,
           () => setCopied(false), // the browser asks its user, who may say no
         );
       }}

@@ -26,6 +26,7 @@ import {
   type View,
   viewOf,
 } from "./view";
+import { AddToBoard, charting } from "../home/tile-form";
 
 /** The aggregates that texts have. */
 const OF_TEXTS = ["last", "none"];
@@ -263,6 +264,7 @@ function ChartCard({
             ))}
           </div>
           <div class="history-buttons">
+            <AddToBoard of={{ ...chart, tags: [...chart.tags], ...charting(aggregate, range) }} />
             <DownloadMenu onChoose={download.run} />
             {charts.length > 1 && (
               <Button

@@ -7,6 +7,8 @@ import { cut, Loading, Notice, Problem } from "../../ui";
 import { Chart } from "../../ui/Chart";
 import { drawingOf, LINES_MAX } from "./lines";
 import { aggregating, between, bounds, type Choice, durationText, millisOf, type Range } from "./view";
+import { byInterest } from "../telling";
+import { useMarks } from "./marks";
 
 /** The history is always a moment behind. More than this is worth telling. */
 const LAG_MILLIS = 10_000;
@@ -51,6 +53,7 @@ export function Curve({
 }) {
   const words = t().telemetry;
   const query = { ...queryOf(choice), ...bounds(range), ...aggregating(aggregate, range) };
+  const marks = useMarks(choice);
   const asked = useAsked(
     async (signal) => {
       const now = await call("GET /history/query", { query, signal });
@@ -103,6 +106,8 @@ export function Curve({
           times={drawing.times}
           lines={lines}
           format={states ? (place) => cut(states[place] ?? "", 30) : value}
+          unit={states || aggregate === "count" ? null : marks.unit}
+          thresholds={states || /count|sum|increase/.test(aggregate) ? [] : marks.thresholds}
           stepped={states !== null || aggregate === "increase"}
           height={states ? Math.min(height, 70 + 30 * states.length) : height}
           range={[Date.parse(now.from) / 1_000, Date.parse(now.to) / 1_000]}
@@ -136,6 +141,7 @@ export function aggregateName(aggregate: string): string {
 }
 
 /** The field to show first: if possible a number that is neither a switch nor a time. */
-export function mostTelling<T extends { value: unknown }>(readings: readonly T[]): T | undefined {
-  return readings.find(({ value: of }) => typeof of === "number" && of !== 0 && of !== 1 && of < 1e9) ?? readings[0];
+export function mostTelling<T extends { field: string; value: unknown }>(readings: readonly T[]): T | undefined {
+  const sorted = readings.toSorted((one, other) => byInterest(one.field, other.field));
+  return sorted.find(({ value: of }) => typeof of === "number" && of !== 0 && of !== 1 && of < 1e9) ?? sorted[0];
 }

@@ -4,7 +4,7 @@ import { durationText, millisOf } from "./view";
 /** The seconds that the configuration writes as `never`. */
 export const NEVER = 0xffff_ffff;
 
-export type FieldDraft = { from: string; name: string; scale: string; offset: string; type: string; map: string[] };
+export type FieldDraft = { from: string; name: string; scale: string; offset: string; type: string; map: string[]; unit: string };
 
 export type RepublishDraft = Record<"topic" | "payload" | "throttle" | "expiry" | "qos" | "retain", string> &
   Record<"split" | "addTime" | "addPublisher" | "onChange", boolean>;
@@ -32,6 +32,7 @@ export type AlarmDraft = {
   above: string;
   below: string;
   duration: string;
+  channels: string[];
 };
 
 /** A rule as it is typed. */
@@ -85,6 +86,7 @@ export function draftOf(rule: RuleDefinition): Draft {
       offset: text(one.offset),
       type: text(one.type),
       map: one.map ?? [],
+      unit: text(one.unit),
     })),
     otherFields: rule.otherFields ?? false,
     timeField: text(rule.timeField),
@@ -97,6 +99,7 @@ export function draftOf(rule: RuleDefinition): Draft {
       above: text(one.above),
       below: text(one.below),
       duration: time(one.silenceSeconds || one.durationSeconds),
+      channels: one.channels ?? [],
     })),
   };
 }
@@ -121,6 +124,7 @@ export function definitionOf(draft: Draft): RuleDefinition | null {
     offset: numberOf(one.offset),
     type: one.type || null,
     map: unlessEmpty(one.map),
+    ...(one.unit && { unit: one.unit }),
   }));
   const alarms = draft.alarms.map(({ kind, ...one }) => ({
     name: one.name,
@@ -131,6 +135,7 @@ export function definitionOf(draft: Draft): RuleDefinition | null {
     below: kind === "below" || kind === "outside" ? numberOf(one.below) : null,
     durationSeconds: kind === "silence" ? null : secondsOf(one.duration),
     silenceSeconds: kind === "silence" ? secondsOf(one.duration) : null,
+    ...(one.channels.length > 0 && { channels: one.channels }),
   }));
   const { throttle, expiry, ...to } = draft.republish;
   const republish = {

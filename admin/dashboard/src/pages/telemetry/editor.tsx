@@ -10,6 +10,8 @@ import { ComputedFields, Conditions, PayloadLayout } from "./payload-form";
 import { namesIn, Preview, type Sample, usePreview } from "./preview";
 import { Republishing } from "./republish-form";
 import { allRules, allSinks, HISTORY, UnknownFields, useRetention, useStoredFields } from "./shared";
+import { ConditionFields } from "../home/alarm-form";
+import { ChannelChoice } from "../home/channels";
 
 export function RuleEditor({
   title,
@@ -198,7 +200,7 @@ function Fields({ draft, change, fields }: Part) {
       <Entries
         of={draft.fields}
         add={words.addField}
-        blank={{ from: "", name: "", scale: "", offset: "", type: "", map: [] }}
+        blank={{ from: "", name: "", scale: "", offset: "", type: "", map: [], unit: "" }}
         onChange={(next) => change({ fields: next })}
       >
         {(one, set) => (
@@ -223,6 +225,7 @@ function Fields({ draft, change, fields }: Part) {
               value={one.offset}
               onInput={(offset) => set({ offset })}
             />
+            <TextField label={t().home.unit} value={one.unit} onInput={(unit) => set({ unit })} />
             <SelectField
               label={words.type}
               value={one.type}
@@ -296,7 +299,6 @@ function TimeSource({ draft, change, fields }: Part) {
 
 function Alarms({ draft: { alarms }, change, fields }: Part) {
   const words = t().telemetry;
-  const kinds = Object.entries(words.conditions) as [AlarmDraft["kind"], string][];
   const blank: AlarmDraft = {
     name: `alarm-${alarms.length + 1}`,
     field: "",
@@ -305,6 +307,7 @@ function Alarms({ draft: { alarms }, change, fields }: Part) {
     above: "",
     below: "",
     duration: "5m",
+    channels: [],
   };
   return (
     <More title={t().frame.pages.alarms} state={alarms.map((one) => one.name).join(", ") || words.noAlarms}>
@@ -321,30 +324,14 @@ function Alarms({ draft: { alarms }, change, fields }: Part) {
               onInput={(field) => set({ field })}
               required={kind !== "silence"}
             />
-            <SelectField
-              label={words.condition}
-              value={kind}
-              options={kinds}
-              onChange={(next) => set({ kind: next })}
-            />
-            {(kind === "below" || kind === "outside") && (
-              <NumberField label={words.lowerLimit} value={one.below} onInput={(below) => set({ below })} required />
-            )}
-            {(kind === "above" || kind === "outside") && (
-              <NumberField label={words.upperLimit} value={one.above} onInput={(above) => set({ above })} required />
-            )}
-            <DurationField
-              label={words.lasting}
-              value={one.duration}
-              onInput={(duration) => set({ duration })}
-              required={kind === "silence"}
-            />
+            <ConditionFields of={{ kind, ...one }} set={set} />
             <TextField
               label={words.onlyTags}
               hint={words.tagsHint}
               value={one.tags}
               onInput={(tags) => set({ tags })}
             />
+            <ChannelChoice of={one.channels} onChange={(channels) => set({ channels })} />
           </>
         )}
       </Entries>

@@ -53,7 +53,7 @@ export default function Sinks() {
       }
     >
       <Unanswered of={sinks} known={!!sinks.data} />
-      {sinks.data?.map((one) => (
+      {sinks.data?.toSorted((one, other) => Number(other.failing) - Number(one.failing)).map((one) => (
         <Sink key={keyOf(one)} of={one} rate={rateOf(one)} isNew={one.name === added} onChanged={sinks.refresh} />
       ))}
       {sinks.data?.every((one) => one.type === HISTORY) && (

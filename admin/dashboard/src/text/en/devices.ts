@@ -1,7 +1,7 @@
 /** Devices, and one device. */
 export const devices = {
   device: (id: string) => `Device ${id}`,
-  about: "Client IDs that are connected, have left or were refused.",
+  about: "Devices by name, and client IDs that are connected, have left or were refused.",
   states: {
     connected: "connected",
     offline: "offline",

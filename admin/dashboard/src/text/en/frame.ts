@@ -18,6 +18,7 @@ export const frame = {
     connect: "Connect a device",
     overview: "Overview",
     nodes: "Nodes",
+    boards: "Boards",
     devices: "Devices",
     clients: "Clients",
     subscriptions: "Subscriptions",

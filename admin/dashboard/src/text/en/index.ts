@@ -5,6 +5,7 @@ import { connectors } from "./connectors";
 import { devices } from "./devices";
 import { diagnostics } from "./diagnostics";
 import { frame } from "./frame";
+import { home } from "./home";
 import { learn } from "./learn";
 import { messages } from "./messages";
 import { nodes } from "./nodes";
@@ -17,4 +18,4 @@ import { telemetry } from "./telemetry";
 import { topics } from "./topics";
 import { websocket } from "./websocket";
 
-export const en = { access, clients, common, connectors, devices, diagnostics, frame, learn, messages, nodes, overview, payloads, queues, start, system, telemetry, topics, websocket };
+export const en = { access, clients, common, connectors, devices, diagnostics, frame, home, learn, messages, nodes, overview, payloads, queues, start, system, telemetry, topics, websocket };

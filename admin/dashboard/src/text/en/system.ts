@@ -208,6 +208,7 @@ export const system = {
     "directory-failing": "A directory of users is failing",
     "control-characters": "A client sends control characters",
     "bridge-failing": "A bridge is failing",
+    "channel-failing": "A channel for alarms is failing",
     "webhook-failing": "A webhook is failing",
     "source-failing": "A source is failing",
     "messages-rejected": "A bridge or a source has rejected messages",

@@ -2,7 +2,7 @@ import type { devices as English } from "../en/devices";
 
 export const devices: typeof English = {
   device: (id) => `Dispositivo ${id}`,
-  about: "Los ID de cliente conectados, desconectados o rechazados.",
+  about: "Los dispositivos por nombre, y los ID de cliente conectados, desconectados o rechazados.",
   states: {
     connected: "conectado",
     offline: "desconectado",

@@ -19,6 +19,7 @@ export const frame: typeof English = {
     connect: "Conectar un dispositivo",
     overview: "Resumen",
     nodes: "Nodos",
+    boards: "Tableros",
     devices: "Dispositivos",
     clients: "Clientes",
     subscriptions: "Suscripciones",

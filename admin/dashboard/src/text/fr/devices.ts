@@ -2,7 +2,7 @@ import type { devices as English } from "../en/devices";
 
 export const devices: typeof English = {
   device: (id) => `Appareil ${id}`,
-  about: "Les ID client connectés, partis ou refusés.",
+  about: "Les appareils par nom, et les ID client connectés, partis ou refusés.",
   states: {
     connected: "connecté",
     offline: "hors ligne",

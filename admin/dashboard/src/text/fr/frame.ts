@@ -19,6 +19,7 @@ export const frame: typeof English = {
     connect: "Connecter un appareil",
     overview: "Vue d’ensemble",
     nodes: "Nœuds",
+    boards: "Tableaux",
     devices: "Appareils",
     clients: "Clients",
     subscriptions: "Abonnements",

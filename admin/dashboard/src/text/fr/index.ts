@@ -6,6 +6,7 @@ import { connectors } from "./connectors";
 import { devices } from "./devices";
 import { diagnostics } from "./diagnostics";
 import { frame } from "./frame";
+import { home } from "./home";
 import { learn } from "./learn";
 import { messages } from "./messages";
 import { nodes } from "./nodes";
@@ -18,4 +19,4 @@ import { telemetry } from "./telemetry";
 import { topics } from "./topics";
 import { websocket } from "./websocket";
 
-export const fr: Text = { access, clients, common, connectors, devices, diagnostics, frame, learn, messages, nodes, overview, payloads, queues, start, system, telemetry, topics, websocket };
+export const fr: Text = { access, clients, common, connectors, devices, diagnostics, frame, home, learn, messages, nodes, overview, payloads, queues, start, system, telemetry, topics, websocket };

@@ -1,5 +1,8 @@
 package io.relais.api;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param threshold from which on it is raised
 /// @param clearedAt null: it is active
 /// @param node the node that raised it; null: an older version did
+/// @param watch of an active alarm on a value. No stored alarm has this or the following
 public record Alarm(
     String id,
     String name,
@@ -24,4 +28,49 @@ public record Alarm(
     double threshold,
     Instant raisedAt,
     @Nullable Instant clearedAt,
-    @Nullable String node) {}
+    @Nullable String node,
+    @JsonInclude(NON_NULL) @Nullable Watch watch,
+    @JsonInclude(NON_NULL) @Nullable String acknowledgedBy,
+    @JsonInclude(NON_NULL) @Nullable Instant mutedUntil) {
+  public Alarm(
+      String id,
+      String name,
+      @Nullable String subject,
+      @Nullable String clientId,
+      AlarmSeverity severity,
+      String message,
+      double value,
+      double threshold,
+      Instant raisedAt,
+      @Nullable Instant clearedAt,
+      @Nullable String node) {
+    this(
+        id, name, subject, clientId, severity, message, value, threshold, raisedAt, clearedAt, node,
+        null, null, null);
+  }
+
+  /// @param title the name of the condition, with the tags that tell its series apart
+  /// @param binary whether the field has only two states, so that its number says nothing
+  /// @param seconds how long the condition must hold
+  public record Watch(
+      String title, StoredField series, @Nullable String unit, boolean binary, long seconds) {}
+
+  public Alarm with(
+      @Nullable Watch watch, @Nullable String acknowledgedBy, @Nullable Instant mutedUntil) {
+    return new Alarm(
+        id,
+        name,
+        subject,
+        clientId,
+        severity,
+        message,
+        value,
+        threshold,
+        raisedAt,
+        clearedAt,
+        node,
+        watch,
+        acknowledgedBy,
+        mutedUntil);
+  }
+}

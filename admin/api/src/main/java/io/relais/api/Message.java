@@ -22,7 +22,8 @@ public record Message(
     Instant time,
     @Nullable String clientId,
     @JsonInclude(NON_NULL) @Nullable String decoded,
-    @JsonInclude(NON_NULL) @Nullable String format) {
+    @JsonInclude(NON_NULL) @Nullable String format,
+    @JsonInclude(NON_NULL) PublishRequest.@Nullable Properties properties) {
   public Message(
       String topic,
       String payload,
@@ -31,6 +32,6 @@ public record Message(
       boolean retain,
       Instant time,
       @Nullable String clientId) {
-    this(topic, payload, encoding, qos, retain, time, clientId, null, null);
+    this(topic, payload, encoding, qos, retain, time, clientId, null, null, null);
   }
 }

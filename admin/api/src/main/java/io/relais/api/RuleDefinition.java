@@ -85,10 +85,11 @@ public record RuleDefinition(
       @Nullable Double scale,
       @Nullable Double offset,
       @JsonInclude(NON_NULL) @Nullable String type,
-      @JsonInclude(NON_NULL) @Nullable List<String> map) {
+      @JsonInclude(NON_NULL) @Nullable List<String> map,
+      @JsonInclude(NON_NULL) @Nullable String unit) {
     public Field(
         String from, @Nullable String name, @Nullable Double scale, @Nullable Double offset) {
-      this(from, name, scale, offset, null, null);
+      this(from, name, scale, offset, null, null, null);
     }
   }
 
@@ -121,5 +122,17 @@ public record RuleDefinition(
       @Nullable Double above,
       @Nullable Double below,
       @Nullable Long durationSeconds,
-      @Nullable Long silenceSeconds) {}
+      @Nullable Long silenceSeconds,
+      @JsonInclude(NON_NULL) @Nullable List<String> channels) {
+    public Condition(
+        String name,
+        @Nullable String field,
+        @Nullable List<String> tags,
+        @Nullable Double above,
+        @Nullable Double below,
+        @Nullable Long durationSeconds,
+        @Nullable Long silenceSeconds) {
+      this(name, field, tags, above, below, durationSeconds, silenceSeconds, null);
+    }
+  }
 }

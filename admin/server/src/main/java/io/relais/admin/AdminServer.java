@@ -4,13 +4,17 @@ import io.relais.admin.account.Accounts;
 import io.relais.admin.account.Scopes;
 import io.relais.admin.account.Tokens;
 import io.relais.admin.calls.AccessCalls;
+import io.relais.admin.calls.AlarmCalls;
 import io.relais.admin.calls.BanCalls;
+import io.relais.admin.calls.BoardCalls;
+import io.relais.admin.calls.ChannelCalls;
 import io.relais.admin.calls.ClientCalls;
 import io.relais.admin.calls.ClusterAudience;
 import io.relais.admin.calls.ClusterCalls;
 import io.relais.admin.calls.ConfigurationCalls;
 import io.relais.admin.calls.ConnectorCalls;
 import io.relais.admin.calls.DeviceCalls;
+import io.relais.admin.calls.DiscoveryCalls;
 import io.relais.admin.calls.DropCalls;
 import io.relais.admin.calls.ExplainCalls;
 import io.relais.admin.calls.FailureCalls;
@@ -32,12 +36,15 @@ import io.relais.admin.calls.TimelineCalls;
 import io.relais.admin.calls.TraceCalls;
 import io.relais.admin.calls.UserCalls;
 import io.relais.admin.calls.WebhookCalls;
+import io.relais.admin.discovery.DiscoveredDevices;
+import io.relais.admin.discovery.Discovery;
 import io.relais.admin.http.Exchange;
 import io.relais.admin.http.Refusals;
 import io.relais.admin.http.WebServer;
 import io.relais.admin.monitor.AlarmLog;
 import io.relais.admin.monitor.AlarmWatch;
 import io.relais.admin.monitor.Alarms;
+import io.relais.admin.monitor.ChannelWatch;
 import io.relais.admin.monitor.Measures;
 import io.relais.admin.monitor.Members;
 import io.relais.admin.monitor.Metrics;
@@ -48,6 +55,9 @@ import io.relais.admin.monitor.OtlpSettings;
 import io.relais.admin.monitor.PluginWatch;
 import io.relais.admin.monitor.TelemetryWatch;
 import io.relais.admin.monitor.TopicWatch;
+import io.relais.admin.notification.Channels;
+import io.relais.admin.notification.Incidents;
+import io.relais.admin.notification.Notifier;
 import io.relais.admin.rest.ApiRouter;
 import io.relais.admin.rest.AuditLog;
 import io.relais.admin.rest.CallForwarder;
@@ -114,6 +124,8 @@ public final class AdminServer implements AdminListener {
   private final Metrics metrics;
   private final Members members;
   private final Traces traces;
+  private final Discovery discovery;
+  private final Notifier notifier;
   private final MetricsSampler pulse;
   private final @Nullable OtlpExporter otlp;
   private final @Nullable String firstSignIn;
@@ -129,7 +141,8 @@ public final class AdminServer implements AdminListener {
     String version = node.options().version();
     MonitoringSettings monitoring = MonitoringConfiguration.of(node.running());
     Telemetry telemetry = node.telemetry();
-    var dashboard = new Dashboard(Dashboard.class.getClassLoader());
+    var proxies = TrustedProxies.of(settings);
+    var dashboard = new Dashboard(Dashboard.class.getClassLoader(), proxies);
     var accounts = new Accounts(broker, signIns);
     this.tokens = new Tokens(broker, accounts);
     var alarmLog = new AlarmLog(broker);
@@ -184,20 +197,37 @@ public final class AdminServer implements AdminListener {
     new ConnectorCalls(node.connectors(), broker.store(), node.running()).addTo(operations);
     new FailureCalls(node, audit).addTo(operations);
     new PluginCalls(node).addTo(operations);
-    new HistoryCalls(telemetry, audit).addTo(operations);
+    var history = new HistoryCalls(telemetry, audit);
+    history.addTo(operations);
+    new BoardCalls(broker, history, audit).addTo(operations);
     new HistoryImportCalls(telemetry, audit).addTo(operations);
     new TimelineCalls(broker.history(), questions, watches).addTo(operations);
     new TraceCalls(traces, audit, questions).addTo(operations);
     new PastMessageCalls(broker.history(), questions).addTo(operations);
     var configuration = new ConfigurationCalls(node.running(), broker, audit);
     configuration.addTo(operations);
-    new RuleChangeCalls(node.running(), configuration, telemetry, broker.store().births())
+    var rules =
+        new RuleChangeCalls(node.running(), configuration, telemetry, broker.store().births());
+    rules.addTo(operations);
+    discovery = new Discovery(broker, settings.discoveryPrefix(), node.options().memoryBytes());
+    new DiscoveryCalls(
+            new DiscoveredDevices(broker, discovery, telemetry, settings.ghostAfter()),
+            rules,
+            audit)
         .addTo(operations);
     new ExplainCalls(node.controls().explainer(), audience, telemetry).addTo(operations);
     var topics = new TopicWatch(broker);
-    new InsightCalls(broker, topics, alarms, alarmLog, audit, questions).addTo(operations);
+    new InsightCalls(broker, topics, audit, questions).addTo(operations);
+    var channels = new Channels(broker);
+    var incidents = new Incidents(broker);
+    notifier = new Notifier(broker, telemetry, channels, incidents);
+    new AlarmCalls(alarms, alarmLog, incidents, audit, questions).addTo(operations);
+    new ChannelCalls(broker, channels, notifier, audit).addTo(operations);
     var watch =
         new AlarmWatch(broker, monitoring, data, node::describeListeners, () -> ready, alarms);
+    var values =
+        new TelemetryWatch(
+            telemetry, node.connectors(), node::webhooks, alarms, metrics.registry());
     pulse =
         new MetricsSampler(
             broker,
@@ -209,8 +239,8 @@ public final class AdminServer implements AdminListener {
                 watches,
                 new PluginWatch(node.plugins(), questions, alarms, metrics.registry()),
                 _ -> metrics.follow(node.webhooks()),
-                new TelemetryWatch(
-                    telemetry, node.connectors(), node::webhooks, alarms, metrics.registry())));
+                values,
+                new ChannelWatch(broker.store(), alarms, alarmLog, values, notifier, () -> ready)));
     new MetricsCalls(pulse, questions).addTo(operations);
     var document = new OpenApi.Document(operations, version);
     operations
@@ -235,6 +265,7 @@ public final class AdminServer implements AdminListener {
             "/health/ready", guarded(exchange -> health(exchange, members.state())));
     server.start(
         exchange -> {
+          proxies.restoreHost(exchange);
           String path = exchange.getRequestURI().getPath();
           WebServer.Handler handler =
               path.startsWith("/api/v1/") ? front : others.getOrDefault(path, dashboard);
@@ -242,6 +273,10 @@ public final class AdminServer implements AdminListener {
         },
         timer);
     pulse.start();
+    notifier.start();
+    if (settings.discovery()) {
+      discovery.start();
+    }
     questions.start();
     OtlpSettings to = monitoring.otlp();
     otlp =
@@ -407,6 +442,8 @@ public final class AdminServer implements AdminListener {
     }
     signIns.close();
     pulse.close();
+    notifier.close();
+    discovery.close();
     if (otlp != null) {
       otlp.close();
     }

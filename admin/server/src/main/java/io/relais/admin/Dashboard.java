@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -40,6 +41,7 @@ final class Dashboard implements WebServer.Handler {
   private static final String LIST = "files.txt";
   private static final String PAGE = "index.html";
   private static final String ZIPPED = ".gz";
+  private static final int DEPTH_MAX = 50;
   private static final int TAG_BYTES = 16;
 
   /// Paths that do not belong to the dashboard.
@@ -70,7 +72,6 @@ final class Dashboard implements WebServer.Handler {
   private static final Map<String, String> HEADERS =
       Map.of(
           "Referrer-Policy", "no-referrer",
-          "X-Frame-Options", "DENY",
           "Cross-Origin-Opener-Policy", "same-origin",
           "Permissions-Policy",
               "accelerometer=(), autoplay=(), camera=(), display-capture=(), geolocation=(),"
@@ -102,11 +103,13 @@ final class Dashboard implements WebServer.Handler {
   private record WebFile(String name, String type, String cache, @Nullable String zipped) {}
 
   private final ClassLoader classes;
+  private final TrustedProxies proxies;
   private final Map<String, WebFile> files = new HashMap<>();
   private final Map<String, Form> read = new ConcurrentHashMap<>();
 
   /// @param classes finds the files. There are none if the program was built without the dashboard
-  Dashboard(ClassLoader classes) throws IOException {
+  Dashboard(ClassLoader classes, TrustedProxies proxies) throws IOException {
+    this.proxies = proxies;
     this.classes = classes;
     Set<String> names = new LinkedHashSet<>();
     byte[] list = read(classes, LIST);
@@ -172,25 +175,31 @@ final class Dashboard implements WebServer.Handler {
     }
   }
 
-  private static void protect(Exchange exchange) {
+  private void protect(Exchange exchange) {
     ApiRouter.protect(exchange);
     Headers headers = exchange.getResponseHeaders();
     HEADERS.forEach(headers::set);
     String host = host(exchange);
-    headers.set("Content-Security-Policy", policy(host));
+    String ancestors = proxies.ancestorsFor(exchange);
+    if (ancestors == null) {
+      headers.set("X-Frame-Options", "DENY");
+    }
+    headers.set(
+        "Content-Security-Policy", policy(host, Objects.requireNonNullElse(ancestors, "'none'")));
     // Browsers apply this to all ports of a host. On localhost, it would affect other programs.
     if (exchange.isSecure() && host != null && !host.equalsIgnoreCase("localhost")) {
       headers.set("Strict-Transport-Security", "max-age=31536000");
     }
   }
 
-  private static String policy(@Nullable String host) {
+  private static String policy(@Nullable String host, String ancestors) {
     String sockets = host == null ? "" : " ws://%1$s:* wss://%1$s:*".formatted(host);
     return "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
         + " font-src 'self'; connect-src 'self'"
         + sockets
-        + "; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
-        + " require-trusted-types-for 'script'";
+        + "; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors "
+        + ancestors
+        + "; require-trusted-types-for 'script'";
   }
 
   /// The host name in the request, without the port; null if it is invalid.
@@ -247,9 +256,24 @@ final class Dashboard implements WebServer.Handler {
   private void send(Exchange exchange, WebFile file) throws IOException {
     Headers asked = exchange.getRequestHeaders();
     Headers headers = exchange.getResponseHeaders();
+    // The page names its files relative to the root, so it works below any prefix of a proxy.
+    int depth =
+        file.name().equals(PAGE)
+            ? exchange.getRequestURI().getRawPath().split("/", DEPTH_MAX).length - 2
+            : 0;
     String zipped =
-        takesGzip(asked.getOrDefault("Accept-Encoding", List.of())) ? file.zipped() : null;
+        depth <= 0 && takesGzip(asked.getOrDefault("Accept-Encoding", List.of()))
+            ? file.zipped()
+            : null;
     Form form = form(zipped == null ? file.name() : zipped);
+    if (depth > 0) {
+      form =
+          new Form(
+              new String(form.bytes(), UTF_8)
+                  .replace("\"./", "\"" + "../".repeat(depth))
+                  .getBytes(UTF_8),
+              form.tag());
+    }
     headers.set("ETag", form.tag());
     headers.set("Cache-Control", file.cache());
     if (file.zipped() != null) {

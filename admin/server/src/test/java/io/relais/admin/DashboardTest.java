@@ -104,7 +104,7 @@ class DashboardTest {
   private InetSocketAddress serve(Path classes) throws IOException {
     var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, null);
     loaders.add(loader);
-    var dashboard = new Dashboard(loader);
+    var dashboard = new Dashboard(loader, TrustedProxies.NONE);
     var server =
         new WebServer(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, new Refusals());

@@ -322,6 +322,11 @@ public final class Telemetry implements AutoCloseable {
     return found;
   }
 
+  /// Whether the values of an earlier alarm are known to be in order.
+  public boolean isNormal(Trouble.Origin origin) {
+    return alarms.isNormal(origin);
+  }
+
   private List<Follower> followers() {
     return Stream.concat(
             Stream.of(historyFollower, alarmFollower, republisher),

@@ -15,6 +15,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Watches the points of rules for values beyond a threshold, and for series that fall silent. It
@@ -47,7 +49,11 @@ final class ValueAlarms implements Sink {
     List<Measurement> measurements() throws IOException;
   }
 
-  private record Key(String rule, String filter, Rule.Condition condition) {}
+  private record Key(String rule, String filter, Rule.Condition condition) {
+    Trouble.Origin origin(@Nullable SortedMap<String, String> tags) {
+      return new Trouble.Origin(rule, condition.name(), tags);
+    }
+  }
 
   /// One series under one condition.
   private static final class Watched {
@@ -226,6 +232,30 @@ final class ValueAlarms implements Sink {
     return found;
   }
 
+  /// Whether the values are known to be in order. A missing alarm does not prove that, because it
+  /// takes its time to come again after a start.
+  synchronized boolean isNormal(Trouble.Origin origin) {
+    long now = steadyMillis.getAsLong();
+    for (Map.Entry<Key, Watch> one : watches.entrySet()) {
+      if (one.getKey().origin(origin.tags()).equals(origin)) {
+        Duration silence = one.getKey().condition.silence();
+        Map<String, Watched> all = one.getValue().series;
+        Collection<Watched> meant =
+            origin.tags() == null
+                ? all.values()
+                : Stream.ofNullable(all.get(Series.key(origin.tags()))).toList();
+        return !meant.isEmpty()
+            && meant.stream()
+                .allMatch(
+                    series ->
+                        silence == null
+                            ? series.pointNanos != 0 && series.beyondSinceMillis == NEVER
+                            : now - series.seenMillis < silence.toMillis());
+      }
+    }
+    return false;
+  }
+
   private void look(Key key, Watch watch, long now, List<Trouble> found) {
     Duration silence = key.condition.silence();
     long limit = (silence == null ? key.condition.duration() : silence).toMillis();
@@ -248,23 +278,25 @@ final class ValueAlarms implements Sink {
                     .map(
                         tag -> " " + tag.getKey() + ":" + tag.getValue().replaceAll("\\p{Cc}", "?"))
                     .collect(Collectors.joining());
-        found.add(
+        Trouble trouble =
             silence == null
                 ? beyond(subject, key.condition, series.value)
-                : silent(subject, key.condition, now - series.seenMillis, limit));
+                : silent(subject, key.condition, now - series.seenMillis, limit);
+        found.add(trouble.from(key.origin(Series.tags(one.getKey()))));
       }
     }
     if (met > TOLD_MAX) {
       found.add(
           new Trouble(
-              found.getLast().kind(),
-              name,
-              met,
-              TOLD_MAX,
-              "%d series meet this condition; only the first %d have their own alarm"
-                  .formatted(met, TOLD_MAX)));
+                  found.getLast().kind(),
+                  name,
+                  met,
+                  TOLD_MAX,
+                  "%d series meet this condition; only the first %d have their own alarm"
+                      .formatted(met, TOLD_MAX))
+              .from(key.origin(null)));
     } else if (silence != null && watch.series.isEmpty() && now - watch.sinceMillis >= limit) {
-      found.add(silent(name, key.condition, now - watch.sinceMillis, limit));
+      found.add(silent(name, key.condition, now - watch.sinceMillis, limit).from(key.origin(null)));
     }
   }
 

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -234,6 +236,25 @@ public final class HistoryCalls {
         series.latest().stream().map(value -> value.column().name()).toList());
   }
 
+  /// The newest value of one field in each series that has it.
+  Stream<LatestValues> latestOf(String measurement, String field, TagFilter tags) {
+    return Stream.ofNullable(byName().get(measurement))
+        .flatMap(one -> one.series().values().stream())
+        .filter(tags::matches)
+        .map(series -> latest(measurement, series))
+        .map(
+            one ->
+                new LatestValues(
+                    measurement,
+                    one.tags(),
+                    one.values().stream()
+                        .filter(value -> value.field().equals(field))
+                        .max(Comparator.comparing(LatestValues.Reading::time))
+                        .stream()
+                        .toList()))
+        .filter(one -> !one.values().isEmpty());
+  }
+
   private static LatestValues latest(String measurement, Series series) {
     JsonNodeFactory json = JsonNodeFactory.instance;
     return new LatestValues(
@@ -252,8 +273,12 @@ public final class HistoryCalls {
   }
 
   private static TagFilter tags(Call call) {
+    return tags(call.repeated("tag"));
+  }
+
+  static TagFilter tags(List<String> written) {
     Map<String, Set<String>> tags = new HashMap<>();
-    for (String tag : call.repeated("tag")) {
+    for (String tag : written) {
       int colon = tag.indexOf(':');
       if (colon < 1) {
         throw ApiException.invalid(
@@ -330,7 +355,10 @@ public final class HistoryCalls {
   }
 
   private Object curves(Call call) {
-    Query query = query(call, true);
+    return curves(query(call, true));
+  }
+
+  Curves curves(Query query) {
     Instant upTo =
         telemetry.upTo(query.measurement()); // first, so that the answer has at least this
     var found = ask(queries -> queries.curves(query));

@@ -1,7 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.monitor.AlarmLog;
-import io.relais.admin.monitor.Alarms;
 import io.relais.admin.monitor.Sums;
 import io.relais.admin.monitor.TopicWatch;
 import io.relais.admin.rest.AuditLog;
@@ -12,7 +10,6 @@ import io.relais.admin.rest.NodeScope;
 import io.relais.admin.rest.Operations;
 import io.relais.admin.rest.Pages;
 import io.relais.admin.rest.Payloads;
-import io.relais.api.Alarm;
 import io.relais.api.DelayedMessage;
 import io.relais.api.InFlightMessage;
 import io.relais.api.Items;
@@ -39,13 +36,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for slow subscribers, counts by topic, filters, stored sessions, delayed messages and
-/// alarms.
+/// API calls for slow subscribers, counts by topic, filters, stored sessions and delayed messages.
 public final class InsightCalls {
   private static final int IN_FLIGHT_MAX = 65_535;
   private static final String BY_LATENCY = "latency";
@@ -53,25 +47,15 @@ public final class InsightCalls {
 
   private final Administration broker;
   private final TopicWatch topics;
-  private final Alarms alarms;
-  private final AlarmLog alarmLog;
   private final AuditLog audit;
-  private final NodeRpc questions;
+
   private final NodeRpc.Question<Boolean, Boolean> forgetSlow;
 
-  public InsightCalls(
-      Administration broker,
-      TopicWatch topics,
-      Alarms alarms,
-      AlarmLog alarmLog,
-      AuditLog audit,
-      NodeRpc questions) {
+  public InsightCalls(Administration broker, TopicWatch topics, AuditLog audit, NodeRpc questions) {
     this.broker = broker;
     this.topics = topics;
-    this.alarms = alarms;
-    this.alarmLog = alarmLog;
     this.audit = audit;
-    this.questions = questions;
+
     this.forgetSlow =
         questions.define("forget-slow", Boolean.class, Boolean.class, _ -> forgetSlowHere());
   }
@@ -141,16 +125,6 @@ public final class InsightCalls {
         .givesPageOf(KeptSession.class)
         .of(NodeScope.CHOSEN)
         .by(this::sessions);
-    operations
-        .get("/api/v1/alarms", Role.VIEWER, "List active alarms, oldest first")
-        .givesPageOf(Alarm.class)
-        .byNode()
-        .by(this::active);
-    operations
-        .get("/api/v1/alarms/history", Role.VIEWER, "List active and past alarms, newest first")
-        .givesPageOf(Alarm.class)
-        .byNode()
-        .by(this::history);
   }
 
   // ---- slow subscribers
@@ -352,32 +326,5 @@ public final class InsightCalls {
         one.qos(),
         one.released() ? "released" : "sent",
         entry == null ? null : entry.message().topic());
-  }
-
-  // ---- alarms
-
-  private Object history(Call call) {
-    Predicate<Alarm> wanted = ofNode(call);
-    return Pages.of(
-        alarmLog.newestFirst(),
-        call,
-        id -> Optional.ofNullable(alarmLog.get(id)).filter(wanted).orElse(null));
-  }
-
-  private Predicate<Alarm> ofNode(Call call) {
-    String node = questions.chosen(call);
-    return alarm -> node == null || node.equals(alarm.node());
-  }
-
-  private Object active(Call call) {
-    String after = call.cursor();
-    List<Alarm> found =
-        Stream.concat(alarms.active().stream(), alarmLog.ofOthers().stream())
-            .filter(ofNode(call))
-            .sorted(Comparator.comparing(Alarm::id))
-            .filter(one -> after == null || one.id().compareTo(after) > 0)
-            .limit(call.limit() + 1L)
-            .toList();
-    return Pages.first(found, call, Alarm::id, one -> one);
   }
 }

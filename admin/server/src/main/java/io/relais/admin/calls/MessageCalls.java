@@ -270,8 +270,14 @@ public final class MessageCalls {
       do {
         RetainedPage retained =
             BrokerAnswers.await(broker.messages().retained(filter, after, left));
-        for (Message message : retained.messages()) {
-          events.send("message", told(message, true, qosMax, viewer));
+        for (int i = 0; i < retained.messages().size(); i++) {
+          events.send(
+              "message",
+              told(
+                  retained.messages().get(i),
+                  Instant.ofEpochMilli(retained.storedAtMillis()[i]),
+                  qosMax,
+                  viewer));
         }
         left -= retained.messages().size();
         after = retained.next();
@@ -279,7 +285,7 @@ public final class MessageCalls {
       events.flush();
       for (Message message = stream.next(); events.goesOn(); message = stream.next()) {
         if (message != null) {
-          events.send("message", told(message, false, qosMax, viewer));
+          events.send("message", told(message, null, qosMax, viewer));
         }
         events.tellDropped(stream.dropped.get());
         if (stream.waiting.isEmpty()) {
@@ -289,8 +295,9 @@ public final class MessageCalls {
     }
   }
 
-  private static io.relais.api.Message told(
-      Message message, boolean retain, int qosMax, @Nullable PayloadViewer viewer) {
+  /// @param retainedAt null: it has just arrived
+  private io.relais.api.Message told(
+      Message message, @Nullable Instant retainedAt, int qosMax, @Nullable PayloadViewer viewer) {
     Decoded decoded = viewer == null ? null : viewer.decode(message);
     Payloads.Told payload = Payloads.tell(message.payload());
     return new io.relais.api.Message(
@@ -298,11 +305,12 @@ public final class MessageCalls {
         payload.payload(),
         payload.encoding(),
         Math.min(message.qos(), qosMax),
-        retain,
-        Instant.now(),
+        retainedAt != null,
+        retainedAt == null ? Instant.now() : retainedAt,
         message.publisher(),
         decoded == null ? null : Trees.json(decoded.tree()),
-        decoded == null ? null : decoded.format().word());
+        decoded == null ? null : decoded.format().word(),
+        Payloads.properties(message, broker.store().logTimeMillis()));
   }
 
   // ---- retained

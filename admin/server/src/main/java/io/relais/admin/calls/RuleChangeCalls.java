@@ -136,15 +136,19 @@ public final class RuleChangeCalls {
   }
 
   private @Nullable Object put(Call call) {
-    JsonNode setting = RuleDefinitions.setting(call.body(RuleDefinition.class));
-    String key = RULES + rule(call.path("name"), setting, "").name();
+    put(call, call.path("name"), call.body(RuleDefinition.class));
+    return null;
+  }
+
+  void put(Call call, String name, RuleDefinition definition) {
+    JsonNode setting = RuleDefinitions.setting(definition);
+    String key = RULES + rule(name, setting, "").name();
     try {
       configuration.put(call, key, setting);
     } catch (ApiException failure) {
       List<FieldError> errors = failure.problem().errors();
       throw errors == null ? failure : invalid(key, errors, "");
     }
-    return null;
   }
 
   private @Nullable Object delete(Call call) {

@@ -101,7 +101,8 @@ final class RuleDefinitions {
                             + BigDecimal.valueOf(one.getValue())
                                 .stripTrailingZeros()
                                 .toPlainString())
-                .toList()));
+                .toList()),
+        field.unit());
   }
 
   private static RuleDefinition.Republish of(Rule.Republish to) {
@@ -129,7 +130,8 @@ final class RuleDefinitions {
         alarm.above(),
         alarm.below(),
         seconds(alarm.duration()),
-        seconds(alarm.silence()));
+        seconds(alarm.silence()),
+        unlessEmpty(alarm.channels()));
   }
 
   private static @Nullable Long seconds(@Nullable Duration duration) {

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: any thread. The documents are in the state. Limits: the newest [#KEPT_MAX].
 public final class AlarmLog implements Alarms.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(AlarmLog.class);
+  private static final String COLLECTION = "alarms";
   static final int KEPT_MAX = 1_000;
 
   private final Administration broker;
@@ -33,7 +34,7 @@ public final class AlarmLog implements Alarms.Listener {
   /// longer belong to the cluster.
   public AlarmLog(Administration broker) {
     this.broker = broker;
-    this.shelf = new DocumentCollection<>(broker, "alarms", Alarm.class);
+    this.shelf = new DocumentCollection<>(broker, COLLECTION, Alarm.class);
     ClusterView cluster = broker.store().cluster();
     Predicate<Alarm> ofMember =
         alarm ->
@@ -49,8 +50,10 @@ public final class AlarmLog implements Alarms.Listener {
   }
 
   private Stream<Alarm> active() {
-    return shelf.ids().stream()
-        .map(shelf::get)
+    // Every second asks this, so cleared alarms are not even parsed.
+    return broker.store().documents().all(COLLECTION).entrySet().stream()
+        .filter(one -> !one.getValue().contains("\"clearedAt\":\""))
+        .map(one -> shelf.get(one.getKey()))
         .filter(Objects::nonNull)
         .filter(alarm -> alarm.clearedAt() == null);
   }

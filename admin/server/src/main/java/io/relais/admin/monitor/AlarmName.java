@@ -28,6 +28,7 @@ enum AlarmName {
   BRIDGE_FAILING(AlarmSeverity.WARNING, 10, 1),
   SOURCE_FAILING(AlarmSeverity.WARNING, 10, 1),
   WEBHOOK_FAILING(AlarmSeverity.WARNING, 10, 1),
+  CHANNEL_FAILING(AlarmSeverity.WARNING, 10, 1),
   DIRECTORY_FAILING(AlarmSeverity.CRITICAL, 5, 1),
   PLUGIN_FAILING(AlarmSeverity.CRITICAL, 1, 1),
   MESSAGES_REJECTED(AlarmSeverity.WARNING, 1, 1),

@@ -49,6 +49,7 @@ public final class TelemetryWatch implements MetricsSampler.Watcher {
   private final Alarms alarms;
   private final MeterRegistry registry;
   private final Map<Key, Shown> meters = new HashMap<>();
+  private final Map<String, Trouble.Origin> origins = new HashMap<>();
   private final Set<Key> stale = new HashSet<>();
   private CompletableFuture<Map<String, KeptSession>> sessions =
       CompletableFuture.completedFuture(Map.of());
@@ -73,6 +74,12 @@ public final class TelemetryWatch implements MetricsSampler.Watcher {
             .flatMap(List::stream)
             .limit(ALARMS_MAX)
             .toList();
+    origins.clear();
+    for (Trouble one : troubles) {
+      if (one.origin() != null) {
+        origins.put(one.subject(), one.origin());
+      }
+    }
     for (Trouble.Kind kind : Trouble.Kind.values()) {
       AlarmName name = AlarmName.valueOf(kind.name());
       List<Trouble> some = troubles.stream().filter(one -> one.kind() == kind).toList();
@@ -93,6 +100,11 @@ public final class TelemetryWatch implements MetricsSampler.Watcher {
     }
     stale.forEach(key -> registry.remove(requireNonNull(meters.remove(key)).meter));
     stale.clear();
+  }
+
+  /// Of the alarms on values at the last look, by subject.
+  Map<String, Trouble.Origin> origins() {
+    return origins;
   }
 
   private List<Trouble> failingWebhooks() {

@@ -171,7 +171,11 @@ public final class ApiRouter implements WebServer.Handler {
   private static List<String> segments(String rawPath) {
     List<String> segments = new ArrayList<>();
     for (String part : rawPath.substring(1).split("/", -1)) {
-      segments.add(decode(part.replace("+", "%2B")));
+      // Browsers take . and .. out of a path, however they are encoded. So these come as =. and =..
+      segments.add(
+          part.equals("=.") || part.equals("=..")
+              ? part.substring(1)
+              : decode(part.replace("+", "%2B")));
     }
     return segments;
   }

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,13 @@ public final class DocumentCollection<T> {
 
   private T read(String text) {
     return Json.MAPPER.readValue(text, type);
+  }
+
+  /// A copy, sorted by ID.
+  public SortedMap<String, T> all() {
+    SortedMap<String, T> all = new TreeMap<>();
+    texts().forEach((id, text) -> all.put(id, read(text)));
+    return all;
   }
 
   public boolean isEmpty() {

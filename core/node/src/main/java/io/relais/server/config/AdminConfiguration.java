@@ -1,7 +1,10 @@
 package io.relais.server.config;
 
 import io.relais.spi.Key;
+import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
+import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Where the dashboard and the REST API are served.
@@ -18,11 +21,57 @@ public record AdminConfiguration(
             secret = true)
         @Nullable String password,
     @Key("Certificates. If you set them, the node serves HTTPS only.")
-        @Nullable TlsConfiguration tls) {
+        @Nullable TlsConfiguration tls,
+    @Key(
+            value = "Addresses or networks of reverse proxies, whose `X-Forwarded-Host` counts.",
+            setBy = SetBy.FILE)
+        List<String> trustedProxies,
+    @Key(
+            value =
+                "Websites that may show the dashboard in a frame, through a trusted proxy: like `https://example.com`, or `self` for that of the proxy.",
+            setBy = SetBy.FILE)
+        List<String> frameAncestors,
+    @Key(
+            value =
+                "Whether to read the discovery messages of Home Assistant, Tasmota and Homie. See [discovery.md](discovery.md).",
+            defaultValue = "true")
+        @NewKey(3)
+        boolean discovery,
+    @Key(value = "The discovery prefix of Home Assistant.", defaultValue = "homeassistant")
+        @NewKey(3)
+        String discoveryPrefix,
+    @Key(value = "A discovered device is a ghost after this much silence.", defaultValue = "7d")
+        @NewKey(3)
+        Duration ghostAfter) {
   private static final int PASSWORD_MIN = 8;
+
+  public AdminConfiguration(
+      HostPort bind, @Nullable String password, @Nullable TlsConfiguration tls) {
+    this(bind, password, tls, List.of(), List.of(), true, "homeassistant", Duration.ofDays(7));
+  }
 
   public AdminConfiguration {
     Violations violations = new Violations();
+    trustedProxies = List.copyOf(trustedProxies);
+    frameAncestors = List.copyOf(frameAncestors);
+    violations.require(
+        trustedProxies.stream().allMatch(Networks::isNetwork),
+        "trusted-proxies",
+        "must be addresses or networks like 172.30.32.2 and 10.0.0.0/8");
+    violations.require(
+        frameAncestors.stream()
+            .allMatch(one -> one.matches("self|https?://[A-Za-z0-9.-]+(:\\d+)?")),
+        "frame-ancestors",
+        "must be self, or websites without a path like https://example.com");
+    violations.require(
+        frameAncestors.isEmpty() || !trustedProxies.isEmpty(),
+        "frame-ancestors",
+        "needs trusted-proxies");
+    violations.require(
+        discoveryPrefix.matches("[\\w.-]+(/[\\w.-]+)*"),
+        "discovery-prefix",
+        "must be a topic like homeassistant");
+    violations.range("ghost-after", ghostAfter, Duration.ofSeconds(1), Duration.ofDays(3_650));
     violations.require(
         password == null || password.length() >= PASSWORD_MIN,
         "password",

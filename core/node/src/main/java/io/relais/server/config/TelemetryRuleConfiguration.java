@@ -235,11 +235,14 @@ public record TelemetryRuleConfiguration(
       @Key(value = "What its values become.", defaultValue = "auto") @NewKey(3) Rule.Type type,
       @Key("The numbers that texts stand for, like `[ON=1, OFF=0]`. Case does not matter.")
           @NewKey(3)
-          List<String> map) {
+          List<String> map,
+      @Key("Shown with the value in charts and alarms, like `°C`.") @NewKey(3)
+          @Nullable String unit) {
     public Field {
       map = List.copyOf(map);
       Violations violations = new Violations();
       checkName("from", from, violations);
+      checkName("unit", unit, violations);
       for (String entry : map) {
         violations.require(
             entry.matches(".*\\S *= *[-+]?\\d{1,15}(\\.\\d{1,15})?"),
@@ -255,7 +258,7 @@ public record TelemetryRuleConfiguration(
     }
 
     public Field(String from, @Nullable String name, double scale, double offset) {
-      this(from, name, scale, offset, Rule.Type.AUTO, List.of());
+      this(from, name, scale, offset, Rule.Type.AUTO, List.of(), null);
     }
 
     Rule.Mapping mapping() {
@@ -265,7 +268,7 @@ public record TelemetryRuleConfiguration(
         numbers.put(
             entry.substring(0, sign).strip(), Double.parseDouble(entry.substring(sign + 1)));
       }
-      return new Rule.Mapping(from, name == null ? from : name, scale, offset, type, numbers);
+      return new Rule.Mapping(from, name == null ? from : name, scale, offset, type, numbers, unit);
     }
   }
 
@@ -292,11 +295,24 @@ public record TelemetryRuleConfiguration(
           Duration duration,
       @Key(
               "Raise the alarm if a series has no value for this long. Not together with `above` or `below`.")
-          @Nullable Duration silence) {
+          @Nullable Duration silence,
+      @Key("The [channels](notifications.md) that tell people about it.") @NewKey(3)
+          List<String> channels) {
+    public Alarm(
+        String name,
+        @Nullable String field,
+        List<String> tags,
+        @Nullable Double above,
+        @Nullable Double below,
+        Duration duration,
+        @Nullable Duration silence) {
+      this(name, field, tags, above, below, duration, silence, List.of());
+    }
 
     private static final Duration LONGEST = Duration.ofDays(365);
 
     public Alarm {
+      channels = List.copyOf(channels);
       tags = List.copyOf(tags);
       Violations violations = new Violations();
       checkName("name", name, violations);
@@ -338,7 +354,8 @@ public record TelemetryRuleConfiguration(
           above,
           below,
           duration,
-          silence);
+          silence,
+          channels);
     }
   }
 }

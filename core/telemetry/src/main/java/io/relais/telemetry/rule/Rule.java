@@ -47,7 +47,18 @@ public record Rule(
   ///
   /// @param map the numbers that texts stand for
   public record Mapping(
-      String from, String name, double scale, double offset, Type type, Map<String, Double> map) {
+      String from,
+      String name,
+      double scale,
+      double offset,
+      Type type,
+      Map<String, Double> map,
+      @Nullable String unit) {
+    public Mapping(
+        String from, String name, double scale, double offset, Type type, Map<String, Double> map) {
+      this(from, name, scale, offset, type, map, null);
+    }
+
     public Mapping(String from, String name, double scale, double offset) {
       this(from, name, scale, offset, Type.AUTO, Map.of());
     }
@@ -93,7 +104,19 @@ public record Rule(
       @Nullable Double above,
       @Nullable Double below,
       Duration duration,
-      @Nullable Duration silence) {}
+      @Nullable Duration silence,
+      List<String> channels) {
+    public Condition(
+        String name,
+        @Nullable String field,
+        Map<String, String> tags,
+        @Nullable Double above,
+        @Nullable Double below,
+        Duration duration,
+        @Nullable Duration silence) {
+      this(name, field, tags, above, below, duration, silence, List.of());
+    }
+  }
 
   /// A rule that detects the format, and has no expressions.
   public Rule(

@@ -136,6 +136,18 @@ class OpenApiTest {
       await()
           .atMost(Duration.ofSeconds(60))
           .until(() -> api.get("/api/v1/history/latest").get("items").size() == 1);
+      api.put(
+              "/api/v1/boards/t",
+              json(
+                  "{'tiles': [{'kind': 'chart', 'title': 'T', 'measurement': 't', 'field': 'value'}]}"))
+          .is(204);
+      Api wall =
+          relais.closing(
+              api.as(api.send("POST", "/api/v1/boards/t/link", null).is(201).text("token")));
+      api.post("/api/v1/publish", json("{'topic': 'homie/t/$homie', 'payload': '4.0'}")).is(200);
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> api.get("/api/v1/discovery/devices").get("items").size() == 1);
       List<String> wrong = new ArrayList<>();
       int checked = 0;
       for (String call : calls) {
@@ -156,8 +168,9 @@ class OpenApiTest {
                 .replace("{name}", "t")
                 .replace("{id}", messageId)
                 .replace("{number}", "1")
+                .replace("{device}", "homie:t")
                 .replace("history/query", "history/query?measurement=t&field=value");
-        Api.Answer answer = api.get(asked).is(200);
+        Api.Answer answer = (path.endsWith("/wall") ? wall : api).get(asked).is(200);
         check(document, schema, answer.content(), path, wrong);
         checked++;
       }

@@ -33,6 +33,24 @@ class RightsTest {
       GET session | viewer | session:read
       DELETE session | viewer | session:write
       PUT session/password | viewer | session:write
+      GET discovery/devices | viewer | discovery:read
+      GET discovery/devices/{device} | viewer | discovery:read
+      DELETE discovery/devices/{device} | operator | discovery:write
+      POST discovery/devices/{device}/history | administrator | no scopes
+      GET discovery/problems | operator | discovery:read
+      DELETE discovery/problems | operator | discovery:write
+      GET boards | viewer | boards:read
+      GET boards/{name} | viewer | boards:read
+      PUT boards/{name} | operator | no scopes
+      DELETE boards/{name} | operator | no scopes
+      POST boards/{name}/link | administrator | no scopes
+      DELETE boards/{name}/link | administrator | no scopes
+      PUT alarms/{id}/acknowledge | operator | alarms:write
+      PUT alarms/{id}/mute | operator | alarms:write
+      GET channels | administrator | no scopes
+      PUT channels/{name} | administrator | no scopes
+      DELETE channels/{name} | administrator | no scopes
+      POST channels/{name}/test | administrator | no scopes
       GET nodes | viewer | nodes:read
       GET listeners | viewer | listeners:read
       POST nodes | administrator | no scopes

@@ -38,6 +38,12 @@ class EveryPageTest {
           "/nodes",
           "/devices",
           "/devices/boiler-1",
+          "/devices?tab=ids",
+          "/devices?tab=tidy",
+          "/devices/named/homie:tank",
+          "/boards",
+          "/boards/Home",
+          "/alarms?tab=channels",
           "/clients",
           "/clients/boiler-1",
           "/clients/boiler-1?tab=queue",
@@ -111,6 +117,18 @@ class EveryPageTest {
     api.post("/api/v1/keys", Api.json("{'name': 'grafana', 'role': 'viewer'}")).is(201);
     api.post("/api/v1/topic-metrics", Api.json("{'filter': 'plant/#'}")).is(201);
     HistoryPagesTest.awaitSeries(api, 1);
+    HistoryPagesTest.publish(api, "homie/tank/$homie", "4.0");
+    HistoryPagesTest.publish(api, "homie/tank/$name", "<img src=x>");
+    HistoryPagesTest.publish(api, "homie/tank/$nodes", "a");
+    HistoryPagesTest.publish(api, "homie/tank/a/$properties", "level");
+    HistoryPagesTest.publish(api, "homie/tank/a/level", "5");
+    HistoryPagesTest.publish(api, "homeassistant/sensor/cut/config", "{");
+    api.put("/api/v1/channels/hall", Api.json("{'type': 'mqtt', 'to': 'alarms'}")).is(204);
+    api.put(
+            "/api/v1/boards/Home",
+            Api.json(
+                "{'tiles': [{'kind': 'chart', 'title': 'Boiler', 'measurement': 'plant', 'field': 'temperature', 'band': true, 'thresholds': [30]}]}"))
+        .is(204);
   }
 
   @AfterAll

@@ -22,7 +22,6 @@ class SignInTest {
       visitor.go("/").signIn("admin", "public");
       assertThat(visitor.heading("Choose a password")).isVisible();
 
-      visitor.page().getByLabel("Current password").fill("public");
       visitor.page().getByLabel("New password", exact()).fill("correct horse");
       visitor.page().getByLabel("Repeat the new password").fill("correct horse");
       visitor.button("Change password").click();
@@ -45,7 +44,6 @@ class SignInTest {
   void a_password_that_the_node_refuses_is_said_at_its_field() {
     try (Visitor visitor = Visitor.of(relais).expecting(fault -> fault.contains("status of 400"))) {
       visitor.go("/").signIn("admin", "public");
-      visitor.page().getByLabel("Current password").fill("public");
       visitor.page().getByLabel("New password", exact()).fill("short");
       visitor.page().getByLabel("Repeat the new password").fill("short");
 

@@ -1,0 +1,48 @@
+package io.relais.api;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import org.jspecify.annotations.Nullable;
+
+/// A way to tell people about alarms.
+///
+/// @param name set by the node, like `problem`
+/// @param url of the server. That of a Slack-style webhook is secret
+/// @param to the topic of ntfy or MQTT, the chat of Telegram, or e-mail addresses
+/// @param from the sender of an e-mail
+/// @param secret a token or password. No answer has it. Null keeps the stored one of the same
+///   server
+/// @param insecure allows a connection to another machine without TLS
+/// @param nodeAlarms whether it also gets the alarms about Relais itself
+/// @param problem why it fails now
+public record Channel(
+    @Nullable String name,
+    Kind type,
+    @Nullable String url,
+    @Nullable String to,
+    @Nullable String from,
+    @Nullable String username,
+    @Nullable String secret,
+    @Nullable Boolean insecure,
+    @Nullable Boolean nodeAlarms,
+    @Nullable String problem) {
+  public enum Kind {
+    @JsonProperty("ntfy")
+    NTFY,
+    @JsonProperty("telegram")
+    TELEGRAM,
+    @JsonProperty("email")
+    EMAIL,
+    @JsonProperty("slack")
+    SLACK,
+    @JsonProperty("mqtt")
+    MQTT
+  }
+
+  /// @param problem null: the service has taken the message
+  public record Trial(@Nullable String problem) {}
+
+  @Override
+  public String toString() {
+    return "channel " + name;
+  }
+}

@@ -1,0 +1,74 @@
+import type { JSX } from "preact";
+import { Bell, ChartLine, Check } from "lucide";
+import { call } from "../../api/call";
+import { may } from "../../api/session";
+import type { Alarm } from "../../api/types";
+import { useAction } from "../../api/use";
+import { t } from "../../text";
+import { dateTime, duration } from "../../text/format";
+import { Badge, Button, cut, Problem, Select } from "../../ui";
+import { addressOf } from "../telemetry/view";
+import { reading } from "./readings";
+
+const MUTE_SECONDS = [3_600, 8 * 3_600, 86_400, 7 * 86_400];
+
+/** What an alarm is called; one that this page does not know yet by its name in the API. */
+export function called(of: Alarm): string {
+  const names: Record<string, string> = t().system.alarmNames;
+  return names[of.name] ?? of.name;
+}
+
+/** An alarm on a value in the words of who made it. */
+export function headline(of: Alarm): string {
+  const words = t().home;
+  const { watch } = of;
+  if (!watch) {
+    return called(of);
+  }
+  const seconds = watch.seconds + Math.max(0, Date.now() - Date.parse(of.raisedAt)) / 1_000;
+  const finding = of.name === "value-missing" ? t().telemetry.conditions.silence : watch.binary ? "" : reading(of.value, watch.unit);
+  return words.sentence(cut(watch.title, 200), finding, duration(seconds));
+}
+
+export function AlarmActions({ of, onChange }: { of: Alarm; onChange: () => void }): JSX.Element {
+  const words = t().home;
+  const path = { id: of.id };
+  const change = useAction(async (seconds?: number) => {
+    await (seconds === undefined
+      ? call("PUT /alarms/{id}/acknowledge", { path })
+      : call("PUT /alarms/{id}/mute", { path, body: { seconds } }));
+    onChange();
+  });
+  return (
+    <div class="row">
+      {of.acknowledgedBy && <Badge>{words.acknowledgedBy(cut(of.acknowledgedBy, 20))}</Badge>}
+      {of.mutedUntil && <Badge>{words.mutedUntil(dateTime(of.mutedUntil))}</Badge>}
+      {of.watch && (
+        <Button small icon={ChartLine} href={addressOf({ charts: [of.watch.series] })}>
+          {words.kinds.chart}
+        </Button>
+      )}
+      {may("operator") && !of.acknowledgedBy && !of.clearedAt && (
+        <Button small icon={Check} onClick={() => void change.run()}>
+          {words.acknowledge}
+        </Button>
+      )}
+      {may("operator") && of.mutedUntil && (
+        <Button small icon={Bell} onClick={() => void change.run(0)}>
+          {words.unmute}
+        </Button>
+      )}
+      {may("operator") && !of.mutedUntil && (
+        <div>
+          <Select
+            label={words.mute}
+            value={String(0)}
+            options={[["0", words.mute], ...MUTE_SECONDS.map((one) => [String(one), duration(one)] as const)]}
+            onChange={(seconds) => void change.run(Number(seconds))}
+          />
+        </div>
+      )}
+      {change.failure && <Problem of={change.failure} />}
+    </div>
+  );
+}

@@ -1,0 +1,144 @@
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { call, Failure } from "../../api/call";
+import type { DiscoveredDevice, DiscoveredDeviceEntity, RuleDefinitionCondition, StoredField } from "../../api/types";
+import { useAction, useAsked } from "../../api/use";
+import { t } from "../../text";
+import { Dialog, FormActions, Name, Problem, SelectField, TextField, toast } from "../../ui";
+import { type AlarmDraft, definitionOf, draftOf } from "../telemetry/draft";
+import { DurationField, NumberField } from "../telemetry/form-parts";
+import { allRules } from "../telemetry/shared";
+import { ChannelChoice } from "./channels";
+import { statesOf, reading } from "./readings";
+import { submitting } from "./submitting";
+
+/** When an alarm is raised. */
+export function ConditionFields({ of: one, set }: { of: AlarmDraft; set: (part: Partial<AlarmDraft>) => void }): JSX.Element {
+  const words = t().telemetry;
+  const kinds = Object.entries(words.conditions) as [AlarmDraft["kind"], string][];
+  const { kind } = one;
+  return (
+    <>
+      <SelectField
+        label={words.condition}
+        value={kind}
+        options={kinds}
+        onChange={(next) => set({ kind: next })}
+      />
+      {(kind === "below" || kind === "outside") && (
+        <NumberField label={words.lowerLimit} value={one.below} onInput={(below) => set({ below })} required />
+      )}
+      {(kind === "above" || kind === "outside") && (
+        <NumberField label={words.upperLimit} value={one.above} onInput={(above) => set({ above })} required />
+      )}
+      <DurationField
+        label={words.lasting}
+        value={one.duration}
+        onInput={(duration) => set({ duration })}
+        required={kind === "silence"}
+      />
+    </>
+  );
+}
+
+/** Where a value is stored. It begins the history of its device if there is none. */
+export async function storedField(device: DiscoveredDevice, entity: DiscoveredDeviceEntity): Promise<StoredField> {
+  const kept = entity.history ? device : await call("POST /discovery/devices/{device}/history", { path: { device: device.id } });
+  const found = kept.entities.find((one) => one.name === entity.name && one.topic === entity.topic)?.history;
+  if (!found) {
+    throw conflict(t().home.notStored);
+  }
+  return found;
+}
+
+function conflict(detail: string): Failure {
+  return new Failure(409, { type: "about:blank", title: detail, status: 409, detail });
+}
+
+function firstDraft({ value: now, binary, deviceClass }: DiscoveredDeviceEntity): AlarmDraft {
+  const margin = deviceClass === "temperature" ? 6 : Math.max(1, Math.abs(Number(now)) / 4);
+  const limit = (side: number): string => (binary ? "0.5" : typeof now === "number" ? String(Math.round(now + side * margin)) : "");
+  const isBattery = deviceClass === "battery" && !binary;
+  return {
+    name: "",
+    field: "",
+    tags: "",
+    kind: typeof now === "string" ? "silence" : isBattery ? "below" : "above",
+    above: limit(1),
+    below: isBattery ? "15" : limit(-1),
+    duration: binary && !/door|window|opening/.test(deviceClass) ? "0s" : "5m",
+    channels: [],
+  };
+}
+
+function proposedName(device: string, entity: DiscoveredDeviceEntity, kind: AlarmDraft["kind"]): string {
+  const { names } = t().home;
+  if (kind === "silence") {
+    return `${device} ${names.silence}`;
+  }
+  if (entity.binary) {
+    const subject = device.toLowerCase().includes(entity.name.toLowerCase()) ? "" : ` ${entity.name}`;
+    return device + `${subject} ${statesOf(entity)[Number(kind === "above")] ?? ""}`.toLowerCase();
+  }
+  return entity.deviceClass === "temperature" && kind !== "outside"
+    ? `${device} ${kind === "above" ? names.warm : names.cold}`
+    : `${device} ${entity.name.toLowerCase()} ${names[kind]}`;
+}
+
+async function addAlarm({ measurement, field, tags }: StoredField, alarm: RuleDefinitionCondition): Promise<void> {
+  const rule = (await allRules(new AbortController().signal)).find((one) => one.name === measurement)?.definition;
+  if (!rule || rule.alarms?.some((one) => one.name === alarm.name)) {
+    throw conflict(rule ? t().home.taken : t().home.notStored);
+  }
+  const alarms = [...(rule.alarms ?? []), { ...alarm, field, tags }];
+  await call("PUT /rules/{name}", { path: { name: measurement }, body: { ...rule, alarms } });
+}
+
+type Props = { device: DiscoveredDevice; entity: DiscoveredDeviceEntity; onClose: () => void };
+
+/** A new alarm, filled in from a value of a device. */
+export function AlarmDialog({ device, entity, onClose }: Props): JSX.Element {
+  const words = t().home;
+  const [draft, setDraft] = useState(() => firstDraft(entity));
+  const [ownName, setOwnName] = useState<string | null>(null);
+  const set = (part: Partial<AlarmDraft>): void =>
+    setDraft((before) => ({ ...before, ...(part.kind === "silence" && { duration: "2h" }), ...part }));
+  useAsked(async (signal) => {
+    const { items } = await call("GET /channels", { signal });
+    set(items.length === 1 ? { channels: items.map((one) => one.name ?? "") } : {});
+  }, []);
+  const name = ownName ?? proposedName(device.name, entity, draft.kind);
+  const alarm = definitionOf({ ...draftOf({ filter: entity.topic }), alarms: [{ ...draft, name }] })?.alarms?.[0];
+  const saving = useAction(async (wanted: RuleDefinitionCondition) => {
+    await addAlarm(await storedField(device, entity), wanted);
+    toast(words.alarmSaved);
+    onClose();
+  });
+  const [off = "", on = ""] = statesOf(entity);
+  return (
+    <Dialog title={t().telemetry.addAlarm} onClose={onClose}>
+      <form class="form" onSubmit={submitting(() => alarm && saving.run(alarm))}>
+        <p>
+          <Name of={entity.name} /> · <strong>{reading(entity.value, entity.unit, statesOf(entity))}</strong>
+        </p>
+        {entity.binary ? (
+          <>
+            <SelectField
+              label={t().telemetry.condition}
+              value={draft.kind}
+              options={[["above", on], ["below", off], ["silence", t().telemetry.conditions.silence]]}
+              onChange={(kind) => set({ kind })}
+            />
+            <DurationField label={t().telemetry.lasting} value={draft.duration} onInput={(text) => set({ duration: text })} />
+          </>
+        ) : (
+          <ConditionFields of={draft} set={set} />
+        )}
+        <TextField label={words.alarmText} value={name} onInput={setOwnName} required />
+        <ChannelChoice of={draft.channels} onChange={(channels) => set({ channels })} />
+        {saving.failure && <Problem of={saving.failure} />}
+        <FormActions onCancel={onClose} verb={t().common.save} busy={saving.busy} disabled={!alarm} />
+      </form>
+    </Dialog>
+  );
+}

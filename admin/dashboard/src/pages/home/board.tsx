@@ -1,0 +1,97 @@
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { ArrowLeft, ArrowRight, Link, Pencil, Trash2 } from "lucide";
+import { call } from "../../api/call";
+import { may } from "../../api/session";
+import type { Board } from "../../api/types";
+import { useAction, useAsked } from "../../api/use";
+import { ROOT } from "../../root";
+import { go } from "../../route";
+import { t } from "../../text";
+import { Button, Card, CheckField, Command, confirm, cut, Name, Page, Problem, Unanswered } from "../../ui";
+import { Health } from "./health";
+import { TileDialog } from "./tile-form";
+import { REFRESH_MILLIS, Tiles } from "./tiles";
+import "./home.css";
+
+export default function BoardPage({ name = "" }: Record<string, string>): JSX.Element {
+  const words = t().home;
+  const path = { name };
+  const asked = useAsked((signal) => call("GET /boards/{name}", { path, signal }), [name], REFRESH_MILLIS);
+  const [isEditing, setEditing] = useState(false);
+  const [open, setOpen] = useState(-1);
+  const board = asked.data?.board;
+  const tiles = board?.tiles ?? [];
+  const save = async (part: Partial<Board>): Promise<void> => {
+    await call("PUT /boards/{name}", { path, body: { tiles, ...part } });
+    asked.refresh();
+  };
+  const change = useAction(save);
+  const remove = async (): Promise<void> => {
+    const act = (): Promise<unknown> => call("DELETE /boards/{name}", { path });
+    if (await confirm({ title: t().telemetry.removeOne(cut(name)), text: words.removeBoardText, verb: t().common.remove, act })) {
+      go("/boards");
+    }
+  };
+  const swap = (first: number): void => void change.run({ tiles: tiles.toSpliced(first, 2, ...tiles.slice(first, first + 2).reverse()) });
+  const actions = (index: number): JSX.Element => (
+    <div class="row">
+      <Button small icon={ArrowLeft} label={words.moveUp} disabled={index === 0} onClick={() => swap(index - 1)} />
+      <Button small icon={ArrowRight} label={words.moveDown} disabled={index === tiles.length - 1} onClick={() => swap(index)} />
+      <Button small icon={Pencil} label={words.editTile} onClick={() => setOpen(index)} />
+      <Button small icon={Trash2} label={words.removeTile} onClick={() => void change.run({ tiles: tiles.toSpliced(index, 1) })} />
+    </div>
+  );
+  const tile = tiles[open];
+  return (
+    <Page
+      title={t().frame.pages.boards}
+      name={<Name of={name} />}
+      actions={board && may("operator") && <Button icon={Pencil} label={t().common.edit} pressed={isEditing} onClick={() => setEditing(!isEditing)} />}
+    >
+      {board?.start && !isEditing && <Health />}
+      <Unanswered of={asked} known={!!board} />
+      {change.failure && <Problem of={change.failure} />}
+      {board && isEditing && (
+        <Card>
+          <div class="stack">
+            <div class="home-line">
+              <CheckField label={words.startPage} checked={!!board.start} onChange={(start) => void change.run({ start })} />
+              <Button small kind="danger" onClick={() => void remove()}>
+                {words.removeBoard}
+              </Button>
+            </div>
+            {may("administrator") && <Sharing name={name} isShared={!!board.shared} onChange={() => asked.refresh()} />}
+          </div>
+        </Card>
+      )}
+      {asked.data && <Tiles of={asked.data} actions={isEditing ? actions : undefined} />}
+      {board && (isEditing || tiles.length === 0) && <p class="quiet">{words.howToAdd}</p>}
+      {tile && <TileDialog of={tile} title={words.editTile} onSave={(next) => save({ tiles: tiles.with(open, next) })} onClose={() => setOpen(-1)} />}
+    </Page>
+  );
+}
+
+function Sharing({ name, isShared, onChange }: { name: string; isShared: boolean; onChange: () => void }): JSX.Element {
+  const words = t().home;
+  const [token, setToken] = useState<string | null>(null);
+  const toggle = useAction(async () => {
+    if (isShared) {
+      await call("DELETE /boards/{name}/link", { path: { name } });
+    }
+    setToken(isShared ? null : (await call("POST /boards/{name}/link", { path: { name } })).token);
+    onChange();
+  });
+  return (
+    <>
+      <div class="home-line">
+        <p class="quiet">{words.linkAbout}</p>
+        <Button small icon={Link} busy={toggle.busy} onClick={() => void toggle.run()}>
+          {isShared ? words.endLink : words.makeLink}
+        </Button>
+      </div>
+      {toggle.failure && <Problem of={toggle.failure} />}
+      {token && <Command line={`${location.origin}${ROOT}/wall#${token}`} />}
+    </>
+  );
+}

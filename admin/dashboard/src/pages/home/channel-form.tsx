@@ -1,0 +1,84 @@
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { Send } from "lucide";
+import { call } from "../../api/call";
+import type { Channel, ChannelTrial } from "../../api/types";
+import { useAction } from "../../api/use";
+import { t } from "../../text";
+import { Button, CheckField, cut, Dialog, FormActions, Notice, Problem, SelectField, TextField } from "../../ui";
+import { submitting } from "./submitting";
+
+type Kind = Channel["type"];
+
+const FIELDS = ["to", "url", "username", "secret", "from"] as const;
+
+/** On ntfy.sh, the topic is the only secret. */
+function newTopic(): string {
+  return `relais-${Array.from(crypto.getRandomValues(new Uint32Array(3)), (part) => part.toString(36)).join("")}`;
+}
+
+function blank(type: Kind): Channel {
+  return { type, ...(type === "ntfy" && { to: newTopic(), url: "https://ntfy.sh" }) };
+}
+
+type Props = { of?: Channel; taken: readonly Channel[]; onSaved: (name: string) => void; onClose: () => void };
+
+export function ChannelDialog({ of, taken, onSaved, onClose }: Props): JSX.Element {
+  const words = t().home;
+  const [name, setName] = useState(of?.name ?? (taken.length === 0 ? words.phone : ""));
+  const [body, setBody] = useState(() => of ?? blank("ntfy"));
+  const [trial, setTrial] = useState<ChannelTrial | null>(null);
+  const sending = useAction(async (isTest: boolean) => {
+    setTrial(null);
+    if (isTest) {
+      setTrial(await call("POST /channels/{name}/test", { path: { name: name.trim() || "test" }, body }));
+    } else {
+      await call("PUT /channels/{name}", { path: { name: name.trim() }, body });
+      onSaved(name.trim());
+      onClose();
+    }
+  });
+  const { failure } = sending;
+  const labels: Partial<Record<(typeof FIELDS)[number], string>> = words.services[body.type];
+  const isTaken = !of && taken.some((one) => one.name === name.trim());
+  return (
+    <Dialog title={of ? cut(name) : words.addChannel} onClose={onClose}>
+      <form class="form" onSubmit={submitting(() => sending.run(false))}>
+        <SelectField
+          label={words.service}
+          hint={words.services[body.type].hint}
+          value={body.type}
+          options={Object.entries(words.services).map(([type, one]) => [type as Kind, one.name] as const)}
+          onChange={(type) => setBody(blank(type))}
+        />
+        {FIELDS.filter((field) => labels[field]).map((field) => (
+          <TextField
+            key={field}
+            label={labels[field] ?? ""}
+            hint={of?.type === body.type && (field === "secret" || body.type === "slack") && words.keepsSecret}
+            type={field === "secret" ? "password" : "text"}
+            autocomplete={field === "secret" ? "new-password" : "off"}
+            value={body[field] ?? ""}
+            error={failure?.at(field)}
+            onInput={(text) => setBody({ ...body, [field]: text || null })}
+          />
+        ))}
+        {/^(http|smtp):/.test(body.url ?? "") && (
+          <CheckField label={words.insecure} checked={!!body.insecure} onChange={(insecure) => setBody({ ...body, insecure })} />
+        )}
+        {!of && (
+          <TextField label={words.channelName} value={name} onInput={setName} error={isTaken ? words.taken : failure?.at("name")} required />
+        )}
+        <CheckField label={words.nodeAlarms} checked={!!body.nodeAlarms} onChange={(nodeAlarms) => setBody({ ...body, nodeAlarms })} />
+        {failure && !failure.problem?.errors && <Problem of={failure} />}
+        {trial && <Notice tone={trial.problem ? "bad" : "good"}>{trial.problem ?? words.testSent}</Notice>}
+        <div>
+          <Button icon={Send} busy={sending.busy} onClick={() => void sending.run(true)}>
+            {words.test}
+          </Button>
+        </div>
+        <FormActions onCancel={onClose} verb={words.saveChannel} busy={sending.busy} disabled={isTaken} />
+      </form>
+    </Dialog>
+  );
+}

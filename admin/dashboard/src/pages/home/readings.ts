@@ -1,0 +1,24 @@
+import type { DiscoveredDeviceEntity } from "../../api/types";
+import { t } from "../../text";
+import { value } from "../../text/format";
+import { cut } from "../../ui";
+
+/** The words for off and on, by the device classes of Home Assistant. */
+export function statesOf({ binary, deviceClass }: DiscoveredDeviceEntity): string[] {
+  const { states } = t().home;
+  const classes: [RegExp, string[]][] = [
+    [/door|window|opening/, [states.closed, states.open]],
+    [/motion|occupancy|presence|smoke|gas|vibration|tamper|carbon/, [states.clear, states.detected]],
+    [/moisture/, [states.dry, states.wet]],
+    [/^battery$/, [states.normal, states.low]],
+  ];
+  return binary ? (classes.find(([names]) => names.test(deviceClass))?.[1] ?? [states.off, states.on]) : [];
+}
+
+/** A value as people read it. */
+export function reading(of: unknown, unit?: string | null, states?: readonly string[] | null): string {
+  if (typeof of === "number" || typeof of === "boolean") {
+    return cut(states?.[Number(of)] ?? `${value(Number(of))} ${unit ?? ""}`.trim());
+  }
+  return typeof of === "string" ? cut(of) : "–";
+}

@@ -1,0 +1,119 @@
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { LayoutGrid } from "lucide";
+import { call } from "../../api/call";
+import { may } from "../../api/session";
+import type { BoardTile, StoredField } from "../../api/types";
+import { useAction, useAsked } from "../../api/use";
+import { t } from "../../text";
+import { duration } from "../../text/format";
+import { Button, CheckField, cut, Dialog, FormActions, Problem, SelectField, TextField, toast } from "../../ui";
+import { numberOf } from "../telemetry/draft";
+import { LENGTHS, localZone, type Range } from "../telemetry/view";
+import { submitting } from "./submitting";
+import { marksOf } from "../telemetry/marks";
+
+/** A chart of the history as a tile. */
+export function charting(aggregate: string, range: Range): Pick<BoardTile, "kind" | "title" | "aggregate" | "rangeSeconds"> {
+  const rangeSeconds = Math.max(60, Math.round(range.length / 1_000));
+  return { kind: "chart", title: "", aggregate: aggregate === "none" ? null : aggregate, rangeSeconds };
+}
+
+type DialogProps = {
+  of: BoardTile;
+  title: string;
+  children?: JSX.Element;
+  onSave: (tile: BoardTile) => Promise<void>;
+  onClose: () => void;
+};
+
+export function TileDialog({ of, title, children, onSave, onClose }: DialogProps): JSX.Element {
+  const words = t().home;
+  const [tile, setTile] = useState(of);
+  const [lines, setLines] = useState((of.thresholds ?? []).join("; "));
+  const set = (part: Partial<BoardTile>): void => setTile({ ...tile, ...part });
+  const thresholds = lines.split(/;|,?\s/).map(numberOf).filter((one) => one !== null);
+  const isWrong = thresholds.some(Number.isNaN);
+  const saving = useAction(async () => {
+    await onSave({ ...tile, thresholds, timeZone: tile.aggregate === "increase" ? (tile.timeZone ?? localZone()) : null });
+    onClose();
+  });
+  const seconds = tile.rangeSeconds ?? 86_400;
+  return (
+    <Dialog title={title} onClose={onClose}>
+      <form class="form" onSubmit={submitting(() => saving.run())}>
+        {children}
+        <TextField label={words.title} value={tile.title} onInput={(text) => set({ title: text })} required />
+        <div class="grid-2">
+          <SelectField
+            label={words.showAs}
+            value={tile.kind}
+            options={[["value", words.kinds.value], ["chart", words.kinds.chart]]}
+            onChange={(kind) => set({ kind })}
+          />
+          <TextField label={words.unit} value={tile.unit ?? ""} onInput={(unit) => set({ unit: unit || null })} />
+        </div>
+        {tile.kind === "chart" && (
+          <>
+            <SelectField
+              label={t().telemetry.range}
+              value={String(seconds)}
+              options={[...new Set([...LENGTHS.map((one) => one / 1_000), seconds])].map((one) => [String(one), duration(one)] as const)}
+              onChange={(one) => set({ rangeSeconds: Number(one) })}
+            />
+            <TextField
+              label={words.thresholds}
+              hint={words.thresholdsHint}
+              value={lines}
+              error={isWrong ? t().telemetry.notNumber : undefined}
+              onInput={setLines}
+            />
+            <CheckField label={words.band} checked={!!tile.band} onChange={(band) => set({ band })} />
+          </>
+        )}
+        {saving.failure && <Problem of={saving.failure} />}
+        <FormActions onCancel={onClose} verb={t().common.save} busy={saving.busy} disabled={isWrong} />
+      </form>
+    </Dialog>
+  );
+}
+
+/** `stored` finds the field, if that takes more than `of` says. */
+type AddProps = { of: BoardTile; stored?: () => Promise<StoredField> };
+
+export function AddToBoard(props: AddProps): JSX.Element | null {
+  const [isOpen, setOpen] = useState(false);
+  return !may("operator") ? null : (
+    <>
+      <Button kind="plain" icon={LayoutGrid} label={t().home.addToBoard} onClick={() => setOpen(true)} />
+      {isOpen && <Adding {...props} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+function Adding({ of, stored, onClose }: AddProps & { onClose: () => void }): JSX.Element | null {
+  const words = t().home;
+  const [chosen, setChosen] = useState<string | null>(null);
+  const asked = useAsked(
+    (signal) => Promise.all([call("GET /boards", { signal }), marksOf({ ...of, tags: of.tags ?? [] }, signal)]),
+    [],
+  );
+  if (!asked.data) {
+    return asked.failure && <Problem of={asked.failure} />;
+  }
+  const [{ items }, marks] = asked.data;
+  const typed = chosen ?? (items.find((one) => one.start) ?? items[0])?.name ?? words.firstBoard;
+  const save = async (tile: BoardTile): Promise<void> => {
+    const name = typed.trim();
+    const field = await stored?.();
+    const before = (await call("GET /boards")).items.find((one) => one.name === name)?.tiles ?? [];
+    await call("PUT /boards/{name}", { path: { name }, body: { tiles: [...before, { ...tile, ...field }] } });
+    toast(words.added(cut(name)));
+  };
+  const tile = { ...marks, band: true, ...of, title: of.title || `${of.measurement} · ${of.field}` };
+  return (
+    <TileDialog of={tile} title={words.addToBoard} onSave={save} onClose={onClose}>
+      <TextField label={words.board} hint={words.boardHint} list={items.map((one) => one.name ?? "")} value={typed} onInput={setChosen} required />
+    </TileDialog>
+  );
+}

@@ -1,0 +1,40 @@
+package io.relais.admin;
+
+import io.relais.admin.http.Exchange;
+import io.relais.broker.access.AddressRange;
+import io.relais.server.config.AdminConfiguration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// What changes for a request that comes through a trusted reverse proxy. Immutable.
+record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) {
+  static final TrustedProxies NONE = new TrustedProxies(List.of(), List.of());
+
+  static TrustedProxies of(AdminConfiguration settings) {
+    return new TrustedProxies(
+        settings.trustedProxies().stream().map(AddressRange::parse).toList(),
+        settings.frameAncestors());
+  }
+
+  private boolean sent(Exchange exchange) {
+    return networks.stream().anyMatch(one -> one.contains(exchange.getRemoteAddress()));
+  }
+
+  /// Lets the request have the host that the browser has asked for.
+  void restoreHost(Exchange exchange) {
+    String host = exchange.getRequestHeaders().getFirst("X-Forwarded-Host");
+    if (host != null && sent(exchange)) {
+      exchange.getRequestHeaders().set("Host", host.split(",", 2)[0].strip());
+    }
+  }
+
+  /// As a content security policy lists them; null: nobody may frame the answer.
+  @Nullable String ancestorsFor(Exchange exchange) {
+    return frameAncestors.isEmpty() || !sent(exchange)
+        ? null
+        : frameAncestors.stream()
+            .map(one -> one.equals("self") ? "'self'" : one)
+            .collect(Collectors.joining(" "));
+  }
+}

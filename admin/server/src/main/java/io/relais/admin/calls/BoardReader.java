@@ -1,0 +1,106 @@
+package io.relais.admin.calls;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.admin.rest.Times;
+import io.relais.api.Board;
+import io.relais.api.BoardValues;
+import io.relais.api.Curves;
+import io.relais.api.LatestValues;
+import io.relais.broker.control.ApiException;
+import io.relais.telemetry.history.Query;
+import io.relais.telemetry.history.TagFilter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// Fills boards from the history, one at a time. Tablets that show the same board share an answer.
+///
+/// Owner: its lock. Limits: [#SERIES_MAX] in a tile, and about [#POINTS] in a curve.
+final class BoardReader {
+  private static final int SERIES_MAX = 10;
+  private static final int POINTS = 150;
+  private static final long DAY_SECONDS = 86_400;
+
+  private record Recent(BoardValues values, long untilNanos) {}
+
+  private final HistoryCalls history;
+  private final Map<Board, Recent> recent = new HashMap<>();
+
+  BoardReader(HistoryCalls history) {
+    this.history = history;
+  }
+
+  synchronized BoardValues read(Board board) {
+    long begun = System.nanoTime();
+    recent.values().removeIf(one -> begun - one.untilNanos > 0);
+    return recent.computeIfAbsent(
+            board,
+            _ -> {
+              var values = new BoardValues(board, board.tiles().stream().map(this::fill).toList());
+              // A board that is slow to read is read less often.
+              return new Recent(
+                  values,
+                  begun + Math.max(TimeUnit.SECONDS.toNanos(1), 4 * (System.nanoTime() - begun)));
+            })
+        .values;
+  }
+
+  private BoardValues.Tile fill(Board.Tile tile) {
+    try {
+      TagFilter tags = HistoryCalls.tags(requireNonNullElse(tile.tags(), List.of()));
+      List<LatestValues> latest =
+          history.latestOf(tile.measurement(), tile.field(), tags).limit(SERIES_MAX + 1).toList();
+      if (latest.size() > SERIES_MAX) {
+        return failed("More than " + SERIES_MAX + " series match; choose some by their tags");
+      }
+      boolean isState =
+          !requireNonNullElse(tile.states(), List.of()).isEmpty()
+              || latest.stream().allMatch(one -> one.values().getFirst().value().isString());
+      String aggregate = requireNonNullElse(tile.aggregate(), isState ? "last" : "mean");
+      long now = System.currentTimeMillis();
+      int count =
+          tile.kind() == Board.Kind.VALUE
+              ? 0
+              : Boolean.TRUE.equals(tile.band())
+                      && !isState
+                      && !aggregate.matches("increase|sum|count")
+                  ? 3
+                  : 1;
+      return new BoardValues.Tile(
+          latest,
+          Stream.of(aggregate, "min", "max")
+              .limit(count)
+              .map(one -> curves(tile, tags, one, now))
+              .toList(),
+          null);
+    } catch (ApiException e) {
+      return failed(String.valueOf(e.problem().detail()));
+    }
+  }
+
+  private static BoardValues.Tile failed(String why) {
+    return new BoardValues.Tile(List.of(), List.of(), why);
+  }
+
+  private Curves curves(Board.Tile tile, TagFilter tags, String aggregate, long nowMillis) {
+    long seconds = requireNonNullElse(tile.rangeSeconds(), DAY_SECONDS);
+    long stepMillis =
+        aggregate.equals("increase")
+            ? 1_000 * (seconds > 3 * DAY_SECONDS ? DAY_SECONDS : seconds > 3_600 ? 3_600 : 60)
+            : Query.stepFor(1_000 * seconds * 600 / POINTS);
+    return history.curves(
+        new Query(
+            tile.measurement(),
+            tile.field(),
+            tags,
+            nowMillis - 1_000 * seconds,
+            nowMillis,
+            aggregate,
+            stepMillis,
+            Times.zone("timeZone", tile.timeZone()),
+            aggregate.equals("last")));
+  }
+}

@@ -1,0 +1,100 @@
+package io.relais.admin.calls;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.admin.notification.Channels;
+import io.relais.admin.notification.Messenger;
+import io.relais.admin.notification.Notifier;
+import io.relais.admin.rest.AuditLog;
+import io.relais.admin.rest.Call;
+import io.relais.admin.rest.NodeScope;
+import io.relais.admin.rest.Operation;
+import io.relais.admin.rest.Operations;
+import io.relais.admin.rest.Pages;
+import io.relais.api.Channel;
+import io.relais.api.Role;
+import io.relais.broker.Administration;
+import io.relais.broker.control.ApiException;
+import java.io.IOException;
+import java.util.Map;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+
+/// API calls for the channels that tell people about alarms.
+public record ChannelCalls(
+    Administration broker, Channels channels, Notifier notifier, AuditLog audit) {
+  private static final String CHANNEL = "/api/v1/channels/{name}";
+
+  public void addTo(Operations operations) {
+    operations
+        .get(
+            "/api/v1/channels",
+            Role.ADMINISTRATOR,
+            "List the channels for alarms, without their secrets")
+        .unbounded()
+        .givesPageOf(Channel.class)
+        .of(NodeScope.leader(broker.store()))
+        .by(this::list);
+    operations
+        .put(CHANNEL, Role.ADMINISTRATOR, "Create or replace a channel")
+        .unbounded()
+        .takes(Channel.class)
+        .by(this::put);
+    operations
+        .delete(CHANNEL, Role.ADMINISTRATOR, "Delete a channel that no alarm names")
+        .unbounded()
+        .by(this::delete);
+    operations
+        .post(
+            CHANNEL + "/test",
+            Role.ADMINISTRATOR,
+            "Send a test message through a channel, without saving it")
+        .unbounded()
+        .takes(Channel.class)
+        .gives(Channel.Trial.class)
+        .changes(Operation.Change.NONE)
+        .by(this::test);
+  }
+
+  private Object list(Call call) {
+    NavigableMap<String, Channel> all = channels.all();
+    Map<String, String> problems = notifier.problems();
+    return Pages.of(
+        all.navigableKeySet(),
+        call,
+        name -> Channels.withoutSecrets(requireNonNull(all.get(name)), problems.get(name)));
+  }
+
+  private @Nullable Object put(Call call) {
+    String name = call.path("name");
+    Channel channel = channels.completed(name, call.body(Channel.class));
+    channels.put(name, channel);
+    audit.note(call, null, Map.of("name", name, "type", channel.type()));
+    return null;
+  }
+
+  private @Nullable Object delete(Call call) {
+    String name = call.path("name");
+    if (notifier.named().contains(name)) {
+      throw ApiException.conflict(
+          "An alarm of a data rule names the channel '" + name + "'; take it out there first");
+    }
+    if (!channels.remove(name)) {
+      throw ApiException.notFound("There is no channel '" + name + "'");
+    }
+    audit.note(call, Map.of("name", name), null);
+    return null;
+  }
+
+  private Object test(Call call) throws InterruptedException {
+    try {
+      new Messenger(broker)
+          .send(
+              channels.completed(call.path("name"), call.body(Channel.class)),
+              "Test from Relais: your alarms will arrive here.");
+      return new Channel.Trial(null);
+    } catch (IOException e) {
+      return new Channel.Trial(e.getMessage());
+    }
+  }
+}

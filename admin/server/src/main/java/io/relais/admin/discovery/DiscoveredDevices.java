@@ -1,0 +1,218 @@
+package io.relais.admin.discovery;
+
+import io.relais.api.DiscoveredDevice;
+import io.relais.api.DiscoveredDevice.Availability;
+import io.relais.api.DiscoveryProblems;
+import io.relais.api.RuleDefinition;
+import io.relais.api.StoredField;
+import io.relais.broker.Administration;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.StreamState;
+import io.relais.telemetry.Telemetry;
+import io.relais.telemetry.rule.NamedFilter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// What operators see of [Discovery], and can do with it.
+///
+/// Owner: any thread that may wait.
+public final class DiscoveredDevices {
+  private static final long CURRENT_MILLIS = TimeUnit.HOURS.toMillis(1);
+  private static final int INVALID_MAX = 1_000;
+
+  private final Administration broker;
+  private final Discovery discovery;
+  private final Telemetry telemetry;
+  private final Duration ghostAfter;
+  private final long startMillis;
+
+  public DiscoveredDevices(
+      Administration broker, Discovery discovery, Telemetry telemetry, Duration ghostAfter) {
+    this.broker = broker;
+    this.discovery = discovery;
+    this.telemetry = telemetry;
+    this.ghostAfter = ghostAfter;
+    startMillis = broker.store().logTimeMillis();
+  }
+
+  /// In the order of their names. Each is described when it is asked for.
+  public NavigableMap<String, Supplier<DiscoveredDevice>> all(
+      Predicate<String> holdsText, boolean withValues) {
+    DeviceRules rules = rules();
+    NavigableMap<String, Supplier<DiscoveredDevice>> all = new TreeMap<>();
+    for (Announced one : discovery.inventory().devices().values()) {
+      if (holdsText.test(one.name() + " " + one.model())) {
+        all.put(
+            one.name().toLowerCase(Locale.ROOT) + "\n" + one.id(),
+            () -> described(one, rules, withValues));
+      }
+    }
+    return all;
+  }
+
+  public DiscoveredDevice get(String id, boolean withValues) {
+    return described(announced(id), rules(), withValues);
+  }
+
+  private DeviceRules rules() {
+    return new DeviceRules(telemetry.settings().rules());
+  }
+
+  private Announced announced(String id) {
+    Announced device = discovery.inventory().devices().get(id);
+    if (device == null) {
+      throw ApiException.notFound("There is no discovered device '" + id + "'");
+    }
+    return device;
+  }
+
+  private DiscoveredDevice described(Announced device, DeviceRules rules, boolean withValues) {
+    long now = broker.store().logTimeMillis();
+    var values = new CurrentValues(discovery.messages, now);
+    Heard state = values.newest(device.stateTopics());
+    Heard config = values.newest(device.configs().stream());
+    Heard any =
+        values.newest(
+            Stream.of(device.stateTopics(), device.availabilityTopics(), device.configs().stream())
+                .flatMap(topics -> topics));
+    String client = any == null ? null : any.clientId();
+    boolean isConnected = client != null && broker.clients().nodeOf(client) != null;
+    Availability availability = values.availability(device);
+    // After a power cut, a retained "online" can be older than the cut.
+    boolean isStale =
+        availability == Availability.ONLINE && !isConnected && millis(any) < startMillis;
+    if (isStale || (state != null && device.entities().stream().allMatch(values::hasExpired))) {
+      availability = Availability.OFFLINE;
+    } else if (device.availability().isEmpty() && isConnected) {
+      availability = Availability.ONLINE;
+    }
+    // A gateway that is online says nothing about the devices behind it.
+    boolean isAlive =
+        availability == Availability.ONLINE
+            && isConnected
+            && (device.entities().isEmpty()
+                || values.newest(
+                        device
+                            .availabilityTopics()
+                            .filter(
+                                topic ->
+                                    discovery.inventory().topics().getOrDefault(topic, 0L) == 1))
+                    != null);
+    long silentMillis =
+        now - Math.max(millis(state == null ? config : state), discovery.saved.sinceMillis());
+    return new DiscoveredDevice(
+        device.id(),
+        device.name(),
+        device.model(),
+        availability,
+        state == null ? null : Instant.ofEpochMilli(state.millis()),
+        state != null && state.millis() < startMillis,
+        client,
+        !isAlive && silentMillis > ghostAfter.toMillis(),
+        device.entities().stream()
+            .map(one -> described(one, withValues ? values.of(one) : null, rules.find(one)))
+            .toList());
+  }
+
+  private static DiscoveredDevice.Entity described(
+      Entity one, @Nullable JsonNode value, @Nullable StoredField history) {
+    return new DiscoveredDevice.Entity(
+        one.name(),
+        one.source().topic(),
+        one.unit().isEmpty() ? null : one.unit(),
+        one.deviceClass(),
+        one.category() != Entity.Category.MAIN,
+        !one.offAndOn().isEmpty(),
+        one.source().path() != null,
+        one.isRecordable(),
+        value,
+        history);
+  }
+
+  private static long millis(@Nullable Heard heard) {
+    return heard == null ? 0 : heard.millis();
+  }
+
+  public DiscoveryProblems problems() {
+    return new DiscoveryProblems(
+        discovery.inventory().invalid().entrySet().stream()
+            .limit(INVALID_MAX)
+            .map(one -> new DiscoveryProblems.Invalid(one.getKey(), one.getValue()))
+            .toList(),
+        discovery.isAtLimit());
+  }
+
+  /// Deletes its discovery messages, and for Homie all that it has retained.
+  public void remove(String id) {
+    Announced device = announced(id);
+    Set<String> topics = new HashSet<>(device.configs());
+    device.configs().stream()
+        .filter(Homie.ROOT.asMatchPredicate())
+        .filter(root -> !root.equals(Homie.PREFIX + "5/$homie"))
+        .forEach(
+            root ->
+                discovery.eachRetained(
+                    root.substring(0, root.lastIndexOf('/')) + "/#",
+                    (topic, _) -> topics.add(topic)));
+    remove(topics);
+  }
+
+  private void remove(Set<String> topics) {
+    var _ =
+        BrokerAnswers.await(
+            CompletableFuture.allOf(
+                    topics.stream().map(discovery::remove).toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> true));
+    discovery.refresh();
+  }
+
+  public void removeInvalid(String topic) {
+    if (!discovery.inventory().invalid().containsKey(topic)) {
+      throw ApiException.notFound("There is no invalid discovery message on '" + topic + "'");
+    }
+    remove(Set.of(topic));
+  }
+
+  /// Each new rule begins with the last message if it is recent, because many sensors seldom send.
+  ///
+  /// @param adding puts a rule into the configuration
+  public synchronized void keepHistory(String id, BiConsumer<String, RuleDefinition> adding) {
+    Announced device = announced(id);
+    rules()
+        .missing(device)
+        .forEach(
+            (name, rule) -> {
+              adding.accept(name, rule);
+              StreamState stream = broker.store().streams().get(name);
+              for (String topic :
+                  device.stateTopics().filter(new NamedFilter(rule.filter())::matches).toList()) {
+                Heard last = discovery.messages.get(topic);
+                if (stream != null
+                    && last != null
+                    && broker.store().logTimeMillis() - last.millis() < CURRENT_MILLIS) {
+                  var _ =
+                      BrokerAnswers.await(
+                          broker.submit(
+                              new Command.AddToStream(
+                                  stream.id(), Message.of(topic, last.payload(), 1, false))));
+                }
+              }
+            });
+  }
+}

@@ -1,0 +1,256 @@
+package io.relais.admin.discovery;
+
+import io.relais.broker.Administration;
+import io.relais.broker.Tap;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.device.DeviceFacts;
+import io.relais.protocol.Topics;
+import io.relais.storage.Message;
+import io.relais.storage.State.RetainedPage;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Listens to discovery messages, and to the topics that they name. A loop only puts a message into
+/// a map. This thread reads the configs, and sleeps on a node that has none. Values are read when
+/// somebody asks.
+///
+/// Owner: its thread. Any thread may call the methods that are not private. Limits: [#BYTES_MAX],
+/// and those of [Inventory].
+public final class Discovery implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
+  private static final long BYTES_MAX = 32 << 20;
+  private static final int RETAINED_MAX = 100_000;
+  private static final int PAGE = 200;
+  private static final long PAUSE_MILLIS = 200;
+  private static final long SWEEP_MILLIS = TimeUnit.MINUTES.toMillis(5);
+
+  /// Zigbee2MQTT publishes its states before it announces them.
+  private static final String EARLY_STATES = "zigbee2mqtt/#";
+
+  final LastMessages messages;
+  final SavedMessages saved;
+  private final Administration broker;
+  private final String prefix;
+  private final List<String> configFilters;
+  private final Tap tap = this::onMessage;
+  private final Set<String> tapped = new HashSet<>();
+  private final BlockingQueue<Boolean> wakes = new ArrayBlockingQueue<>(1);
+  private final AtomicBoolean hasChanged = new AtomicBoolean();
+  private final Thread thread = Thread.ofVirtual().name("relais-discovery").unstarted(this::run);
+  private volatile Inventory inventory = Inventory.EMPTY;
+  private volatile boolean isFull;
+  private volatile boolean isClosed;
+  private long sweptMillis;
+
+  public Discovery(Administration broker, String prefix, long memoryBytes) {
+    this.broker = broker;
+    this.prefix = prefix + "/";
+    messages = new LastMessages(Math.min(BYTES_MAX, memoryBytes / 16));
+    saved = new SavedMessages(broker, messages);
+    configFilters =
+        List.of(
+            prefix + "/+/+/config",
+            prefix + "/+/+/+/config",
+            Tasmota.PREFIX + "+/+",
+            Homie.PREFIX + "#");
+  }
+
+  public void start() {
+    configFilters.forEach(filter -> broker.messages().tap(filter, tap));
+    broker.messages().tap(EARLY_STATES, tap);
+    thread.start();
+  }
+
+  private void onMessage(Message message) {
+    hear(message.topic(), Heard.of(message, broker.store().logTimeMillis()));
+  }
+
+  private void hear(String topic, Heard heard) {
+    Heard before = messages.get(topic);
+    boolean isKept = messages.put(topic, heard);
+    if (isConfig(topic) && (before == null || !Arrays.equals(before.payload(), heard.payload()))) {
+      hasChanged.set(true);
+    }
+    if (!isKept && (isConfig(topic) || inventory.topics().containsKey(topic))) {
+      isFull = true;
+    }
+    if (wakes.isEmpty()) {
+      var _ = wakes.offer(true);
+    }
+  }
+
+  private boolean isConfig(String topic) {
+    return Homie.isConfig(topic)
+        || ((topic.endsWith("/config") || topic.endsWith("/sensors"))
+            && !topic.startsWith(Homie.PREFIX)
+            && configFilters.stream().anyMatch(filter -> Topics.matches(filter, topic)));
+  }
+
+  private boolean isWanted(String topic) {
+    return isConfig(topic) || inventory.topics().containsKey(topic);
+  }
+
+  private void run() {
+    try {
+      while (!isClosed) {
+        long begun = System.nanoTime();
+        boolean isIdle = turn() && messages.topics().isEmpty();
+        // Leaves most of the time to others, however often the configs change.
+        Thread.sleep(
+            Math.clamp(
+                4 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), PAUSE_MILLIS, 5_000));
+        var _ = isIdle ? wakes.take() : wakes.poll(5, TimeUnit.SECONDS);
+      }
+    } catch (InterruptedException _) {
+      LOG.debug("Discovery stops");
+    }
+  }
+
+  /// @return whether it has worked
+  private boolean turn() {
+    try {
+      long now = broker.store().logTimeMillis();
+      saved.load(this::hear);
+      if (sweptMillis == 0 || now - sweptMillis > SWEEP_MILLIS) {
+        sweep(now);
+      }
+      refresh();
+      follow();
+      saved.save(this::isWanted, false);
+      return true;
+    } catch (ApiException | RejectedExecutionException e) {
+      LOG.debug("Discovery waits for the store: {}", e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.atLevel(isClosed ? Level.DEBUG : Level.ERROR)
+          .log("Discovery has failed, and tries again", e);
+    }
+    return false;
+  }
+
+  /// Finds what no tap has told: messages from before the start or during a partition, and expired
+  /// ones.
+  private void sweep(long now) {
+    isFull = false;
+    if (sweptMillis != 0) {
+      messages.removeIf(
+          (topic, heard) ->
+              heard.millis() < sweptMillis && (heard.payload().length == 0 || !isWanted(topic)));
+    }
+    Set<String> found = new HashSet<>();
+    for (String filter : configFilters) {
+      eachRetained(
+          filter,
+          (topic, heard) -> {
+            if (isConfig(topic)) {
+              hear(topic, heard);
+              found.add(topic);
+            }
+          });
+    }
+    messages.removeIf(
+        (topic, heard) ->
+            heard.retained()
+                && heard.millis() < sweptMillis
+                && isConfig(topic)
+                && !isFull
+                && !found.contains(topic));
+    hasChanged.set(true);
+    sweptMillis = now;
+  }
+
+  /// Reads up to [#RETAINED_MAX] messages.
+  void eachRetained(String filter, BiConsumer<String, Heard> taker) {
+    String after = null;
+    for (int read = 0; read < RETAINED_MAX && (read == 0 || after != null); read += PAGE) {
+      RetainedPage page = BrokerAnswers.await(broker.messages().retained(filter, after, PAGE));
+      for (int i = 0; i < page.messages().size(); i++) {
+        taker.accept(
+            page.messages().get(i).topic(),
+            Heard.of(page.messages().get(i), page.storedAtMillis()[i]));
+      }
+      after = page.next();
+    }
+  }
+
+  /// Reads the configs, if they have changed.
+  synchronized void refresh() {
+    if (hasChanged.getAndSet(false)) {
+      SortedMap<String, String> payloads = new TreeMap<>();
+      for (String topic : messages.topics()) {
+        Heard heard = messages.get(topic);
+        if (heard != null && isConfig(topic)) {
+          payloads.put(topic, heard.text());
+        }
+      }
+      inventory = Inventory.of(prefix, payloads);
+    }
+  }
+
+  private void follow() {
+    Set<String> wanted = inventory.topics().keySet();
+    tapped.stream()
+        .filter(topic -> !wanted.contains(topic))
+        .forEach(topic -> broker.messages().untap(topic, tap));
+    tapped.retainAll(wanted);
+    Set<String> added = wanted.stream().filter(tapped::add).collect(Collectors.toSet());
+    if (added.isEmpty()) {
+      return;
+    }
+    added.forEach(topic -> broker.messages().tap(topic, tap));
+    added.forEach(topic -> eachRetained(topic, this::hear));
+    // A device sends its first values at once, before there is a tap for them.
+    for (DeviceFacts client : BrokerAnswers.await(broker.devices().remembered())) {
+      for (DeviceFacts.Value one : client.values()) {
+        if (added.contains(one.topic())
+            && one.payloadBytes() == one.payload().length
+            && messages.get(one.topic()) == null) {
+          hear(one.topic(), new Heard(one.payload(), one.millis(), client.clientId(), false));
+        }
+      }
+    }
+  }
+
+  /// Deletes the retained message of a topic, and forgets it.
+  CompletableFuture<?> remove(String topic) {
+    Message empty = Message.of(topic, new byte[0], 1, true);
+    return broker.messages().publish(empty).thenRun(() -> onMessage(empty));
+  }
+
+  Inventory inventory() {
+    return inventory;
+  }
+
+  boolean isAtLimit() {
+    return isFull || inventory.isCut();
+  }
+
+  /// Call this before the store is closed.
+  @Override
+  public void close() {
+    isClosed = true;
+    thread.interrupt();
+    if (!inventory.devices().isEmpty()) {
+      try {
+        saved.save(this::isWanted, true);
+      } catch (ApiException | IllegalStateException | RejectedExecutionException e) {
+        LOG.warn("The last values of discovered devices were not stored: {}", e.getMessage());
+      }
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.relais.systemtests.dashboard;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+
+/// Serves a node below a path, and a page with it in a frame, as the ingress of Home Assistant
+/// does.
+final class PrefixProxy implements AutoCloseable {
+  static final String PREFIX = "/api/hassio_ingress/abc";
+
+  private final HttpServer server =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+  private final HttpClient client =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  PrefixProxy(InetSocketAddress node) throws IOException {
+    server.setExecutor(Thread::startVirtualThread);
+    server.createContext(PREFIX, exchange -> forward(exchange, node));
+    server.createContext(
+        "/panel",
+        exchange -> {
+          try (exchange) {
+            exchange.getResponseHeaders().set("Content-Type", "text/html");
+            exchange.sendResponseHeaders(200, 0);
+            exchange
+                .getResponseBody()
+                .write(
+                    ("<link rel=icon href=data:,><input><iframe width=1300 height=800 src='"
+                            + PREFIX
+                            + "/boards/Home'></iframe>")
+                        .getBytes(UTF_8));
+          }
+        });
+    server.start();
+  }
+
+  InetSocketAddress address() {
+    return server.getAddress();
+  }
+
+  private void forward(HttpExchange exchange, InetSocketAddress node) throws IOException {
+    var request =
+        HttpRequest.newBuilder(
+                URI.create(
+                    "http://127.0.0.1:"
+                        + node.getPort()
+                        + exchange.getRequestURI().toString().substring(PREFIX.length())))
+            .method(
+                exchange.getRequestMethod(),
+                HttpRequest.BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()))
+            .header("X-Forwarded-Host", exchange.getRequestHeaders().getFirst("Host"));
+    // Without Sec-Fetch-Site, which browsers do not send by plain HTTP to another machine.
+    for (String name : List.of("Accept", "Authorization", "Content-Type", "Origin")) {
+      exchange
+          .getRequestHeaders()
+          .getOrDefault(name, List.of())
+          .forEach(value -> request.header(name, value));
+    }
+    var answer =
+        client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofInputStream()).join();
+    try (exchange;
+        InputStream body = answer.body()) {
+      exchange.getResponseHeaders().putAll(answer.headers().map());
+      exchange.getResponseHeaders().remove("Content-Length");
+      exchange.sendResponseHeaders(answer.statusCode(), answer.statusCode() == 204 ? -1 : 0);
+      byte[] part = new byte[8_192];
+      for (int length = body.read(part); length > 0; length = body.read(part)) {
+        exchange.getResponseBody().write(part, 0, length);
+        exchange.getResponseBody().flush();
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    client.shutdownNow();
+    server.stop(0);
+  }
+}

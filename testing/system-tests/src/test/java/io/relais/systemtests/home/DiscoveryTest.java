@@ -1,0 +1,192 @@
+package io.relais.systemtests.home;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.api.Api.json;
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.telemetry.Asking;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+class DiscoveryTest {
+  private static final String DEVICES = "/api/v1/discovery/devices";
+  private static final String PASSWORD = "admin.password=" + Api.PASSWORD;
+
+  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start(PASSWORD);
+  private Api api = Api.ready(relais, Api.PASSWORD);
+
+  private void restart(String... settings) {
+    relais.restart(Stream.concat(Stream.of(PASSWORD), Stream.of(settings)).toArray(String[]::new));
+    api = Api.ready(relais, Api.PASSWORD);
+  }
+
+  private void shows(String query, String... devices) {
+    soon(
+        () ->
+            assertThat(api.get(DEVICES + query).is(200).get("items"))
+                .map(DiscoveryTest::summary)
+                .containsExactly(devices));
+  }
+
+  private static String summary(JsonNode device) {
+    return device.get("name").asString()
+        + " "
+        + device.get("availability").asString()
+        + device
+            .get("entities")
+            .valueStream()
+            .filter(one -> one.hasNonNull("value") && !one.get("minor").asBoolean())
+            .map(
+                one ->
+                    ", "
+                        + one.get("name").asString()
+                        + " "
+                        + one.get("value").asString()
+                        + one.get("unit").asString(""))
+            .collect(Collectors.joining());
+  }
+
+  /// @param lines each a topic and its payload
+  private MqttSocket retain(String lines) {
+    MqttSocket client = relais.clients().connected(MQTT_5);
+    lines
+        .lines()
+        .map(line -> line.split(" ", 2))
+        .forEach(one -> client.publishRetained(one[0], one[1], 1));
+    return client;
+  }
+
+  @Test
+  void zigbee_devices_have_names_and_after_a_restart_one_sees_who_has_not_come_back(
+      @TempDir Path data) throws IOException {
+    restart("store=disk", "data=" + data);
+    Zigbee.start(relais)
+        .publishRetained("zigbee2mqtt/Hall lamp/availability", json("{'state': 'offline'}"), 1);
+    shows(
+        "",
+        "Freezer online, Temperature -18.0°C, Humidity 41.5%",
+        "Front door online, Door true",
+        "Hall lamp offline, Light false",
+        "Kitchen/Kettle online, Switch true, Power 1840.0W, Energy 12.5kWh",
+        "Radiator online, Temperature 19.5°C, Mode heat");
+    Api.Answer before = api.get(DEVICES + "/" + Zigbee.FREEZER).is(200);
+    assertThat(before.text("clientId")).isEqualTo("mqttjs_8f3a1c2e");
+
+    restart("store=disk", "data=" + data);
+    relais
+        .clients()
+        .connected(MQTT_5)
+        .publish("zigbee2mqtt/Front door", json("{'contact': true}"), 1);
+
+    shows(
+        "?filter=sensor",
+        "Freezer offline, Temperature -18.0°C, Humidity 41.5%",
+        "Front door online, Door false");
+    Api.Answer after = api.get(DEVICES + "/" + Zigbee.FREEZER);
+    assertThat(after.text("lastSeen")).isEqualTo(before.text("lastSeen"));
+    assertThat(after.get("silentSinceStart").asBoolean()).isTrue();
+    api =
+        relais.closing(
+            api.as(api.post("/api/v1/keys", json("{'name': 'k', 'role': 'viewer'}")).text("key")));
+    shows("?filter=freezer", "Freezer offline");
+  }
+
+  @Test
+  void all_conventions_are_read_and_one_call_keeps_a_history() {
+    retain(
+            """
+        homeassistant/device/garage/config {"~": "g", "dev": {"ids": "g", "name": "Garage"}, "avty_t": "~/lwt", "cmps": {"a": {"p": "sensor", "name": "Tank", "stat_t": "~/a/state", "unit_of_meas": "m", "val_tpl": "{{ (value_json['mm'][0] | float(0)) / 1000 }}"}, "b": {"p": "binary_sensor", "dev_cla": "door", "stat_t": "~/b/state", "pl_on": "up", "pl_off": "down"}, "gone": {"p": "sensor"}}}
+        g/lwt online
+        g/a/state {"mm": [1250]}
+        tasmota/discovery/AABBCCDDEEFF/config {"dn": "Washer", "t": "washer", "ft": "%prefix%/%topic%/", "tp": ["cmnd", "stat", "tele"], "rl": [1, 0]}
+        tasmota/discovery/AABBCCDDEEFF/sensors {"sn": {"Time": "2026-03-01T12:00:00", "ENERGY": {"Power": 45}}}
+        tele/washer/LWT Online
+        stat/washer/POWER ON
+        homie/boiler/$homie 4.0
+        homie/boiler/$name Boiler
+        homie/boiler/$state lost
+        homie/boiler/$nodes water
+        homie/boiler/water/$properties temperature
+        homie/boiler/water/temperature/$unit °C
+        homie/boiler/water/temperature 61.5
+        homie/5/pump/$description {"name": "Pump", "nodes": {"m": {"properties": {"on": {"datatype": "boolean"}}}}}
+        homie/5/pump/$state ready
+        homie/5/pump/m/on true
+        """)
+        .publish("g/b/state", "up", 1);
+    shows(
+        "",
+        "Boiler offline, temperature 61.5°C",
+        "Garage online, Door true, Tank 1.25m",
+        "Pump online, on true",
+        "Washer online, Switch true, Power 45.0W");
+
+    api.send("POST", DEVICES + "/ha:g/history", null).is(200);
+    api.send("POST", DEVICES + "/ha:g/history", null).is(200);
+    api.delete(DEVICES + "/homie:boiler").is(204);
+
+    assertThat(api.get("/api/v1/rules").content().findValuesAsString("filter"))
+        .containsExactly("g/{field}/state");
+    soon(
+        () ->
+            assertThat(Asking.sql(api, "SELECT max(tank), max(door) FROM garage"))
+                .isEqualTo("[[1.25,1.0]]"));
+    assertThat(api.get("/api/v1/retained?filter=homie/boiler/%23").get("items")).isEmpty();
+  }
+
+  @Test
+  void ghosts_and_invalid_configs_are_listed_and_removed() {
+    restart("admin.ghost-after=1s");
+    retain(
+            """
+        homeassistant/sensor/old/config {"name": "Old", "stat_t": "old"}
+        homeassistant/switch/idle/config {"name": "Idle", "stat_t": "idle", "avty_t": "idle/lwt"}
+        idle/lwt online
+        homeassistant/sensor/cut/config {"name": "Cu
+        homeassistant/sensor/wide/config {"stat_t": "#"}
+        """)
+        .disconnect();
+    retain("idle ON");
+    shows("?ghosts=true", "Old unknown");
+    String problems = "/api/v1/discovery/problems";
+    soon(
+        () ->
+            assertThat(api.get(problems).body())
+                .contains("Invalid JSON at line 1", "without + and #"));
+
+    api.delete(DEVICES + "/ha:homeassistant%2Fsensor%2Fold%2Fconfig").is(204);
+    api.delete(problems + "?topic=homeassistant/sensor/cut/config").is(204);
+    api.delete(problems + "?topic=homeassistant/switch/idle/config").is(404);
+
+    shows("", "Idle online, Idle true");
+    assertThat(
+            api.get("/api/v1/retained?filter=homeassistant/%23")
+                .content()
+                .findValuesAsString("topic"))
+        .containsExactly("homeassistant/sensor/wide/config", "homeassistant/switch/idle/config");
+  }
+
+  @Test
+  void too_many_devices_are_left_out_and_that_is_said() {
+    retain(
+        IntStream.range(0, 2_001)
+            .mapToObj(i -> "homie/d" + i + "/$homie 4.0\n")
+            .collect(Collectors.joining()));
+
+    soon(
+        () ->
+            assertThat(api.get("/api/v1/discovery/problems").get("limitReached").asBoolean())
+                .isTrue());
+  }
+}

@@ -1,0 +1,200 @@
+package io.relais.systemtests.home;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.api.Api.json;
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.MqttSocket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+class NotificationsTest {
+  private static final String WARM = "ntfy Freezer too warm: -4 °C for 1 second";
+  private static final String NORMAL = "ntfy Freezer too warm: back to normal";
+  private static final String PASSWORD = "admin.password=" + Api.PASSWORD;
+
+  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start(PASSWORD);
+  @RegisterExtension private final ProcessCluster nodes = new ProcessCluster();
+  @AutoClose private final StandIns services = new StandIns();
+  private Api api = Api.ready(relais, Api.PASSWORD);
+
+  private void restart(String... settings) {
+    relais.restart(Stream.concat(Stream.of(PASSWORD), Stream.of(settings)).toArray(String[]::new));
+    api = Api.ready(relais, Api.PASSWORD);
+  }
+
+  private void watch(String filter, String channel) {
+    soon(() -> api.put("/api/v1/channels/phone", json(channel)).is(204));
+    api.put(
+            "/api/v1/rules/freezer",
+            json(
+                "{'filter': '"
+                    + filter
+                    + "', 'fields': [{'from': 'value', 'unit': '°C'}], 'alarms': [{'name': 'Freezer too warm', 'field': 'value', 'above': -12, 'durationSeconds': 1, 'channels': ['phone']}]}"))
+        .is(204);
+  }
+
+  private void watchByNtfy() {
+    watch("freezer", "{'type': 'ntfy', 'url': '" + services.url() + "', 'to': 'home'}");
+  }
+
+  private void publish(String topic, int degrees) {
+    api.post(
+            "/api/v1/publish",
+            json("{'topic': '" + topic + "', 'qos': 1, 'payload': '" + degrees + "'}"))
+        .is(200);
+  }
+
+  private JsonNode alarm() {
+    return await()
+        .atMost(ProcessCluster.PATIENCE)
+        .until(() -> api.get("/api/v1/alarms").content().findParent("watch"), Objects::nonNull);
+  }
+
+  private void hasTold(String... messages) {
+    soon(() -> assertThat(services.messages).containsExactly(messages));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+      ntfy     | 'url': 'WEB', 'to': 'private', 'secret': 'TOKEN'                               | forbidden    | <b>
+      telegram | 'url': 'WEB', 'to': '-5', 'secret': '1:TOKEN'                                  | Unauthorized | <b>
+      slack    | 'url': 'WEB/services/TOKEN'                                                    | no_service   | &lt;b&gt;
+      email    | 'url': 'MAIL', 'to': 'ann@example.com', 'username': 'ann', 'secret': 'TOKEN'   | 535          | <b>
+      """)
+  void a_service_says_why_it_refuses_and_gets_the_sentence_as_text(
+      String type, String keys, String refusal, String room) {
+    String channel =
+        "{'type': '"
+            + type
+            + "', "
+            + keys.replace("WEB", services.url()).replace("MAIL", services.mailUrl())
+            + "}";
+    assertThat(
+            api.post("/api/v1/channels/phone/test", json(channel.replace("TOKEN", "wrong-token")))
+                .is(200)
+                .text("problem"))
+        .contains(refusal)
+        .doesNotContain("wrong-token");
+    watch("freezer/{room}", channel.replace("TOKEN", "right-token"));
+    String listed = api.get("/api/v1/channels").get("items").get(0).toString();
+    api.put("/api/v1/channels/phone", listed).is(204);
+
+    publish("freezer/<b>", -4);
+
+    hasTold(type + " Freezer too warm (" + room + "): -4 °C for 1 second");
+    assertThat(listed + api.get("/api/v1/audit").is(200).body()).doesNotContain("right-token");
+    api.delete("/api/v1/channels/phone").is(409);
+  }
+
+  @Test
+  void a_topic_gets_the_alarms_about_relais_too() {
+    MqttSocket reader =
+        relais.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE).subscribe("alarms", 1);
+    watch("freezer", "{'type': 'mqtt', 'to': 'alarms', 'nodeAlarms': true}");
+
+    relais.clients().connected(MQTT_5).publish("a\r", "1", 1);
+
+    assertThat(MqttSocket.text(reader.receive()))
+        .startsWith("Relais on ")
+        .contains("control characters: the client");
+  }
+
+  @Test
+  void a_sentence_waits_through_an_outage_and_no_restart_repeats_it(@TempDir Path data) {
+    restart("store=disk", "data=" + data);
+    services.isDown = true;
+    watchByNtfy();
+    publish("freezer", -4);
+    soon(() -> assertThat(api.get("/api/v1/channels").body()).contains("429: limit reached"));
+    api.send("PUT", "/api/v1/alarms/" + alarm().get("id").asString() + "/acknowledge", null)
+        .is(204);
+
+    restart("store=disk", "data=" + data);
+    services.isDown = false;
+    hasTold(WARM);
+    soon(
+        () ->
+            assertThat(relais.administration().store().documents().all("notifications")).isEmpty());
+    restart("store=disk", "data=" + data);
+
+    assertThat(alarm().path("acknowledgedBy").asString()).isEqualTo("admin");
+    publish("freezer", -18);
+    hasTold(WARM, NORMAL);
+  }
+
+  @Test
+  void a_muted_alarm_is_told_when_the_muting_ends() {
+    watchByNtfy();
+    publish("freezer", -4);
+    String mute = "/api/v1/alarms/" + alarm().get("id").asString() + "/mute";
+    hasTold(WARM);
+
+    api.put(mute, json("{'seconds': 3600}")).is(204);
+    publish("freezer", -18);
+    soon(
+        () ->
+            assertThat(relais.administration().store().documents().all("incidents").toString())
+                .doesNotContain("Freezer"));
+    publish("freezer", -3);
+
+    assertThat(alarm().has("mutedUntil")).isTrue();
+    assertThat(services.messages).containsExactly(WARM);
+    api.put(mute, json("{'seconds': 0}")).is(204);
+    hasTold(WARM, WARM.replace("-4", "-3"));
+  }
+
+  @Test
+  @Tag("slow")
+  void a_cluster_tells_once_and_all_its_nodes_know_devices_and_boards() {
+    nodes.create("n1", "n2", "n3");
+    api = nodes.api("n1");
+    watchByNtfy();
+    api.put(
+            "/api/v1/boards/Home",
+            json(
+                "{'tiles': [{'kind': 'value', 'title': 'T', 'measurement': 'freezer', 'field': 'value'}]}"))
+        .is(204);
+    nodes
+        .connect("n2", "probe", how -> how)
+        .publishRetained("homeassistant/sensor/f/config", json("{'stat_t': 'freezer'}"), 1)
+        .publish("freezer", "-4", 1);
+    hasTold(WARM);
+    String leader = alarm().get("node").asString();
+    for (String node : List.of("n1", "n2", "n3")) {
+      soon(
+          () ->
+              assertThat(List.of("boards/Home", "discovery/devices"))
+                  .allSatisfy(
+                      path ->
+                          assertThat(nodes.api(node).get("/api/v1/" + path).body())
+                              .contains("\"value\":-4.0")));
+    }
+
+    nodes.kill(leader);
+
+    api = nodes.api(leader.equals("n1") ? "n2" : "n1");
+    soon(() -> assertThat(alarm().get("node").asString()).isNotEqualTo(leader));
+    publish("freezer", -18);
+    hasTold(WARM, NORMAL);
+  }
+}

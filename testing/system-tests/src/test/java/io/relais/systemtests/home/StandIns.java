@@ -1,0 +1,129 @@
+package io.relais.systemtests.home;
+
+import static io.relais.systemtests.api.Api.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.relais.api.Json;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URLDecoder;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+
+/// Local stand-ins for ntfy, Telegram, a Slack webhook and a mail server. No test reaches the real
+/// services.
+public final class StandIns implements AutoCloseable {
+  /// Each begins with its service.
+  public final List<String> messages = new CopyOnWriteArrayList<>();
+
+  volatile boolean isDown;
+  private final HttpServer web;
+  private final ServerSocket mail;
+
+  public StandIns() {
+    try {
+      web = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      mail = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    web.createContext("/", this::answer);
+    web.start();
+    Thread.ofVirtual().start(this::takeMail);
+  }
+
+  public String url() {
+    return "http://127.0.0.1:" + web.getAddress().getPort();
+  }
+
+  String mailUrl() {
+    return "smtp://127.0.0.1:" + mail.getLocalPort();
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+    String path = exchange.getRequestURI().getPath();
+    if (isDown) {
+      reply(exchange, 429, "{'code': 42901, 'http': 429, 'error': 'limit reached'}");
+    } else if (path.equals("/bot1:right-token/sendMessage")
+        && Json.MAPPER.readTree(body).has("chat_id")) {
+      messages.add("telegram " + Json.MAPPER.readTree(body).get("text").asString());
+      reply(exchange, 200, "{'ok': true}");
+    } else if (path.startsWith("/bot")) {
+      reply(exchange, 401, "{'ok': false, 'error_code': 401, 'description': 'Unauthorized'}");
+    } else if (path.equals("/services/right-token")) {
+      messages.add("slack " + Json.MAPPER.readTree(body).get("text").asString());
+      reply(exchange, 200, "ok");
+    } else if (path.startsWith("/services/")) {
+      reply(exchange, 404, "no_service");
+    } else if (path.equals("/private")
+        && !"Bearer right-token".equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+      reply(exchange, 403, "{'code': 40301, 'http': 403, 'error': 'forbidden'}");
+    } else {
+      messages.add("ntfy " + body);
+      reply(exchange, 200, "{'event': 'message'}");
+    }
+  }
+
+  private static void reply(HttpExchange exchange, int status, String body) throws IOException {
+    try (exchange) {
+      exchange.sendResponseHeaders(status, 0);
+      exchange.getResponseBody().write(json(body).getBytes(UTF_8));
+    }
+  }
+
+  private void takeMail() {
+    while (!mail.isClosed()) {
+      try (Socket client = mail.accept()) {
+        var in = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
+        var out = new PrintWriter(client.getOutputStream(), true, UTF_8);
+        out.printf("220 ready\r\n");
+        for (String line = in.readLine(); line != null; line = in.readLine()) {
+          out.printf(
+              "%s\r\n",
+              switch (line.substring(0, 4)) {
+                case "EHLO" -> "250-hello\r\n250 AUTH PLAIN";
+                case "AUTH" ->
+                    new String(Base64.getDecoder().decode(line.substring(11)), UTF_8)
+                            .endsWith("\0ann\0right-token")
+                        ? "235 ok"
+                        : "535 not accepted";
+                case "DATA" -> {
+                  out.printf("354 go on\r\n");
+                  String body =
+                      in.lines()
+                          .takeWhile(one -> !one.equals("."))
+                          .dropWhile(one -> !one.isEmpty())
+                          .collect(Collectors.joining());
+                  messages.add(
+                      "email "
+                          + URLDecoder.decode(body.replace('=', '%'), UTF_8)); // quoted-printable
+                  yield "250 queued";
+                }
+                case "QUIT" -> "221 bye";
+                default -> "250 ok";
+              });
+        }
+      } catch (IOException e) {
+        System.out.println("The mail stand-in has lost a socket: " + e);
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    web.stop(0);
+    mail.close();
+  }
+}
