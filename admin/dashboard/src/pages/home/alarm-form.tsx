@@ -66,7 +66,7 @@ function firstDraft({ value: now, binary, deviceClass }: DiscoveredDeviceEntity)
     kind: typeof now === "string" ? "silence" : isBattery ? "below" : "above",
     above: limit(1),
     below: isBattery ? "15" : limit(-1),
-    duration: binary && !/door|window|opening/.test(deviceClass) ? "0s" : "5m",
+    duration: typeof now === "string" ? "2h" : binary && !/door|window|opening|lock/.test(deviceClass) ? "0s" : "5m",
     channels: [],
   };
 }

@@ -5,7 +5,7 @@ import type { DiscoveredDevice } from "../../api/types";
 import { useAsked, usePaged } from "../../api/use";
 import { at, query, setQuery } from "../../route";
 import { t } from "../../text";
-import { A, Ago, Button, cut, Empty, Name, SearchField, State, Unanswered } from "../../ui";
+import { A, Ago, Button, cut, Empty, Name, Notice, SearchField, State, Unanswered } from "../../ui";
 import { statesOf, reading } from "./readings";
 import "./home.css";
 
@@ -47,6 +47,7 @@ function DeviceCard({ of }: { of: DiscoveredDevice }): JSX.Element {
         {of.lastSeen ? <Ago of={of.lastSeen} /> : t().home.noValueYet}
         {of.model && ` · ${cut(of.model, 50)}`}
       </p>
+      {of.detached && <Notice tone="bad">{t().home.detached}</Notice>}
       {of.silentSinceStart && <p class="small">{t().home.silentSinceStart}</p>}
     </li>
   );
@@ -55,7 +56,7 @@ function DeviceCard({ of }: { of: DiscoveredDevice }): JSX.Element {
 /** Those that are offline come first, and gateways without values last. */
 function Cards({ of, most }: { of: readonly DiscoveredDevice[]; most?: number }): JSX.Element {
   const place = (one: DiscoveredDevice): number =>
-    one.ghost ? 3 : one.availability === "offline" ? 0 : one.entities.some((entity) => !entity.minor && entity.value !== null) ? 1 : 2;
+    one.ghost ? 3 : one.detached || one.availability === "offline" ? 0 : one.entities.some((entity) => !entity.minor && entity.value !== null) ? 1 : 2;
   return (
     <ul class="home-cards">
       {of

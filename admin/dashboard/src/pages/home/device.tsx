@@ -48,6 +48,7 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
       {device && (
         <>
           {device.availability === "offline" && <Notice tone="warn">{words.oldValues}</Notice>}
+          {device.detached && <Notice tone="bad">{words.detached}</Notice>}
           {!may("operator") && <Notice>{words.valuesHidden}</Notice>}
           <ul class="home-cards">
             {device.entities

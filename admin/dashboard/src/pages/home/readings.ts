@@ -9,6 +9,7 @@ export function statesOf({ binary, deviceClass }: DiscoveredDeviceEntity): strin
   const classes: [RegExp, string[]][] = [
     [/door|window|opening/, [states.closed, states.open]],
     [/motion|occupancy|presence|smoke|gas|vibration|tamper|carbon/, [states.clear, states.detected]],
+    [/^lock$/, [states.locked, states.unlocked]],
     [/moisture/, [states.dry, states.wet]],
     [/^battery$/, [states.normal, states.low]],
   ];

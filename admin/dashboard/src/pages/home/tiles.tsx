@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import type { BoardTile, BoardValues, BoardValuesTile } from "../../api/types";
 import { t } from "../../text";
 import { value } from "../../text/format";
-import { Ago, cut, Notice } from "../../ui";
+import { Ago, cut, Notice, State } from "../../ui";
 import { Chart, type Values } from "../../ui/Chart";
 import { aggregateName } from "../telemetry/curve";
 import { type Drawing, drawingOf } from "../telemetry/lines";
@@ -20,6 +20,7 @@ export function Tiles({ of, actions }: { of: BoardValues; actions?: ((index: num
         return (
           <li class={tile.kind === "chart" ? "card home-card is-wide" : "card home-card"}>
             <h2>{cut(tile.title)}</h2>
+            {values?.alarms.map((title) => <State tone="bad">{cut(title)}</State>)}
             {values?.problem && <Notice tone="warn">{values.problem}</Notice>}
             {values && (tile.kind === "chart" ? <TileChart tile={tile} values={values} /> : <Latest tile={tile} values={values} />)}
             {actions?.(index)}

@@ -12,6 +12,7 @@ import tools.jackson.databind.JsonNode;
 /// @param silentSinceStart whether that was before this node started
 /// @param clientId the client that carries its messages
 /// @param ghost whether it is still announced, but has long been silent
+/// @param detached whether its topics have changed, so that a rule of its history gets no values
 public record DiscoveredDevice(
     String id,
     String name,
@@ -21,6 +22,7 @@ public record DiscoveredDevice(
     boolean silentSinceStart,
     @Nullable String clientId,
     boolean ghost,
+    boolean detached,
     List<Entity> entities) {
   public enum Availability {
     @JsonProperty("online")

@@ -199,7 +199,8 @@ public final class AdminServer implements AdminListener {
     new PluginCalls(node).addTo(operations);
     var history = new HistoryCalls(telemetry, audit);
     history.addTo(operations);
-    new BoardCalls(broker, history, audit).addTo(operations);
+    var incidents = new Incidents(broker);
+    new BoardCalls(broker, history, incidents, audit).addTo(operations);
     new HistoryImportCalls(telemetry, audit).addTo(operations);
     new TimelineCalls(broker.history(), questions, watches).addTo(operations);
     new TraceCalls(traces, audit, questions).addTo(operations);
@@ -219,7 +220,7 @@ public final class AdminServer implements AdminListener {
     var topics = new TopicWatch(broker);
     new InsightCalls(broker, topics, audit, questions).addTo(operations);
     var channels = new Channels(broker);
-    var incidents = new Incidents(broker);
+
     notifier = new Notifier(broker, telemetry, channels, incidents);
     new AlarmCalls(alarms, alarmLog, incidents, audit, questions).addTo(operations);
     new ChannelCalls(broker, channels, notifier, audit).addTo(operations);

@@ -3,6 +3,7 @@ package io.relais.admin.calls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.admin.notification.Incidents;
 import io.relais.admin.rest.ApiRouter;
 import io.relais.admin.rest.AuditLog;
 import io.relais.admin.rest.Call;
@@ -46,12 +47,13 @@ public final class BoardCalls {
   private final BoardReader reader;
   private final AuditLog audit;
 
-  public BoardCalls(Administration broker, HistoryCalls history, AuditLog audit) {
+  public BoardCalls(
+      Administration broker, HistoryCalls history, Incidents incidents, AuditLog audit) {
     this.audit = audit;
     boards = new DocumentCollection<>(broker, "boards", Board.class);
     linkHashes = new DocumentCollection<>(broker, "board-links", String.class);
     choices = new DocumentCollection<>(broker, "board-choices", String.class);
-    reader = new BoardReader(history);
+    reader = new BoardReader(history, incidents);
   }
 
   public void addTo(Operations operations) {

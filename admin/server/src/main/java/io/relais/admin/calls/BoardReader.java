@@ -2,11 +2,14 @@ package io.relais.admin.calls;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.admin.notification.Incidents;
 import io.relais.admin.rest.Times;
+import io.relais.api.Alarm;
 import io.relais.api.Board;
 import io.relais.api.BoardValues;
 import io.relais.api.Curves;
 import io.relais.api.LatestValues;
+import io.relais.api.StoredField;
 import io.relais.broker.control.ApiException;
 import io.relais.telemetry.history.Query;
 import io.relais.telemetry.history.TagFilter;
@@ -27,9 +30,11 @@ final class BoardReader {
   private record Recent(BoardValues values, long untilNanos) {}
 
   private final HistoryCalls history;
+  private final Incidents incidents;
   private final Map<Board, Recent> recent = new HashMap<>();
 
-  BoardReader(HistoryCalls history) {
+  BoardReader(HistoryCalls history, Incidents incidents) {
+    this.incidents = incidents;
     this.history = history;
   }
 
@@ -39,7 +44,10 @@ final class BoardReader {
     return recent.computeIfAbsent(
             board,
             _ -> {
-              var values = new BoardValues(board, board.tiles().stream().map(this::fill).toList());
+              List<Alarm.Watch> alarms = incidents.watches();
+              var values =
+                  new BoardValues(
+                      board, board.tiles().stream().map(tile -> fill(tile, alarms)).toList());
               // A board that is slow to read is read less often.
               return new Recent(
                   values,
@@ -48,7 +56,7 @@ final class BoardReader {
         .values;
   }
 
-  private BoardValues.Tile fill(Board.Tile tile) {
+  private BoardValues.Tile fill(Board.Tile tile, List<Alarm.Watch> alarms) {
     try {
       TagFilter tags = HistoryCalls.tags(requireNonNullElse(tile.tags(), List.of()));
       List<LatestValues> latest =
@@ -75,14 +83,24 @@ final class BoardReader {
               .limit(count)
               .map(one -> curves(tile, tags, one, now))
               .toList(),
+          alarms.stream()
+              .filter(one -> shows(tile, latest, one.series()))
+              .map(Alarm.Watch::title)
+              .toList(),
           null);
     } catch (ApiException e) {
       return failed(String.valueOf(e.problem().detail()));
     }
   }
 
+  private static boolean shows(Board.Tile tile, List<LatestValues> latest, StoredField watched) {
+    return watched.measurement().equalsIgnoreCase(tile.measurement())
+        && (watched.field().isEmpty() || watched.field().equals(tile.field()))
+        && latest.stream().anyMatch(one -> StoredField.tagsOf(one.tags()).equals(watched.tags()));
+  }
+
   private static BoardValues.Tile failed(String why) {
-    return new BoardValues.Tile(List.of(), List.of(), why);
+    return new BoardValues.Tile(List.of(), List.of(), List.of(), why);
   }
 
   private Curves curves(Board.Tile tile, TagFilter tags, String aggregate, long nowMillis) {

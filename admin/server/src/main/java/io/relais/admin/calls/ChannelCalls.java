@@ -88,11 +88,12 @@ public record ChannelCalls(
 
   private Object test(Call call) throws InterruptedException {
     try {
-      new Messenger(broker)
-          .send(
-              channels.completed(call.path("name"), call.body(Channel.class)),
-              "Test from Relais: your alarms will arrive here.");
-      return new Channel.Trial(null);
+      String refused =
+          new Messenger(broker)
+              .send(
+                  channels.completed(call.path("name"), call.body(Channel.class)),
+                  "Test from Relais: your alarms will arrive here.");
+      return new Channel.Trial(refused);
     } catch (IOException e) {
       return new Channel.Trial(e.getMessage());
     }

@@ -94,7 +94,10 @@ public final class DiscoveryCalls {
   }
 
   private Object keepHistory(Call call) {
-    devices.keepHistory(call.path("device"), (name, rule) -> rules.put(call, name, rule));
+    devices.keepHistory(
+        call.path("device"),
+        (name, rule) -> rules.put(call, name, rule),
+        (rule, filter) -> rules.setFilter(call, rule, filter));
     return one(call);
   }
 

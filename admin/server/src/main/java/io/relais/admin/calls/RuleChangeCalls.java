@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// API calls that propose, try, set and delete telemetry rules. Rules are part of the
 /// configuration, so each change is a revision.
@@ -149,6 +150,13 @@ public final class RuleChangeCalls {
       List<FieldError> errors = failure.problem().errors();
       throw errors == null ? failure : invalid(key, errors, "");
     }
+  }
+
+  void setFilter(Call call, Rule rule, String filter) {
+    configuration.put(
+        call,
+        RULES + rule.name(),
+        ((ObjectNode) RuleDefinitions.setting(RuleDefinitions.of(rule))).put("filter", filter));
   }
 
   private @Nullable Object delete(Call call) {

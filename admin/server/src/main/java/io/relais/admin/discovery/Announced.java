@@ -1,7 +1,9 @@
 package io.relais.admin.discovery;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What discovery messages say about a device, or about a part of it.
@@ -24,6 +26,10 @@ record Announced(
 
   static Announced joined(List<Announced> parts) {
     String id = parts.getFirst().id;
+    Map<String, Long> names =
+        parts.stream()
+            .flatMap(one -> one.entities.stream())
+            .collect(Collectors.groupingBy(Entity::name, Collectors.counting()));
     return new Announced(
         id,
         first(parts, Announced::name, id.substring(id.indexOf(':') + 1)),
@@ -31,6 +37,7 @@ record Announced(
         parts.stream().flatMap(one -> one.configs.stream()).distinct().toList(),
         parts.stream()
             .flatMap(one -> one.entities.stream())
+            .map(one -> names.getOrDefault(one.name(), 0L) > 1 ? one.renamed() : one)
             .sorted(Entity.MOST_TELLING_FIRST)
             .limit(ENTITIES_MAX)
             .toList(),

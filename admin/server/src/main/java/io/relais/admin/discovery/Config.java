@@ -31,6 +31,7 @@ record Config(@Nullable Object tree, @Nullable Config shared) {
       stat_t=state_topic stat_tpl=state_template stat_val_tpl=state_value_template t=topic
       temp_stat_t=temperature_state_topic temp_stat_tpl=temperature_state_template
       temp_unit=temperature_unit unit_of_meas=unit_of_measurement val_tpl=value_template
+      stat_locked=state_locked stat_unlocked=state_unlocked
       """
                   .strip()
                   .split("\\s+"))

@@ -1,5 +1,7 @@
 package io.relais.admin.discovery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.relais.api.DiscoveredDevice.Availability;
 import io.relais.telemetry.rule.JsonPayload;
 import io.relais.telemetry.rule.Quantities;
@@ -72,12 +74,27 @@ final class CurrentValues {
         && nowMillis - millis(entity.source()) > entity.expiresMillis();
   }
 
-  @Nullable JsonNode of(Entity entity) {
+  private ValueSource newest(Entity entity) {
+    return entity.sources().stream()
+        .filter(one -> text(one) != null)
+        .max(Comparator.comparingLong(this::millis))
+        .orElse(entity.source());
+  }
+
+  /// A payload for the first source of an entity. A plain value can come from another source.
+  ///
+  /// @return null if none has come since that time
+  byte @Nullable [] payload(Entity entity, long sinceMillis) {
     ValueSource source =
-        entity.sources().stream()
-            .filter(one -> text(one) != null)
-            .max(Comparator.comparingLong(this::millis))
-            .orElse(entity.source());
+        "".equals(entity.source().path())
+            ? newest(entity)
+            : new ValueSource(entity.source().topic(), "");
+    String text = text(source);
+    return text == null || millis(source) < sinceMillis ? null : text.getBytes(UTF_8);
+  }
+
+  @Nullable JsonNode of(Entity entity) {
+    ValueSource source = newest(entity);
     String text = text(source);
     if (text == null || text.isEmpty() || hasExpired(entity)) {
       return null;

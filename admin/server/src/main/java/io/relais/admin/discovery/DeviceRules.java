@@ -30,8 +30,11 @@ final class DeviceRules {
   private record Known(Rule rule, NamedFilter filter) {}
 
   private final List<Known> rules;
+  private final Map<String, String> owners;
 
-  DeviceRules(List<Rule> rules) {
+  /// @param owners the devices for which rules were made, by rule
+  DeviceRules(List<Rule> rules, Map<String, String> owners) {
+    this.owners = owners;
     this.rules = rules.stream().map(one -> new Known(one, new NamedFilter(one.filter()))).toList();
   }
 
@@ -48,6 +51,7 @@ final class DeviceRules {
       String from = from(entity, one.filter);
       for (Rule.Mapping field : one.rule.fields()) {
         if (field.from().equals(from)
+            && field.scale() == entity.source().scale()
             && requireNonNullElse(field.unit(), "").equals(entity.unit())
             && field.map().isEmpty() == entity.offAndOn().isEmpty()) {
           return new StoredField(
@@ -60,6 +64,17 @@ final class DeviceRules {
       }
     }
     return null;
+  }
+
+  /// The rules of a device that read none of its topics, as after it got another name.
+  List<Rule> detached(Announced device) {
+    return rules.stream()
+        .filter(
+            one ->
+                device.id().equals(owners.get(one.rule.name()))
+                    && device.stateTopics().noneMatch(one.filter::matches))
+        .map(Known::rule)
+        .toList();
   }
 
   private static String from(Entity entity, NamedFilter filter) {

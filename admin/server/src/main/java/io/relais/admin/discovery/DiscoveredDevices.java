@@ -1,5 +1,7 @@
 package io.relais.admin.discovery;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.api.DiscoveredDevice;
 import io.relais.api.DiscoveredDevice.Availability;
 import io.relais.api.DiscoveryProblems;
@@ -8,14 +10,17 @@ import io.relais.api.StoredField;
 import io.relais.broker.Administration;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.control.DocumentCollection;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.StreamState;
 import io.relais.telemetry.Telemetry;
 import io.relais.telemetry.rule.NamedFilter;
+import io.relais.telemetry.rule.Rule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -25,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -41,6 +47,7 @@ public final class DiscoveredDevices {
   private final Telemetry telemetry;
   private final Duration ghostAfter;
   private final long startMillis;
+  private final DocumentCollection<String> owners;
 
   public DiscoveredDevices(
       Administration broker, Discovery discovery, Telemetry telemetry, Duration ghostAfter) {
@@ -48,6 +55,7 @@ public final class DiscoveredDevices {
     this.discovery = discovery;
     this.telemetry = telemetry;
     this.ghostAfter = ghostAfter;
+    owners = new DocumentCollection<>(broker, "discovery-rules", String.class);
     startMillis = broker.store().logTimeMillis();
   }
 
@@ -71,7 +79,7 @@ public final class DiscoveredDevices {
   }
 
   private DeviceRules rules() {
-    return new DeviceRules(telemetry.settings().rules());
+    return new DeviceRules(telemetry.settings().rules(), owners.all());
   }
 
   private Announced announced(String id) {
@@ -125,6 +133,7 @@ public final class DiscoveredDevices {
         state != null && state.millis() < startMillis,
         client,
         !isAlive && silentMillis > ghostAfter.toMillis(),
+        !rules.detached(device).isEmpty(),
         device.entities().stream()
             .map(one -> described(one, withValues ? values.of(one) : null, rules.find(one)))
             .toList());
@@ -189,30 +198,60 @@ public final class DiscoveredDevices {
     remove(Set.of(topic));
   }
 
-  /// Each new rule begins with the last message if it is recent, because many sensors seldom send.
+  /// Adds the rules that are missing. A detached one gets the new filter instead, and so keeps its
+  /// history and alarms.
   ///
   /// @param adding puts a rule into the configuration
-  public synchronized void keepHistory(String id, BiConsumer<String, RuleDefinition> adding) {
+  /// @param moving gives a rule another filter there
+  public synchronized void keepHistory(
+      String id, BiConsumer<String, RuleDefinition> adding, BiConsumer<Rule, String> moving) {
     Announced device = announced(id);
+    Set<String> names =
+        telemetry.settings().rules().stream().map(Rule::name).collect(Collectors.toSet());
+    owners.dropAll(owners.ids().stream().filter(name -> !names.contains(name)).toList());
     rules()
         .missing(device)
         .forEach(
             (name, rule) -> {
-              adding.accept(name, rule);
-              StreamState stream = broker.store().streams().get(name);
-              for (String topic :
-                  device.stateTopics().filter(new NamedFilter(rule.filter())::matches).toList()) {
-                Heard last = discovery.messages.get(topic);
-                if (stream != null
-                    && last != null
-                    && broker.store().logTimeMillis() - last.millis() < CURRENT_MILLIS) {
-                  var _ =
-                      BrokerAnswers.await(
-                          broker.submit(
-                              new Command.AddToStream(
-                                  stream.id(), Message.of(topic, last.payload(), 1, false))));
-                }
+              List<String> paths =
+                  requireNonNull(rule.fields()).stream().map(RuleDefinition.Field::from).toList();
+              Rule earlier =
+                  rules().detached(device).stream()
+                      .filter(
+                          one ->
+                              one.fields().stream().anyMatch(field -> paths.contains(field.from())))
+                      .findFirst()
+                      .orElse(null);
+              if (earlier == null) {
+                adding.accept(name, rule);
+                owners.put(name, id);
+              } else {
+                moving.accept(earlier, rule.filter());
               }
+              recordCurrent(
+                  device, earlier == null ? name : earlier.name(), new NamedFilter(rule.filter()));
             });
+  }
+
+  /// A rule begins with the recent values, because many sensors seldom send.
+  private void recordCurrent(Announced device, String rule, NamedFilter filter) {
+    StreamState stream = broker.store().streams().get(rule);
+    long now = broker.store().logTimeMillis();
+    var values = new CurrentValues(discovery.messages, now);
+    Set<String> done = new HashSet<>();
+    for (Entity entity : device.entities()) {
+      String topic = entity.source().topic();
+      byte[] payload = values.payload(entity, now - CURRENT_MILLIS);
+      if (stream != null
+          && payload != null
+          && entity.isRecordable()
+          && filter.matches(topic)
+          && done.add(topic)) {
+        var _ =
+            BrokerAnswers.await(
+                broker.submit(
+                    new Command.AddToStream(stream.id(), Message.of(topic, payload, 1, false))));
+      }
+    }
   }
 }

@@ -9,8 +9,10 @@ import io.relais.protocol.Topics;
 import io.relais.storage.Message;
 import io.relais.storage.State.RetainedPage;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -49,7 +51,7 @@ public final class Discovery implements AutoCloseable {
   private final String prefix;
   private final List<String> configFilters;
   private final Tap tap = this::onMessage;
-  private final Set<String> tapped = new HashSet<>();
+  private final Map<String, Tap> tapped = new HashMap<>();
   private final BlockingQueue<Boolean> wakes = new ArrayBlockingQueue<>(1);
   private final AtomicBoolean hasChanged = new AtomicBoolean();
   private final Thread thread = Thread.ofVirtual().name("relais-discovery").unstarted(this::run);
@@ -204,16 +206,25 @@ public final class Discovery implements AutoCloseable {
 
   private void follow() {
     Set<String> wanted = inventory.topics().keySet();
-    tapped.stream()
-        .filter(topic -> !wanted.contains(topic))
-        .forEach(topic -> broker.messages().untap(topic, tap));
-    tapped.retainAll(wanted);
-    Set<String> added = wanted.stream().filter(tapped::add).collect(Collectors.toSet());
+    tapped.forEach(
+        (topic, own) -> {
+          if (!wanted.contains(topic)) {
+            broker.messages().untap(topic, own);
+          }
+        });
+    tapped.keySet().retainAll(wanted);
+    Set<String> added =
+        wanted.stream().filter(topic -> !tapped.containsKey(topic)).collect(Collectors.toSet());
     if (added.isEmpty()) {
       return;
     }
-    added.forEach(topic -> broker.messages().tap(topic, tap));
-    added.forEach(topic -> eachRetained(topic, this::hear));
+    // A topic with + stands for all that it matches.
+    for (String topic : added) {
+      Tap own = message -> hear(topic, Heard.of(message, broker.store().logTimeMillis()));
+      tapped.put(topic, own);
+      broker.messages().tap(topic, own);
+    }
+    added.forEach(topic -> eachRetained(topic, (_, heard) -> hear(topic, heard)));
     // A device sends its first values at once, before there is a tap for them.
     for (DeviceFacts client : BrokerAnswers.await(broker.devices().remembered())) {
       for (DeviceFacts.Value one : client.values()) {

@@ -1,5 +1,7 @@
 package io.relais.admin.discovery;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.telemetry.rule.Texts;
 import java.util.Comparator;
 import java.util.List;
@@ -42,6 +44,19 @@ record Entity(
     return Texts.name(Texts.cut(text.strip(), 100));
   }
 
+  /// Called after its path, like `Battery low`.
+  Entity renamed() {
+    String words = requireNonNullElse(source().path(), "").replaceAll("[._]", " ");
+    return words.isBlank()
+        ? this
+        : new Entity(
+            capitalized(words), unit, deviceClass, category, offAndOn, sources, expiresMillis);
+  }
+
+  static String capitalized(String words) {
+    return words.isEmpty() ? words : Character.toUpperCase(words.charAt(0)) + words.substring(1);
+  }
+
   ValueSource source() {
     return sources.getFirst();
   }
@@ -50,6 +65,6 @@ record Entity(
   boolean isRecordable() {
     return category != Category.SETTING
         && source().path() != null
-        && source().topic().matches("[^{}\\p{Cc}]+");
+        && source().topic().matches("[^+{}\\p{Cc}]+");
   }
 }

@@ -4,7 +4,6 @@ import io.relais.telemetry.rule.Texts;
 import io.relais.telemetry.rule.Trees;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -94,10 +93,7 @@ final class HomeAssistant {
         config
             .text("device_class", platform.endsWith("sensor") ? objectId : platform)
             .replace('_', ' ');
-    String name =
-        config.text("name").isBlank() && !kind.isEmpty()
-            ? kind.substring(0, 1).toUpperCase(Locale.ROOT) + kind.substring(1)
-            : config.text("name");
+    String name = config.text("name").isBlank() ? Entity.capitalized(kind) : config.text("name");
     return new Announced(
         "ha:" + Texts.name(Texts.cut(id.isEmpty() ? topic : id, LastMessages.TOPIC_CHARS_MAX)),
         id.isEmpty() ? name : device.text("name"),
@@ -130,7 +126,10 @@ final class HomeAssistant {
                 "state_value_template",
                 config.text("state_template", isJson ? "{{value_json.state}}" : "")));
     List<String> offAndOn = List.of();
-    if (BINARY.contains(platform)) {
+    if (platform.equals("lock")) {
+      offAndOn =
+          List.of(config.text("state_locked", "LOCKED"), config.text("state_unlocked", "UNLOCKED"));
+    } else if (BINARY.contains(platform)) {
       offAndOn =
           List.of(
               config.text("state_off", config.text("payload_off", "OFF")),
@@ -150,7 +149,7 @@ final class HomeAssistant {
     return new Entity(
         name,
         config.text("unit_of_measurement"),
-        config.text("device_class"),
+        platform.equals("lock") ? platform : config.text("device_class"),
         category(),
         offAndOn,
         List.of(source(config.text("state_topic"), template)),

@@ -51,7 +51,7 @@ record Inventory(
     Map<String, Long> topics =
         devices.values().stream()
             .flatMap(one -> Stream.concat(one.stateTopics(), one.availabilityTopics()).distinct())
-            .filter(one -> !one.startsWith("$"))
+            .filter(ValueSource::isFollowed)
             .limit(2L * ENTITIES_MAX)
             .collect(Collectors.groupingBy(one -> one, Collectors.counting()));
     return new Inventory(devices, invalid, topics, isCut);

@@ -53,7 +53,7 @@ final class SavedMessages {
 
   synchronized void save(Predicate<String> isWanted, boolean isLast) {
     long now = store.logTimeMillis();
-    if (!store.hasQuorum() || now < resumesMillis) {
+    if (!store.hasQuorum() || (now < resumesMillis && !isLast)) {
       return;
     }
     boolean isDue = store.leads() && (isLast || now - savedMillis >= EACH_MILLIS);

@@ -107,8 +107,8 @@ final class Tasmota {
                   .flatMap(
                       key ->
                           Stream.of(
-                              new ValueSource(topic(true, "STATE"), key),
-                              new ValueSource(topic(false, key), "")))
+                              new ValueSource(topic(false, key), ""),
+                              new ValueSource(topic(true, "STATE"), key)))
                   .toList(),
               0));
     }

@@ -34,11 +34,11 @@ record ValueSource(String topic, @Nullable String path, double scale) {
               + FILTERS
               + ")?(?:if value_json\\S* is defined(?: else \\S+)?\\s*)?-?}}");
 
-  /// @throws IllegalArgumentException if no client can publish on the topic
+  /// @throws IllegalArgumentException if the topic is no topic filter
   ValueSource {
-    if (topic.length() > LastMessages.TOPIC_CHARS_MAX || Topics.problemWithName(topic) != null) {
+    if (topic.length() > LastMessages.TOPIC_CHARS_MAX || Topics.problemWithFilter(topic) != null) {
       throw new IllegalArgumentException(
-          "'" + Texts.cut(topic, 80) + "' is no topic of up to 512 characters without + and #");
+          "'" + Texts.cut(topic, 80) + "' is no topic of up to 512 characters ");
     }
   }
 
@@ -46,10 +46,15 @@ record ValueSource(String topic, @Nullable String path, double scale) {
     this(topic, path, 1);
   }
 
+  /// A config must not make Relais listen to everything, or to the broker's own topics.
+  static boolean isFollowed(String topic) {
+    return !topic.startsWith("$") && !topic.contains("#") && !topic.matches("[+/]+");
+  }
+
   /// @param template of Home Assistant; empty: there is none
   static ValueSource of(String topic, String template) {
     Matcher parts = TEMPLATE.matcher(template.isBlank() ? "{{value}}" : template.strip());
-    if (template.length() > TEMPLATE_CHARS_MAX || topic.startsWith("$") || !parts.matches()) {
+    if (template.length() > TEMPLATE_CHARS_MAX || !isFollowed(topic) || !parts.matches()) {
       return new ValueSource(topic, null, 1);
     }
     String path =

@@ -8,6 +8,8 @@ import io.relais.broker.control.DocumentCollection;
 import io.relais.telemetry.Trouble;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -51,6 +53,11 @@ public final class Incidents {
         incident == null ? null : incident.watch,
         alarm.clearedAt() == null ? acknowledged.get(key) : null,
         mutedUntil(key));
+  }
+
+  /// The alarms on values that have not ended.
+  public List<Alarm.Watch> watches() {
+    return open.all().values().stream().map(Incident::watch).filter(Objects::nonNull).toList();
   }
 
   @Nullable Instant mutedUntil(String key) {

@@ -10,6 +10,7 @@ import io.relais.telemetry.rule.Texts;
 import io.relais.telemetry.sink.Sieve;
 import jakarta.mail.Message;
 import jakarta.mail.MessagingException;
+import jakarta.mail.SendFailedException;
 import jakarta.mail.Session;
 import jakarta.mail.Transport;
 import jakarta.mail.internet.AddressException;
@@ -19,7 +20,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends an e-mail by SMTP.
@@ -38,13 +42,16 @@ final class Mail {
     }
   }
 
-  static void send(Channel to, String text, Duration timeout) throws IOException {
+  /// @return which addresses were refused while others have got it; null: none
+  static @Nullable String send(Channel to, String text, Duration timeout) throws IOException {
     URI url = URI.create(requireNonNull(to.url()));
     String host = requireNonNull(Urls.host(url));
     boolean isTls = url.getScheme().equals("smtps") || Urls.port(url) == 465;
     boolean needsStartTls = !isTls && !Boolean.TRUE.equals(to.insecure()) && !Loopback.isHost(host);
     var settings = new Properties();
     Map.of(
+            "sendpartial",
+            true,
             "ssl.enable",
             isTls,
             "ssl.checkserveridentity",
@@ -75,7 +82,19 @@ final class Mail {
           to.username(),
           secret.isEmpty() ? null : secret);
       server.sendMessage(mail, mail.getAllRecipients());
+      return null;
     } catch (MessagingException e) {
+      if (e instanceof SendFailedException some
+          && some.getValidSentAddresses() != null
+          && some.getValidSentAddresses().length > 0) {
+        return url
+            + " has refused "
+            + Stream.of(some.getInvalidAddresses(), some.getValidUnsentAddresses())
+                .filter(Objects::nonNull)
+                .flatMap(Stream::of)
+                .map(Object::toString)
+                .collect(Collectors.joining(", "));
+      }
       String said = e.getMessage() + (e.getCause() == null ? "" : ": " + e.getCause().getMessage());
       throw new IOException(
           url

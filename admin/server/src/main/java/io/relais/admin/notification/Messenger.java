@@ -17,6 +17,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Hands a text to the service of a channel. It stays plain text there.
 ///
@@ -30,8 +31,10 @@ public final class Messenger {
     this.broker = broker;
   }
 
+  /// @return who has not got it, if others have; null: all have
   /// @throws IOException with a reason that has no secret
-  public void send(Channel channel, String text) throws IOException, InterruptedException {
+  public @Nullable String send(Channel channel, String text)
+      throws IOException, InterruptedException {
     String url = requireNonNullElse(channel.url(), "");
     String root = url.endsWith("/") ? url : url + "/";
     String to = requireNonNullElse(channel.to(), "");
@@ -51,9 +54,12 @@ public final class Messenger {
               List.of(),
               Map.of("text", forChat(text), "mrkdwn", false),
               URI.create(url).getRawPath());
-      case EMAIL -> Mail.send(channel, text, TIMEOUT);
+      case EMAIL -> {
+        return Mail.send(channel, text, TIMEOUT);
+      }
       case MQTT -> publish(to, text);
     }
+    return null;
   }
 
   /// The name of a device must not become a link, or call everybody.

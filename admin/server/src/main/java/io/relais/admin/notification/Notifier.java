@@ -204,7 +204,7 @@ public final class Notifier implements AutoCloseable {
         new StoredField(
             watched.rule.name(),
             requireNonNullElse(condition.field(), ""),
-            tags.entrySet().stream().map(tag -> tag.getKey() + ":" + tag.getValue()).toList()),
+            StoredField.tagsOf(tags)),
         field.map(Rule.Mapping::unit).orElse(null),
         field.filter(one -> one.map().size() == 2 && one.unit() == null).isPresent(),
         requireNonNullElse(condition.silence(), condition.duration()).toSeconds());

@@ -172,7 +172,10 @@ final class Outbox {
       text.add(sentence);
       taken.put(one.getKey(), one.getValue());
     }
-    messenger.send(channel, text.toString());
+    String refused = messenger.send(channel, text.toString());
+    if (refused != null) {
+      LOG.warn("The channel {} has not reached everybody: {}", channel.name(), refused);
+    }
     return taken;
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.protocol.FuzzTarget;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -31,6 +32,9 @@ class DiscoveryFuzzTest implements FuzzTarget {
             "homie/a/$nodes",
             "homie/a/a/$properties")
         .forEach(topic -> payloads.put(topic, new String(input, UTF_8)));
-    Inventory.of("h/", payloads).devices().values().forEach(new DeviceRules(List.of())::missing);
+    Inventory.of("h/", payloads)
+        .devices()
+        .values()
+        .forEach(new DeviceRules(List.of(), Map.of())::missing);
   }
 }

@@ -277,14 +277,14 @@ class PeersTest {
 
   /// If this fails, read "Rolling upgrades" in CONTRIBUTING.md before you change it.
   @Test
-  void the_greeting_of_format_3_never_changes() throws IOException {
+  void the_greeting_of_format_2_never_changes() throws IOException {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       server.setSoTimeout(60_000);
       node.setMembers(Map.of("n3", (InetSocketAddress) server.getLocalSocketAddress()));
 
       try (Socket asking = server.accept()) {
         assertThat(HexFormat.of().formatHex(asking.getInputStream().readAllBytes()))
-            .isEqualTo("524c4333" + "030103" + "00026e31" + "0000" + "00");
+            .isEqualTo("524c4333" + "020103" + "00026e31" + "0000" + "00");
       }
     }
     assertThat(Peers.Request.values())

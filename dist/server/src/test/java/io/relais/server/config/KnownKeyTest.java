@@ -82,6 +82,8 @@ class KnownKeyTest {
             "listeners.0.password-file",
             "listeners.1.password-file",
             "admin.password",
+            "admin.trusted-proxies",
+            "admin.frame-ancestors",
             "limits.store-cache-bytes",
             "limits.plugin-timeout",
             "plugins",

@@ -112,7 +112,7 @@ class DiscoveryTest {
         tasmota/discovery/AABBCCDDEEFF/config {"dn": "Washer", "t": "washer", "ft": "%prefix%/%topic%/", "tp": ["cmnd", "stat", "tele"], "rl": [1, 0]}
         tasmota/discovery/AABBCCDDEEFF/sensors {"sn": {"Time": "2026-03-01T12:00:00", "ENERGY": {"Power": 45}}}
         tele/washer/LWT Online
-        stat/washer/POWER ON
+        tele/washer/STATE {"POWER": "ON"}
         homie/boiler/$homie 4.0
         homie/boiler/$name Boiler
         homie/boiler/$state lost
@@ -143,6 +143,18 @@ class DiscoveryTest {
             assertThat(Asking.sql(api, "SELECT max(tank), max(door) FROM garage"))
                 .isEqualTo("[[1.25,1.0]]"));
     assertThat(api.get("/api/v1/retained?filter=homie/boiler/%23").get("items")).isEmpty();
+    JsonNode relay =
+        api.send("POST", DEVICES + "/tasmota:AABBCCDDEEFF/history", null)
+            .is(200)
+            .content()
+            .at("/entities/0/history");
+    retain("stat/washer/POWER OFF");
+    soon(
+        () ->
+            assertThat(
+                    Asking.sql(
+                        api, "SELECT switch FROM " + relay.get("measurement") + " ORDER BY time"))
+                .isEqualTo("[[1.0],[0.0]]"));
   }
 
   @Test
@@ -154,7 +166,7 @@ class DiscoveryTest {
         homeassistant/switch/idle/config {"name": "Idle", "stat_t": "idle", "avty_t": "idle/lwt"}
         idle/lwt online
         homeassistant/sensor/cut/config {"name": "Cu
-        homeassistant/sensor/wide/config {"stat_t": "#"}
+        homeassistant/sensor/wide/config {"stat_t": "a/#/b"}
         """)
         .disconnect();
     retain("idle ON");
@@ -162,8 +174,7 @@ class DiscoveryTest {
     String problems = "/api/v1/discovery/problems";
     soon(
         () ->
-            assertThat(api.get(problems).body())
-                .contains("Invalid JSON at line 1", "without + and #"));
+            assertThat(api.get(problems).body()).contains("Invalid JSON at line 1", "is no topic"));
 
     api.delete(DEVICES + "/ha:homeassistant%2Fsensor%2Fold%2Fconfig").is(204);
     api.delete(problems + "?topic=homeassistant/sensor/cut/config").is(204);
@@ -188,5 +199,38 @@ class DiscoveryTest {
         () ->
             assertThat(api.get("/api/v1/discovery/problems").get("limitReached").asBoolean())
                 .isTrue());
+  }
+
+  @Test
+  void a_renamed_device_is_marked_and_takes_its_history_along() {
+    String config =
+        json(
+            "homeassistant/sensor/a/config {'name': 'T', 'stat_t': 'NAME', 'dev': {'ids': 'a', 'name': 'NAME'}}\nNAME ");
+    retain(config.replace("NAME", "Air") + 21);
+    shows("", "Air online, T 21.0");
+    api.send("POST", DEVICES + "/ha:a/history", null).is(200);
+    soon(() -> assertThat(Asking.sql(api, "SELECT t FROM air")).isEqualTo("[[21.0]]"));
+
+    retain(config.replace("NAME", "Office") + 60);
+
+    shows("", "Office online, T 60.0");
+    assertThat(api.get(DEVICES + "/ha:a").get("detached").asBoolean()).isTrue();
+    assertThat(api.send("POST", DEVICES + "/ha:a/history", null).get("detached").asBoolean())
+        .isFalse();
+    soon(
+        () ->
+            assertThat(Asking.sql(api, "SELECT t FROM air ORDER BY time"))
+                .isEqualTo("[[21.0],[60.0]]"));
+  }
+
+  @Test
+  void a_state_topic_can_have_wildcards_and_equal_names_are_told_apart() {
+    retain(
+        """
+        homeassistant/device/b/config {"dev": {"ids": "b", "name": "Probe"}, "stat_t": "+/ble/b", "cmps": {"a": {"p": "sensor", "dev_cla": "power", "val_tpl": "{{value_json.power_a}}"}, "b": {"p": "sensor", "dev_cla": "power", "val_tpl": "{{value_json.power_b}}"}, "c": {"p": "sensor", "stat_t": "#"}}}
+        hall/ble/b {"power_a": 1, "power_b": 2}
+        """);
+
+    shows("", "Probe online, Power a 1.0, Power b 2.0");
   }
 }

@@ -107,6 +107,18 @@ class NotificationsTest {
   }
 
   @Test
+  void a_refused_address_is_named_and_keeps_the_mail_from_nobody_else() {
+    String channel =
+        "{'type': 'email', 'url': '"
+            + services.mailUrl()
+            + "', 'to': 'ann@example.com, gone@example.com'}";
+
+    assertThat(api.post("/api/v1/channels/mail/test", json(channel)).text("problem"))
+        .endsWith("has refused gone@example.com");
+    assertThat(services.messages).hasSize(1);
+  }
+
+  @Test
   void a_topic_gets_the_alarms_about_relais_too() {
     MqttSocket reader =
         relais.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE).subscribe("alarms", 1);
@@ -189,6 +201,8 @@ class NotificationsTest {
                           assertThat(nodes.api(node).get("/api/v1/" + path).body())
                               .contains("\"value\":-4.0")));
     }
+
+    soon(() -> assertThat(api.get("/api/v1/boards/Home").body()).contains("Freezer too warm"));
 
     nodes.kill(leader);
 

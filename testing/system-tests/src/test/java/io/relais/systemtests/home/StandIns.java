@@ -111,6 +111,7 @@ public final class StandIns implements AutoCloseable {
                           + URLDecoder.decode(body.replace('=', '%'), UTF_8)); // quoted-printable
                   yield "250 queued";
                 }
+                case "RCPT" -> line.contains("gone@") ? "550 no such user" : "250 ok";
                 case "QUIT" -> "221 bye";
                 default -> "250 ok";
               });
