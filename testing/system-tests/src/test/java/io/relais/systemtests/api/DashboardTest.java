@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// The files of the dashboard that the build made, as the admin listener serves them. The unit test
 /// of `Dashboard` covers each kind of request.
 class DashboardTest {
-  private static final Pattern ASSET = Pattern.compile("(?:src|href)=\"(/assets/[^\"]+)\"");
+  private static final Pattern ASSET = Pattern.compile("(?:src|href)=\"\\.(/assets/[^\"]+)\"");
   private static final String[] BROWSER = {"Accept", "text/html,*/*;q=0.8"};
 
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
@@ -46,7 +46,7 @@ class DashboardTest {
     assertThat(header(page, "Content-Security-Policy"))
         .contains("script-src 'self';", "ws://127.0.0.1:*");
     assertThat(page.body())
-        .doesNotContainPattern("<script(?![^>]* src=\"/)")
+        .doesNotContainPattern("<script(?![^>]* src=\"\\./assets/)")
         .doesNotContainPattern("<style|\\sstyle=|\\son[a-z]+=|https?://");
   }
 
@@ -54,7 +54,8 @@ class DashboardTest {
   void addresses_of_the_dashboard_are_the_page_and_those_of_the_api_are_not() {
     String page = nobody.get("/").body();
 
-    assertThat(nobody.send("GET", "/clients/a%2Fb", null, BROWSER).is(200).body()).isEqualTo(page);
+    assertThat(nobody.send("GET", "/clients/a%2Fb", null, BROWSER).is(200).body())
+        .isEqualTo(page.replace("\"./", "\"../"));
     nobody.send("GET", "/api/v1/nothing", null, BROWSER).is(401);
     nobody.send("GET", "/api/nothing", null, BROWSER).is(404);
     nobody.send("GET", "/assets/nothing.js", null, BROWSER).is(404);
