@@ -38,7 +38,9 @@ record ValueSource(String topic, @Nullable String path, double scale) {
   ValueSource {
     if (topic.length() > LastMessages.TOPIC_CHARS_MAX || Topics.problemWithFilter(topic) != null) {
       throw new IllegalArgumentException(
-          "'" + Texts.cut(topic, 80) + "' is no topic of up to 512 characters ");
+          "'"
+              + Texts.cut(topic, 80)
+              + "' is no topic of up to 512 characters in which + and # fill a level, and # only the last");
     }
   }
 
