@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.relais</groupId>
   <artifactId>relais</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Relais</name>
   <description>An MQTT platform in one program.</description>
@@ -18,13 +18,23 @@
     <module>core/protocol</module>
     <module>core/formats</module>
     <module>core/spi</module>
+    <module>core/api</module>
+    <module>core/runtime</module>
     <module>core/storage</module>
     <module>core/cluster</module>
     <module>core/broker</module>
-    <module>core/telemetry</module>
+    <module>core/rules</module>
     <module>core/connectors</module>
+    <module>core/rest</module>
     <module>core/node</module>
-    <module>core/embedded</module>
+    <module>features/acme</module>
+    <module>features/alarms</module>
+    <module>features/connectors</module>
+    <module>features/discovery</module>
+    <module>features/sign-on</module>
+    <module>features/sparkplug</module>
+    <module>features/telemetry</module>
+    <module>features/webhooks</module>
     <module>plugins/rocksdb</module>
     <module>plugins/raft</module>
     <module>plugins/history</module>
@@ -36,16 +46,17 @@
     <module>plugins/rabbitmq</module>
     <module>plugins/redis</module>
     <module>plugins/ldap</module>
-    <module>admin/api</module>
     <module>admin/dashboard</module>
     <module>admin/server</module>
     <module>dist/server</module>
+    <module>dist/embedded</module>
     <module>dist/spring-boot-starter</module>
     <module>tools/manager</module>
     <module>tools/cli</module>
     <module>testing/junit</module>
     <module>testing/testkit</module>
     <module>testing/lab</module>
+    <module>testing/runner</module>
     <module>testing/system-tests</module>
     <module>testing/benchmarks</module>
   </modules>
@@ -54,8 +65,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- A suite that takes longer fails; modules with larger ones say so. -->
     <test.budget.seconds>120</test.budget.seconds>
-    <!-- The optimizing compiler would cost more than it saves. -->
-    <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compiler>
+    <!-- A second JVM pays off only in modules whose tests take long. -->
+    <forkCount>1</forkCount>
     <build.folder>target</build.folder>
     <!-- Modules with a published API turn these around. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -97,6 +108,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <micrometer.version>1.17.2</micrometer.version>
     <playwright.version>1.62.0</playwright.version>
     <helm-java.version>0.0.21</helm-java.version>
@@ -163,6 +175,56 @@
       </dependency>
       <dependency>
         <groupId>io.relais</groupId>
+        <artifactId>relais-runtime</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-rest</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-acme</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-alarms</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-connectors-feature</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-discovery</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-sign-on</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-sparkplug</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-telemetry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-webhooks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
         <artifactId>relais-storage</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -178,7 +240,7 @@
       </dependency>
       <dependency>
         <groupId>io.relais</groupId>
-        <artifactId>relais-telemetry</artifactId>
+        <artifactId>relais-rules</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -565,8 +627,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>${test.compiler} -XX:+UseSerialGC -ea --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dfile.encoding=UTF-8</argLine>
-          <forkCount>2</forkCount>
+          <argLine>@../../testing/jvm.options -Drelais.build.folder=${build.folder}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <forkedProcessTimeoutInSeconds>${test.budget.seconds}</forkedProcessTimeoutInSeconds>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -617,6 +678,60 @@
       </properties>
     </profile>
     <profile>
+      <!-- For `./relais test CLASS`: class paths and resources. testing/runner compiles the classes. -->
+      <id>incremental</id>
+      <properties>
+        <build.folder>target/incremental</build.folder>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-console</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compile-classpath</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <includeScope>compile</includeScope>
+                  <outputFile>${project.basedir}/${build.folder}/compile.classpath</outputFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>test-classpath</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <includeScope>test</includeScope>
+                  <outputFile>${project.basedir}/${build.folder}/test.classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>checked</id>
       <activation>
         <property>
@@ -636,7 +751,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ArrayRecordComponent:OFF -Xep:EffectivelyPrivate:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ArrayRecordComponent:OFF -Xep:EffectivelyPrivate:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InlineMeSuggester:OFF</arg>
                 <!-- If Maven runs on another Java, the compiler is a process of its own. Otherwise .mvn/jvm.config has these options. -->
                 <arg>-J-XX:+UseSerialGC</arg>
                 <!-- The compiler ends before optimized code would pay off. -->
@@ -670,6 +785,22 @@
       </build>
     </profile>
     <profile>
+      <!-- For testing/share-error-prone. -->
+      <id>error-prone</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- Maven Central wants sources and Javadoc beside each jar. -->
       <id>documented</id>
       <activation>
@@ -697,6 +828,7 @@
             <configuration>
               <doclint>all,-missing</doclint>
               <quiet>true</quiet>
+              <bottom>Later releases keep the packages io.relais.embedded, spi, junit, spring and api, and all that io.relais.server.Relais and ConfigurationLoader hand out or take. All other types of Relais are internal.</bottom>
               <detectOfflineLinks>false</detectOfflineLinks>
               <additionalJOptions>
                 <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
@@ -735,6 +867,7 @@
       <id>quick</id>
       <properties>
         <excludedGroups>slow</excludedGroups>
+        <build.folder>target/quick</build.folder>
       </properties>
     </profile>
     <profile>

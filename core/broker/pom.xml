@@ -4,13 +4,14 @@
   <parent>
     <groupId>io.relais</groupId>
     <artifactId>relais</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>relais-broker</artifactId>
   <description>Connections, loops, sessions, routing, access, limits, metrics</description>
   <properties>
     <test.budget.seconds>300</test.budget.seconds>
+    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>
@@ -123,6 +124,13 @@
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-protocol</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-runtime</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

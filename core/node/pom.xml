@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.relais</groupId>
     <artifactId>relais</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>relais-node</artifactId>
@@ -28,11 +28,15 @@
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>
-      <artifactId>relais-telemetry</artifactId>
+      <artifactId>relais-rules</artifactId>
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-connectors</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-rest</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -51,11 +55,18 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-runtime</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
-        <!-- Plugins test their keys with Configured. -->
+        <!-- Plugins and features test with Configured, MemoryDocuments and MemoryTaps. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.relais</groupId>
     <artifactId>relais</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>relais-server</artifactId>
@@ -103,6 +103,26 @@
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-alarms</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-connectors-feature</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-sparkplug</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-telemetry</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-webhooks</artifactId>
     </dependency>
   </dependencies>
 </project>

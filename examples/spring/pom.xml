@@ -24,18 +24,18 @@
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-spring-boot-starter</artifactId>
-      <version>1.0.0</version>
+      <version>1.1.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-rocksdb</artifactId>
-      <version>1.0.0</version>
+      <version>1.1.0-SNAPSHOT</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>
       <artifactId>relais-admin</artifactId>
-      <version>1.0.0</version>
+      <version>1.1.0-SNAPSHOT</version>
       <scope>runtime</scope>
     </dependency>
   </dependencies>

@@ -4,13 +4,14 @@
   <parent>
     <groupId>io.relais</groupId>
     <artifactId>relais</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>relais-rocksdb</artifactId>
   <description>Keeps the store on disk, in RocksDB</description>
   <properties>
     <test.budget.seconds>300</test.budget.seconds>
+    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>

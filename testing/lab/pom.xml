@@ -4,11 +4,14 @@
   <parent>
     <groupId>io.relais</groupId>
     <artifactId>relais</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>relais-lab</artifactId>
   <description>The fault lab: breaks a real cluster under load, and checks what its clients saw</description>
+  <properties>
+    <test.budget.seconds>600</test.budget.seconds>
+  </properties>
   <!-- The launcher runs the lab with the libraries of the program, so it can use no others. -->
   <dependencies>
     <dependency>
@@ -22,6 +25,11 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-cluster</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.relais</groupId>
     <artifactId>relais</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>relais-system-tests</artifactId>
@@ -71,6 +71,24 @@
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>${japicmp.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <!-- Only for reports in XML. -->
+          <groupId>org.glassfish.jaxb</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <!-- Its old version would win over the one that e-mail needs. -->
+          <groupId>jakarta.activation</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
@@ -165,6 +183,7 @@
             <configuration>
               <url>https://registry.npmjs.org/@pulumiverse/scaleway/-/scaleway-1.54.0.tgz</url>
               <sha512>2d8d9d7fa89e61d8755372cdbd01a0220e118623a6c34e5f229be92fa49117abd58e28f2821fac18b95d1d0645d84655417cd74c11badbb734b8c204f6ad7a6a</sha512>
+              <outputDirectory>${project.basedir}/target</outputDirectory>
               <outputFileName>scaleway-types.tgz</outputFileName>
               <readTimeOut>60000</readTimeOut>
             </configuration>
@@ -173,4 +192,28 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>quick</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <!-- These tests wait more, and start hardly any cluster as processes. -->
+              <forkCount>4</forkCount>
+              <systemPropertyVariables>
+                <relais.test.training>node</relais.test.training>
+              </systemPropertyVariables>
+              <includes>
+                <include>%regex[.*/(api|architecture|conformance|releases)/.*Test.class]</include>
+                <include>ReleasedProgramTest</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -4,13 +4,14 @@
   <parent>
     <groupId>io.relais</groupId>
     <artifactId>relais</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>relais-cli</artifactId>
   <description>The relais command</description>
   <properties>
     <test.budget.seconds>300</test.budget.seconds>
+    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>
@@ -83,9 +84,9 @@
             </configuration>
           </execution>
           <execution>
-            <!-- For packaging, which reads the licenses from the POMs next to these jars. -->
+            <!-- For packaging, which reads the licenses from the POMs next to these jars, and for the nodes of tests. -->
             <id>dependencies</id>
-            <phase>package</phase>
+            <phase>compile</phase>
             <goals>
               <goal>build-classpath</goal>
             </goals>

@@ -122,3 +122,17 @@ test("the form changes nothing in a rule, and does not turn a typing error into 
   assert.deepEqual(JSON.parse(JSON.stringify(definitionOf(draftOf(rule)), (_, value) => value ?? undefined)), rule);
   assert.equal(definitionOf({ ...draftOf(rule), retention: "1 year" }), null);
 });
+
+test("the form keeps the keys of a rule that it has no input for", () => {
+  const rule = definitionOf(
+    draftOf({
+      filter: "a",
+      later: 1,
+      fields: [{ from: "t", later: 2 }],
+      alarms: [{ name: "hot", above: 9, later: 3 }],
+      republish: { topic: "b", later: 4 },
+    }),
+  );
+
+  assert.deepEqual([rule.later, rule.fields[0].later, rule.alarms[0].later, rule.republish.later], [1, 2, 3, 4]);
+});

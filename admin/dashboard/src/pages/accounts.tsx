@@ -26,6 +26,7 @@ import {
   Time,
   toast,
 } from "../ui";
+import { CreatedKeys } from "./created-keys";
 import { RowButtons } from "./row-buttons";
 import "./access.css";
 
@@ -73,6 +74,7 @@ export default function Accounts() {
               : {
                   remove: words.remove(cut(username, 40)),
                   onRemove: async () => {
+                    let revokeKeys = false;
                     if (
                       await confirm({
                         title: words.removeTitle,
@@ -80,11 +82,12 @@ export default function Accounts() {
                           <>
                             <p>{words.removeText(cut(username))}</p>
                             {username === me && <Notice tone="warn">{words.removeYourself}</Notice>}
+                            <CreatedKeys by={`account:${username}`} onChange={(on) => (revokeKeys = on)} />
                           </>
                         ),
                         verb: t().common.remove,
                         done: words.removed(cut(username, 40)),
-                        act: () => call("DELETE /accounts/{username}", { path: { username } }),
+                        act: () => call("DELETE /accounts/{username}", { path: { username }, query: { revokeKeys } }),
                       })
                     ) {
                       accounts.refresh();

@@ -19,6 +19,7 @@ import {
   List,
   Loading,
   Name,
+  Notice,
   Page,
   Problem,
   State,
@@ -98,6 +99,7 @@ export default function Client({ clientId }: Record<string, string>) {
       )}
       {client && (
         <>
+          {may("operator") && client.inFlightMessages > 0 && <Stuck clientId={id} />}
           <div class="grid-2">
             <Connection of={client} />
             <Session of={client} kept={session.data} />
@@ -353,6 +355,18 @@ function Queue({ clientId }: { clientId: string }) {
   );
 }
 
+/** Names the oldest message in flight, if the client seems to ignore it. */
+function Stuck({ clientId }: { clientId: string }) {
+  const oldest = useAsked(
+    (signal) => call("GET /clients/{clientId}/in-flight", { path: { clientId }, query: { limit: 1 }, signal }),
+    [clientId],
+    EVERY_MILLIS,
+  ).data?.items[0];
+  return oldest?.stuck ? (
+    <Notice tone="warn">{t().clients.stuck(cut(oldest.topic ?? "?"), bytes(oldest.payloadBytes))}</Notice>
+  ) : null;
+}
+
 function InFlight({ clientId }: { clientId: string }) {
   const words = t().clients;
   const common = t().common;
@@ -365,6 +379,7 @@ function InFlight({ clientId }: { clientId: string }) {
     { key: "packetId", title: words.packetId, width: "104px", end: true, cell: (one) => one.packetId },
     { key: "topic", title: common.topic, cell: (one) => <Name of={one.topic} mono /> },
     { key: "qos", title: common.qos, width: "64px", end: true, cell: (one) => one.qos },
+    { key: "size", title: common.size, width: "104px", end: true, wide: true, cell: (one) => bytes(one.payloadBytes) },
     {
       key: "state",
       title: words.waitsFor,

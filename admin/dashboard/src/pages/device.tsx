@@ -26,6 +26,7 @@ import {
   Problem,
   Table,
   Time,
+  visible,
 } from "../ui";
 import { DeviceState, reasonText, refusedWhat } from "./device-state";
 import { Preview, TopicOf } from "./message";
@@ -131,7 +132,7 @@ function Refusal({ title, of, hint }: { title: string; of: DeviceRefusal; hint?:
             [common.time, <Ago of={of.time} />],
             of.topic ? [common.topic, <Name of={of.topic} mono />] : [common.address, <Name of={of.address} />],
             [common.reason, reasonText(of.reason)],
-            !!of.detail && [common.details, <Name of={of.detail} />],
+            !!of.detail && [common.details, <bdi>{visible(of.detail)}</bdi>],
           ]}
         />
         {hint && <p class="quiet">{hint}</p>}

@@ -13,6 +13,7 @@ const TONES: Record<string, Tone> = {
   acknowledged: "good",
   queued: "warn",
   "no-subscriber": "warn",
+  "near-miss": "warn",
   skipped: "warn",
   denied: "bad",
   dropped: "bad",

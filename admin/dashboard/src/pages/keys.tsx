@@ -25,6 +25,7 @@ import {
   SelectField,
   TextField,
 } from "../ui";
+import { CreatedKeys } from "./created-keys";
 import { RowButtons } from "./row-buttons";
 import { grouped, scopesOf } from "./scopes";
 import { ROOT } from "../root";
@@ -93,13 +94,19 @@ export default function Keys() {
         <RowButtons
           remove={words.remove(cut(key.name ?? "", 40))}
           onRemove={async () => {
+            let revokeKeys = false;
             if (
               await confirm({
                 title: words.removeTitle,
-                text: <p>{words.removeText(cut(key.name ?? ""))}</p>,
+                text: (
+                  <>
+                    <p>{words.removeText(cut(key.name ?? ""))}</p>
+                    <CreatedKeys by={`key:${key.id}`} onChange={(on) => (revokeKeys = on)} />
+                  </>
+                ),
                 verb: t().common.remove,
                 done: words.removed(cut(key.name ?? "", 40)),
-                act: () => call("DELETE /keys/{id}", { path: { id: key.id ?? "" } }),
+                act: () => call("DELETE /keys/{id}", { path: { id: key.id ?? "" }, query: { revokeKeys } }),
               })
             ) {
               keys.refresh();

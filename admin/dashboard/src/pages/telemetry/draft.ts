@@ -35,7 +35,7 @@ export type AlarmDraft = {
   channels: string[];
 };
 
-/** A rule as it is typed. */
+/** A rule as it is typed. It also carries the keys that the form has no input for, so that saving keeps them. */
 export type Draft = Record<TextKey, string> & {
   filter: string;
   to: string[];
@@ -59,13 +59,14 @@ export function draftOf(rule: RuleDefinition): Draft {
     seconds === NEVER ? "never" : seconds ? durationText(seconds * 1_000) : "";
   const to = rule.republish ?? { topic: "" };
   return {
+    ...rule,
     ...(Object.fromEntries(TEXTS.map((key) => [key, text(rule[key])])) as Record<TextKey, string>),
     tags: rule.tags ?? [],
     ignore: rule.ignore ?? [],
     summaryRetention: time(rule.summaryRetentionSeconds),
     computed: rule.computed ?? [],
     republish: {
-      topic: to.topic,
+      ...to,
       payload: text(to.payload),
       throttle: time(to.throttleSeconds),
       expiry: time(to.expirySeconds),
@@ -76,11 +77,10 @@ export function draftOf(rule: RuleDefinition): Draft {
       addPublisher: !!to.addPublisher,
       onChange: !!to.onChange,
     },
-    filter: rule.filter,
     to: rule.to ?? ["history"],
     retention: time(rule.retentionSeconds),
     fields: (rule.fields ?? []).map((one) => ({
-      from: one.from,
+      ...one,
       name: text(one.name),
       scale: text(one.scale),
       offset: text(one.offset),
@@ -92,7 +92,7 @@ export function draftOf(rule: RuleDefinition): Draft {
     timeField: text(rule.timeField),
     timeUnit: text(rule.timeUnit),
     alarms: (rule.alarms ?? []).map((one) => ({
-      name: one.name,
+      ...one,
       field: text(one.field),
       tags: (one.tags ?? []).join(", "),
       kind: one.silenceSeconds ? "silence" : !text(one.below) ? "above" : !text(one.above) ? "below" : "outside",
@@ -117,25 +117,25 @@ export function secondsOf(text: string): number | null {
 /** Null if a number or duration cannot be read: JSON would turn it into the default. The node checks the rest. */
 export function definitionOf(draft: Draft): RuleDefinition | null {
   const unlessEmpty = <T>(list: T[]) => (list.length > 0 ? list : null);
-  const fields = draft.fields.map((one) => ({
-    from: one.from,
+  const fields = draft.fields.map(({ unit, ...one }) => ({
+    ...one,
     name: one.name || null,
     scale: numberOf(one.scale),
     offset: numberOf(one.offset),
     type: one.type || null,
     map: unlessEmpty(one.map),
-    ...(one.unit && { unit: one.unit }),
+    ...(unit && { unit }),
   }));
-  const alarms = draft.alarms.map(({ kind, ...one }) => ({
-    name: one.name,
-    field: one.field || null,
+  const alarms = draft.alarms.map(({ kind, duration, channels, ...one }) => ({
+    ...one,
+      field: one.field || null,
     // A value can contain commas.
     tags: one.tags.trim() ? one.tags.trim().split(/,\s*(?=[^,:]+:)/) : null,
     above: kind === "above" || kind === "outside" ? numberOf(one.above) : null,
     below: kind === "below" || kind === "outside" ? numberOf(one.below) : null,
-    durationSeconds: kind === "silence" ? null : secondsOf(one.duration),
-    silenceSeconds: kind === "silence" ? secondsOf(one.duration) : null,
-    ...(one.channels.length > 0 && { channels: one.channels }),
+    durationSeconds: kind === "silence" ? null : secondsOf(duration),
+    silenceSeconds: kind === "silence" ? secondsOf(duration) : null,
+    ...(channels.length > 0 && { channels }),
   }));
   const { throttle, expiry, ...to } = draft.republish;
   const republish = {
@@ -146,16 +146,16 @@ export function definitionOf(draft: Draft): RuleDefinition | null {
     qos: numberOf(to.qos),
     retain: to.retain ? to.retain === "true" : null,
   };
+  const { retention, summaryRetention, ...others } = draft;
   const rule = {
+    ...others,
     ...Object.fromEntries(TEXTS.map((key) => [key, draft[key] || null])),
     tags: unlessEmpty(draft.tags),
     ignore: unlessEmpty(draft.ignore),
-    summaryRetentionSeconds: secondsOf(draft.summaryRetention),
+    summaryRetentionSeconds: secondsOf(summaryRetention),
     computed: unlessEmpty(draft.computed),
     republish: to.topic ? republish : null,
-    filter: draft.filter,
-    to: draft.to,
-    retentionSeconds: secondsOf(draft.retention),
+    retentionSeconds: secondsOf(retention),
     fields: fields.length > 0 ? fields : null,
     otherFields: fields.length > 0 ? draft.otherFields : null,
     timeField: draft.timeField || null,

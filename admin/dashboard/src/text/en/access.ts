@@ -255,7 +255,7 @@ export const access = {
     passwordHint: "At least 8 characters",
     removeTitle: "Remove this account?",
     removeText: (username: string) =>
-      `${username} will no longer be able to sign in. All sessions of this account end. API keys stay.`,
+      `${username} will no longer be able to sign in. All sessions of this account end.`,
     removeYourself: "This is your own account. You will be signed out.",
     removed: (username: string) => `${username} has been removed.`,
     added: (username: string) => `${username} has been added.`,
@@ -289,6 +289,8 @@ export const access = {
     mighty: "This key can create accounts or users, and sign in as them.",
     madeTitle: "Your new key",
     madeOnce: "Copy the key now. It will not be shown again.",
+    created: (names: string) => `These API keys go back to it, and keep working unless you revoke them: ${names}`,
+    revoke: "Revoke these keys too",
     madeUse: "Programs send it as a bearer token:",
     madeDone: "I have copied it",
   },

@@ -117,6 +117,8 @@ export const clients = {
   place: "Position",
   expires: "Expires",
   queueTitle: "Queued message",
+  stuck: (topic: string, size: string) =>
+    `The client does not acknowledge a message to ${topic} (${size}). It may be larger than the buffer of the client.`,
   noInFlight: "No messages in flight",
   noInFlightText: "The client has acknowledged every message that it received with QoS 1 or 2.",
   packetId: "Packet ID",

@@ -63,6 +63,8 @@ export const devices = {
     "packet-too-large": "Packet too large",
     "malformed-packet": "Malformed packet",
     "protocol-error": "Protocol error",
+    "handshake-failed": "Handshake failed",
+    "maximum-connect-time": "Too slow to log in",
     "server-busy": "Broker busy",
     "server-unavailable": "Broker unavailable",
     "use-another-server": "Sent to another node",

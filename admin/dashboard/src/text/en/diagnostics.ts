@@ -40,6 +40,7 @@ export const diagnostics = {
     allowed: "allowed",
     kept: "stored",
     matched: "matched",
+    "near-miss": "nearly matches",
     more: "more",
     assumed: "assumed",
     connected: "connected",

@@ -85,6 +85,10 @@ export const messages = {
       "Replay too slow",
       "A stream deleted these messages before a replay reached them. Increase its retention or limits.stream-bytes.",
     ],
+    "will-outdated": [
+      "Outdated will",
+      "A retained will had waited for its client after a node stopped. Meanwhile, a client published a newer retained message to its topic.",
+    ],
     "not-recorded": [
       "Not recorded",
       "QoS 0 messages came faster than the store could record them for a data rule. Subscribers still received them. Use QoS 1 if every point matters.",

@@ -255,7 +255,7 @@ export const access: typeof English = {
     passwordHint: "8 caracteres como mínimo",
     removeTitle: "¿Eliminar esta cuenta?",
     removeText: (username) =>
-      `${username} ya no podrá iniciar sesión. Terminan todas las sesiones de esta cuenta. Las claves de API se conservan.`,
+      `${username} ya no podrá iniciar sesión. Terminan todas las sesiones de esta cuenta.`,
     removeYourself: "Es su propia cuenta. Se cerrará su sesión.",
     removed: (username) => `${username} se ha eliminado.`,
     added: (username) => `${username} se ha añadido.`,
@@ -289,6 +289,8 @@ export const access: typeof English = {
     mighty: "Esta clave puede crear cuentas o usuarios e iniciar sesión con ellos.",
     madeTitle: "Su nueva clave",
     madeOnce: "Copie la clave ahora. No se volverá a mostrar.",
+    created: (names) => `De aquí proceden estas claves de API, que siguen funcionando si no las revoca: ${names}`,
+    revoke: "Revocar también estas claves",
     madeUse: "Los programas la envían como token bearer:",
     madeDone: "La he copiado",
   },

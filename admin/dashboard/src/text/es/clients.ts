@@ -116,6 +116,8 @@ export const clients: typeof English = {
   place: "Posición",
   expires: "Caduca",
   queueTitle: "Mensaje en espera",
+  stuck: (topic, size) =>
+    `El cliente no confirma un mensaje a ${topic} (${size}). Puede ser más grande que el búfer del cliente.`,
   noInFlight: "No hay mensajes en curso",
   noInFlightText: "El cliente ha confirmado todos los mensajes que recibió con QoS 1 o 2.",
   packetId: "ID de paquete",

@@ -64,6 +64,8 @@ export const devices: typeof English = {
     "packet-too-large": "Paquete demasiado grande",
     "malformed-packet": "Paquete mal formado",
     "protocol-error": "Error de protocolo",
+    "handshake-failed": "Negociación fallida",
+    "maximum-connect-time": "Acceso demasiado lento",
     "server-busy": "Broker ocupado",
     "server-unavailable": "Broker no disponible",
     "use-another-server": "Enviado a otro nodo",

@@ -44,6 +44,7 @@ export const diagnostics: typeof English = {
     allowed: "permitido",
     kept: "conservado",
     matched: "coincide",
+    "near-miss": "casi coincide",
     more: "y más",
     assumed: "supuesto",
     connected: "conectado",

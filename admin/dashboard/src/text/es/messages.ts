@@ -85,6 +85,10 @@ export const messages: typeof English = {
       "Relectura demasiado lenta",
       "Un flujo eliminó estos mensajes antes de que una relectura los alcanzara. Aumente su retención o limits.stream-bytes.",
     ],
+    "will-outdated": [
+      "Testamento obsoleto",
+      "Un testamento retenido esperaba a su cliente tras la parada de un nodo. Mientras tanto, un cliente publicó un mensaje retenido más reciente en su topic.",
+    ],
     "not-recorded": [
       "No registrado",
       "Llegaron mensajes QoS 0 demasiado rápido para que una regla de datos los registrara. Los suscriptores sí los recibieron. Use QoS 1 si cada punto importa.",

@@ -260,7 +260,7 @@ export const access: typeof English = {
     passwordHint: "Au moins 8 caractères",
     removeTitle: "Supprimer ce compte ?",
     removeText: (username) =>
-      `${username} ne pourra plus se connecter. Toutes les sessions de ce compte prennent fin. Les clés d’API restent.`,
+      `${username} ne pourra plus se connecter. Toutes les sessions de ce compte prennent fin.`,
     removeYourself: "C’est votre propre compte. Vous serez déconnecté.",
     removed: (username) => `${username} a été supprimé.`,
     added: (username) => `${username} a été ajouté.`,
@@ -294,6 +294,8 @@ export const access: typeof English = {
     mighty: "Cette clé peut créer des comptes ou des utilisateurs, et se connecter avec eux.",
     madeTitle: "Votre nouvelle clé",
     madeOnce: "Copiez la clé maintenant. Elle ne sera plus jamais affichée.",
+    created: (names) => `Ces clés d’API en sont issues, et restent valables si vous ne les révoquez pas : ${names}`,
+    revoke: "Révoquer aussi ces clés",
     madeUse: "Les programmes l’envoient comme jeton bearer :",
     madeDone: "Je l’ai copiée",
   },

@@ -121,6 +121,8 @@ export const clients: typeof English = {
   place: "Position",
   expires: "Expire",
   queueTitle: "Message en attente",
+  stuck: (topic, size) =>
+    `Le client n’acquitte pas un message vers ${topic} (${size}). Il dépasse peut-être la mémoire tampon du client.`,
   noInFlight: "Aucun message en cours d’envoi",
   noInFlightText: "Le client a acquitté tous les messages reçus avec QoS 1 ou 2.",
   packetId: "ID de paquet",

@@ -64,6 +64,8 @@ export const devices: typeof English = {
     "packet-too-large": "Paquet trop grand",
     "malformed-packet": "Paquet mal formé",
     "protocol-error": "Erreur de protocole",
+    "handshake-failed": "Échec de la négociation",
+    "maximum-connect-time": "Connexion trop lente",
     "server-busy": "Broker occupé",
     "server-unavailable": "Broker indisponible",
     "use-another-server": "Renvoyé vers un autre nœud",

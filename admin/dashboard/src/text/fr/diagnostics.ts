@@ -44,6 +44,7 @@ export const diagnostics: typeof English = {
     allowed: "autorisé",
     kept: "conservé",
     matched: "correspond",
+    "near-miss": "correspond presque",
     more: "et d’autres",
     assumed: "supposé",
     connected: "connecté",

@@ -85,6 +85,10 @@ export const messages: typeof English = {
       "Relecture trop lente",
       "Un flux a supprimé ces messages avant qu’une relecture les atteigne. Augmentez sa rétention ou limits.stream-bytes.",
     ],
+    "will-outdated": [
+      "Testament périmé",
+      "Un testament retenu attendait son client après l’arrêt d’un nœud. Entre-temps, un client a publié un message retenu plus récent sur son topic.",
+    ],
     "not-recorded": [
       "Non enregistré",
       "Des messages QoS 0 sont arrivés trop vite pour être enregistrés par une règle de données. Les abonnés les ont tout de même reçus. Utilisez QoS 1 si chaque point compte.",

@@ -3,6 +3,7 @@ package odd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.spi.*;
+import io.relais.spi.toolkit.*;
 import java.nio.file.*;
 import java.util.*;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,8 @@ public class Odd implements Plugin {
 
     public Sink open() {
       return (batch, rejections) -> {
-        for (Batch.Entry one : batch.entries()) {
-          String line = prefix + one.level("room") + "=" + one.message().text() + "\n";
+        for (SinkRecord record : Toolkit.get().records(batch, RecordFormat.PAYLOAD)) {
+          String line = prefix + record.value("room") + "=" + record.message().text() + "\n";
           Files.writeString(path, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         }
       };

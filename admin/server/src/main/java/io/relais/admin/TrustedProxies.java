@@ -1,7 +1,7 @@
 package io.relais.admin;
 
-import io.relais.admin.http.Exchange;
 import io.relais.broker.access.AddressRange;
+import io.relais.rest.http.Exchange;
 import io.relais.server.config.AdminConfiguration;
 import java.util.List;
 import java.util.stream.Collectors;

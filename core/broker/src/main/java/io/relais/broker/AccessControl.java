@@ -85,6 +85,10 @@ public final class AccessControl {
     eachConnection(one -> one.admission().onPolicy());
   }
 
+  Policy policy() {
+    return rules.policy();
+  }
+
   private void eachConnection(Consumer<Connection> action) {
     loops.forEach(loop -> loop.connections().submitForEach(action));
   }

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /// the broker. Code that continues there must not wait.
 ///
 /// Owner: the broker.
-public final class Administration {
+public final class Administration implements FlatAdministration, AutoCloseable {
   /// The broker has refused a request of an operator.
   public static final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -156,7 +156,9 @@ public final class Administration {
     return documents;
   }
 
-  void close() {
+  /// [Broker#close] calls it.
+  @Override
+  public void close() {
     desk.close();
   }
 }

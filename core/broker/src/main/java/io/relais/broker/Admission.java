@@ -8,7 +8,6 @@ import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rules;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Peer;
-import io.relais.broker.listener.TlsSettings;
 import io.relais.broker.rate.Rates;
 import io.relais.cluster.Store;
 import io.relais.protocol.MalformedPacket;
@@ -84,9 +83,9 @@ final class Admission {
         || refuseIfTooFast(rates.exceededBeforeLogin(asking, loop.nowMillis()))) {
       return; // before anybody else is asked, or a password is hashed
     }
-    TlsSettings tls = peer.listener().tls();
+
     login = new Login(authentication, loop, connection);
-    login.begin(asking, said, tls == null ? null : tls.usernameFrom().of(peer.certificate()));
+    login.begin(asking, said, peer.certifiedName());
   }
 
   /// The login was successful.
@@ -296,6 +295,8 @@ final class Admission {
     }
     if (verdict == Policy.Verdict.ALLOW) {
       ifAllowed.run();
+    } else if (verdict == Policy.Verdict.FAILED) {
+      life().closeUndecided(ConnectionControl.POLICY_FAILED);
     } else if (life().isOpening()) {
       loop.counters().increment(Counter.DENIED_CONNECTS);
       life().refuseByRule(MAY_NOT_CONNECT, decidingRule());

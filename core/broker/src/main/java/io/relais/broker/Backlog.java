@@ -73,9 +73,10 @@ final class Backlog {
     return qos == 0 ? ofQos0 : ofQos1And2;
   }
 
+  /// @param besidesLimit how many more messages than the limit may wait
   /// @return false if the message was dropped, because there is no room for it
-  boolean add(Waiting waiting) {
-    while (!hasRoomFor(waiting)) {
+  boolean add(Waiting waiting, int besidesLimit) {
+    while (size() - besidesLimit >= settings.limits().queueMessages() || !hasBytesFor(waiting)) {
       Waiting oldest = of(waiting.qos).poll();
       oldest = oldest == null ? ofQos0.poll() : oldest;
       if (oldest == null) {
@@ -97,10 +98,6 @@ final class Backlog {
     if (waiting.given == null || !waiting.given.isNamed()) { // else it returns to its queue
       loop.dropped(reason, clientId, waiting.message, waiting.qos);
     }
-  }
-
-  private boolean hasRoomFor(Waiting waiting) {
-    return size() < settings.limits().queueMessages() && hasBytesFor(waiting);
   }
 
   private boolean hasBytesFor(Waiting waiting) {

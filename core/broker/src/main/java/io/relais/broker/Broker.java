@@ -11,8 +11,10 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.relais.broker.access.Authentication;
+import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Drops;
+import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ListenerCounters;
 import io.relais.broker.listener.ListenerSettings;
@@ -24,6 +26,8 @@ import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.StoreLimits;
+import io.relais.storage.Users;
+import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -132,6 +136,7 @@ public final class Broker implements AutoCloseable {
             loops.stream().map(Loop::eventLoop).toList(),
             store::logTimeMillis);
     refusals = new RefusalLog(settings.logsRefusals());
+    refusals.tell(this::onFailedHandshake);
     var reports =
         new ConnectionReports(
             refusals, new ConnectionLog(settings.logsConnections()), events, flapping);
@@ -161,6 +166,30 @@ public final class Broker implements AutoCloseable {
     store.start(limits, effects);
     system.start();
     remote.start();
+  }
+
+  /// As in release 5b12257.
+  ///
+  /// @deprecated use the constructor that takes a [Store]
+  @Deprecated
+  public Broker(
+      BrokerSettings settings,
+      Tables tables,
+      long diskReserveBytes,
+      StoreLimits limits,
+      Function<Users, Authentication> authentication,
+      Policy policy,
+      String version,
+      Consumer<Throwable> failed) {
+    Store single = Store.ofSingleNode(settings.node(), tables, diskReserveBytes, failed);
+    this(
+        settings.nodeSettings(),
+        settings,
+        single,
+        limits,
+        authentication.apply(single.users()),
+        policy,
+        version);
   }
 
   /// Opens a listener.
@@ -260,6 +289,19 @@ public final class Broker implements AutoCloseable {
     system.each((int) settings.mqtt().sysInterval().toSeconds());
   }
 
+  private void onFailedHandshake(SocketAddress from, Cause cause) {
+    for (LoopParts one : parts) {
+      if (one.loop().inEventLoop()) {
+        one.devices()
+            .onRefusedLogin(
+                Client.unknown(cause.clientId(), from),
+                store.logTimeMillis(),
+                "handshake-failed",
+                cause.text());
+      }
+    }
+  }
+
   private void eachConnection(Consumer<Connection> action) {
     parts.forEach(one -> one.connections().submitForEach(action));
   }
@@ -275,6 +317,30 @@ public final class Broker implements AutoCloseable {
   /// What operators can see and do.
   public Administration administration() {
     return administration;
+  }
+
+  /// As in release 5b12257.
+  ///
+  /// @deprecated use [Measurements#count]
+  @Deprecated
+  public long count(Counter counter) {
+    return administration.count(counter);
+  }
+
+  /// As in release 5b12257.
+  ///
+  /// @deprecated use [Measurements#connections]
+  @Deprecated
+  public int connections() {
+    return connectionCount.get();
+  }
+
+  /// As in release 5b12257.
+  ///
+  /// @deprecated use [Measurements#listenerCounters]
+  @Deprecated
+  public ListenerCounters listenerCounters() {
+    return listenerCounters;
   }
 
   /// Disconnects all clients, applies everything they submitted, and stops. Clients have five

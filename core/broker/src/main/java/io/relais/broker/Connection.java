@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -9,6 +11,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.relais.broker.Lifecycle.Phase;
 import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
+import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.trace.TimelineEntry.Direction;
 import io.relais.cluster.Store;
@@ -347,11 +350,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Connectio
         // Answer only if the client can read the answer, and never with success.
         int level = PacketDecoder.connectLevel(array, at, end);
         if (level < 0) {
-          life.closeStranger(); // [MQTT-3.1.2-1]
+          Cause other = Cause.ofOtherProtocol(Cause.Protocol.MQTT, array, at, end);
+          // [MQTT-3.1.2-1]
+          life.closeStranger(
+              ReasonCode.MALFORMED_PACKET, requireNonNullElse(other, Cause.NO_CONNECT));
         } else {
           replies.onMalformedConnect(level);
-          // Without an explanation, because the client may not accept such a large packet.
-          life.refuse(e.reason(), null); // [MQTT-3.1.2-2] [v3:MQTT-3.1.4-1]
+          // [MQTT-3.1.2-2] [v3:MQTT-3.1.4-1]
+          life.refuseMalformed(e, PacketDecoder.connectClientId(array, at, end));
         }
       }
       case OPENING -> life.refuse(e.reason(), e.getMessage());
@@ -366,7 +372,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Connectio
     boolean open = life.isOpen();
     loop.counters().increment(open ? Counter.CROWDED_OUT_SENDERS : Counter.CROWDED_OUT_CONNECTS);
     switch (life.phase()) {
-      case WAITING -> life.closeNow();
+      case WAITING -> life.closeStranger(ReasonCode.SERVER_BUSY, Cause.CROWDED_OUT);
       case OPENING ->
           life.refuse(ReasonCode.SERVER_BUSY, "there is no memory for more log-ins now");
       case OPEN ->
@@ -420,8 +426,21 @@ final class Connection extends ChannelInboundHandlerAdapter implements Connectio
   }
 
   @Override
+  public void closeUndecided(String why) {
+    life.closeUndecided(why);
+  }
+
+  @Override
   public boolean isOfBridge() {
     return via.isOfBridge();
+  }
+
+  /// Lets the system find out whether a client is dead that has no keep alive. Others may sleep for
+  /// longer than it would wait.
+  void probeWhileSilent() {
+    if (channel.isActive()) {
+      channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+    }
   }
 
   /// The connection has closed.

@@ -7,6 +7,8 @@ import io.relais.protocol.ReasonCode;
 ///
 /// Owner: the connection's loop.
 interface ConnectionControl {
+  String POLICY_FAILED = "a policy has failed";
+
   Outbox outbox();
 
   ConnectionTrace trace();
@@ -36,4 +38,8 @@ interface ConnectionControl {
 
   /// Ends the connection of a 3.x client, which cannot be told that its message was refused.
   void closeRefused(ReasonCode reason, String why);
+
+  /// Ends the connection without an answer to what nobody could decide, so that the client tries
+  /// again.
+  void closeUndecided(String why);
 }

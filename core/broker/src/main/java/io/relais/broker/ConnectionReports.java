@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.access.Client;
+import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.rate.Flapping;
@@ -33,8 +34,10 @@ final class ConnectionReports {
     log.turn(settings.logsConnections());
   }
 
-  void onRefused(Peer peer, @Nullable String clientId, ReasonCode reason, @Nullable String why) {
-    refusals.onConnect(peer, clientId, reason, why);
+  void onRefused(Peer peer, @Nullable ReasonCode reason, Cause cause) {
+    if (reason != ReasonCode.USE_ANOTHER_SERVER && reason != ReasonCode.SERVER_MOVED) {
+      refusals.onRefused(peer.address(), peer.listener(), cause);
+    }
   }
 
   void onConnected(

@@ -4,7 +4,6 @@ import io.relais.broker.PublishAcks.Owed;
 import io.relais.broker.access.Interception;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
-import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
 import io.relais.cluster.Lane;
 import io.relais.protocol.DelayedTopic;
@@ -34,8 +33,7 @@ final class Inbound {
   private final BrokerSettings settings;
   private final Loop loop;
   private final Distributor distributor;
-  private final PublishTracing tracing;
-  private final DeviceMemory devices;
+  private final LoopParts parts;
   private final @Nullable Interception interception;
   private final String clientId;
   private final boolean v5;
@@ -48,7 +46,9 @@ final class Inbound {
   private @Nullable Route allowed; // by the policy, with this QoS and flag
   private int allowedQos;
   private boolean allowedRetain;
-  private @Nullable Traffic traffic;
+  private boolean mayRetain; // the message at hand, if its route has a copier
+
+  private @Nullable PublishObserver observer;
   private Lane.@Nullable Series series;
 
   Inbound(
@@ -57,18 +57,15 @@ final class Inbound {
       BrokerSettings settings,
       PublishedTopics topics,
       PublishPaths paths,
-      Distributor distributor,
-      PublishTracing tracing,
-      DeviceMemory devices,
+      LoopParts parts,
       @Nullable Interception interception) {
     this.interception = interception;
     this.session = session;
     this.connection = connection;
     this.settings = settings;
     this.loop = session.loop();
-    this.distributor = distributor;
-    this.tracing = tracing;
-    this.devices = devices;
+    this.distributor = parts.distributor();
+    this.parts = parts;
     this.clientId = session.clientId();
     this.v5 = session.client().version().isV5();
     this.persistent = session.isPersistent();
@@ -104,7 +101,15 @@ final class Inbound {
 
   /// Null until the client publishes. Any thread.
   @Nullable Traffic traffic() {
-    return traffic;
+    PublishObserver existing = observer;
+    return existing == null ? null : existing.traffic();
+  }
+
+  private PublishObserver observer() {
+    if (observer == null) {
+      observer = new PublishObserver(session, connection, parts.tracing(), parts.devices());
+    }
+    return observer;
   }
 
   /// Whether the client is waiting for acknowledgements.
@@ -129,12 +134,7 @@ final class Inbound {
   void accept(PublishView view) throws MalformedPacket {
     assert loop.inEventLoop();
     int payloadBytes = view.end() - view.payloadStart();
-    loop.counters().increment(Counter.PUBLISH_RECEIVED);
-    loop.counters().add(Counter.PUBLISH_BYTES_RECEIVED, payloadBytes);
-    if (traffic == null) {
-      traffic = new Traffic();
-    }
-    traffic.onMessage(loop.nowMillis(), payloadBytes);
+    observer().onReceived(payloadBytes);
     if (payloadBytes > connection.payloadBytesMax()) {
       throw new MalformedPacket(
           ReasonCode.PACKET_TOO_LARGE,
@@ -158,7 +158,7 @@ final class Inbound {
     checkQos(qos);
     String notRewritten = topics.refusal();
     if (notRewritten != null) {
-      noteRefusal(route.topic(), ReasonCode.TOPIC_NAME_INVALID, notRewritten);
+      observer().onRefused(route.topic(), ReasonCode.TOPIC_NAME_INVALID, notRewritten);
       refuse(qos, packetId, ReasonCode.TOPIC_NAME_INVALID, notRewritten);
       return;
     }
@@ -172,7 +172,7 @@ final class Inbound {
     if (settings.mqtt().refusesControlCharacters()) {
       ReasonCode reason =
           route.isPortable() ? ReasonCode.MALFORMED_PACKET : ReasonCode.TOPIC_NAME_INVALID;
-      noteRefusal(route.topic(), reason, BrokerSettings.CONTROL_CHARACTERS);
+      observer().onRefused(route.topic(), reason, BrokerSettings.CONTROL_CHARACTERS);
       throw new MalformedPacket(reason, BrokerSettings.CONTROL_CHARACTERS);
     }
     loop.onControlCharacters(clientId, route.topic());
@@ -265,7 +265,10 @@ final class Inbound {
     if (isCurrent && verdict == Policy.Verdict.ALLOW) {
       rememberAllowed(delivery, route);
     }
-    boolean waits = act(now, delivery, route, packetId);
+    // Clients may have subscribed meanwhile.
+    Route current =
+        distributor.router().isValid(route) ? route : distributor.router().renewed(route);
+    boolean waits = act(now, delivery, current, packetId);
     delivery.end();
     if (!waits) {
       connection.resume(PauseReason.POLICY);
@@ -280,11 +283,11 @@ final class Inbound {
           intercept(interception, delivery.message(), packetId);
           return true;
         }
-        publish(delivery, route, packetId);
+        return publishOrAsk(delivery, route, packetId);
       }
+      case FAILED -> onUndecided(route.topic(), delivery.qos(), ConnectionControl.POLICY_FAILED);
       case DENY -> {
-        tracing.denied(session, delivery, route, packetId);
-        noteRefusal(route.topic(), ReasonCode.NOT_AUTHORIZED, null);
+        observer().onDenied(delivery, route, packetId);
         String why = "not authorized to publish to this topic";
         refuse(delivery.qos(), packetId, ReasonCode.NOT_AUTHORIZED, why);
       }
@@ -312,36 +315,66 @@ final class Inbound {
       case Interception.Passed(Message message) -> {
         Delivery delivery = distributor.delivery();
         delivery.begin(message, loop.nowMillis());
-        publish(delivery, distributor.routes().of(message.topic(), message.topicBytes()), packetId);
+        Route route = distributor.routes().of(message.topic(), message.topicBytes());
+        boolean waits = publishOrAsk(delivery, route, packetId);
         delivery.end();
+        if (waits) {
+          return;
+        }
       }
+      case Interception.Failed(String why) -> onUndecided(given.topic(), given.qos(), why);
       case Interception.Refused(ReasonCode reason, String why) -> {
-        noteRefusal(given.topic(), reason, why);
+        observer().onRefused(given.topic(), reason, why);
         refuse(given.qos(), packetId, reason, why);
       }
     }
     connection.resume(PauseReason.POLICY);
   }
 
+  /// A [MessageCopier] retains its copy only if the publisher could have retained the original.
+  ///
+  /// @return whether the message waits for that answer
+  private boolean publishOrAsk(Delivery delivery, Route route, int packetId) {
+    mayRetain = true;
+    if (route.copier() == null || delivery.retain() || session.policy().isOpen()) {
+      publish(delivery, route, packetId);
+      return false;
+    }
+    Message message = delivery.message();
+    Consumer<Policy.Verdict> later =
+        verdict ->
+            loop.eventLoop().execute(() -> onRetainVerdict(verdict, message, route, packetId));
+    connection.pause(PauseReason.POLICY);
+    Policy.Verdict verdict =
+        session.policy().mayPublish(session.client(), route.topic(), message.qos(), true, later);
+    if (verdict != Policy.Verdict.LATER) {
+      later.accept(verdict);
+    }
+    return true;
+  }
+
+  private void onRetainVerdict(Policy.Verdict verdict, Message message, Route route, int packetId) {
+    if (verdict == Policy.Verdict.FAILED && message.qos() > 0) {
+      onUndecided(message.topic(), message.qos(), ConnectionControl.POLICY_FAILED);
+      return;
+    }
+    mayRetain = verdict == Policy.Verdict.ALLOW;
+    publishAfterWait(message, route, packetId);
+    connection.resume(PauseReason.POLICY);
+  }
+
+  /// A client does not send QoS 0 again, so it would gain nothing from a new connection.
+  private void onUndecided(String topic, int qos, String why) {
+    loop.counters().increment(Counter.PUBLISH_REFUSED);
+    observer().onRefused(topic, ReasonCode.SERVER_UNAVAILABLE, why);
+    if (qos > 0) {
+      acks.closeUndecided(why);
+    }
+  }
+
   private void refuse(int qos, int packetId, ReasonCode reason, String why) {
     loop.counters().increment(Counter.PUBLISH_REFUSED);
     acks.refuse(qos, packetId, reason, why);
-  }
-
-  /// Shows a refused message to operators: each one while somebody watches, otherwise a sample.
-  ///
-  /// @param why null: the access rules denied the message in the loop's [Delivery]
-  private void noteRefusal(String topic, ReasonCode reason, @Nullable String why) {
-    boolean isSample = devices.wantsRefusedMessage() && traffic != null && traffic.takeRefusal();
-    if (!isSample && !connection.trace().isWatched()) {
-      return;
-    }
-    String detail = why != null ? why : PublishTracing.why(session, distributor.delivery());
-    connection.trace().refusedMessage(topic, detail);
-    if (isSample) {
-      devices.onRefusedMessage(
-          session.client(), loop.nowMillis(), topic, ClientEvents.word(reason), detail);
-    }
   }
 
   // ---- sending
@@ -350,20 +383,15 @@ final class Inbound {
     boolean isComplete = paths.isComplete(delivery.qos(), route);
     if (paths.wouldOvertake(delivery, route, isComplete)) {
       Message waiting = delivery.message();
-      paths.afterCrossing(waiting.qos(), () -> onCrossed(waiting, route, packetId));
+      paths.afterCrossing(waiting.qos(), () -> publishAfterWait(waiting, route, packetId));
       return;
     }
-    delivery.follow(tracing.begin(session, delivery, route, packetId));
+    observer().onAllowed(delivery, route, packetId, mayRetain);
     if (route.refusal() != null) {
-      noteRefusal(route.topic(), route.refusal().reason(), route.refusal().why());
       refuse(delivery.qos(), packetId, route.refusal().reason(), route.refusal().why());
       return;
     }
-    if (traffic != null && traffic.isSample() && devices.wantsValue(traffic.isQuiet())) {
-      remember(delivery);
-    } else if (traffic != null) {
-      traffic.onSkipped(loop.nowMillis());
-    }
+
     if (route.delayed() != null) {
       delay(delivery, route, route.delayed(), packetId);
     } else {
@@ -371,17 +399,7 @@ final class Inbound {
     }
   }
 
-  private void remember(Delivery message) {
-    devices.onValue(
-        session.client(),
-        loop.nowMillis(),
-        message.topic(),
-        message.payloadArray(),
-        message.payloadStart(),
-        message.payloadBytes());
-  }
-
-  private void onCrossed(Message waited, Route route, int packetId) {
+  private void publishAfterWait(Message waited, Route route, int packetId) {
     assert loop.inEventLoop();
     if (!session.isOpen()) {
       loop.dropped(DropReason.SESSION_ENDED, null, waited, waited.qos());
@@ -406,9 +424,7 @@ final class Inbound {
     if (qos == 2) {
       acks.begin(packetId);
     }
-    if (route.isBirth()) {
-      loop.keepBirth(delivery.message());
-    }
+
     if (waits) {
       Owed owed = owe(delivery, route, packetId, survives);
       store(delivery, route, members, isComplete && route.isEmpty(), owed);
@@ -447,7 +463,7 @@ final class Inbound {
           onStored(outcome, message, unmatched, owed);
         };
     paths.append(append, series(owed), route, members, owed.trace(), stored);
-    tracing.queues(route, owed.trace());
+    observer().onSubmitted(route, owed.trace());
     if (owed.isAhead()) {
       acks.acknowledgeAhead(owed, reason(unmatched));
     }
@@ -506,7 +522,7 @@ final class Inbound {
   /// @param unmatched whether the route had no subscribers
   private void onStored(Outcome outcome, Message message, boolean unmatched, Owed owed) {
     assert loop.inEventLoop();
-    PublishTracing.stored(owed.trace(), outcome);
+    observer().onStored(outcome, owed.trace());
     if (owed.isAhead()) {
       if (outcome instanceof Outcome.Refused refused) {
         loop.dropped(refused.cause(), null, message, owed.qos());
@@ -535,7 +551,7 @@ final class Inbound {
     }
     loop.counters().increment(Counter.PUBLISH_REFUSED);
     loop.dropped(refused.cause(), null, message, owed.qos());
-    noteRefusal(message.topic(), refused.reason(), refused.why());
+    observer().onRefused(message.topic(), refused.reason(), refused.why());
     if (owed.qos() > 0 && !v5) {
       connection.closeRefused(refused.reason(), refused.why());
     } else if (owed.qos() > 0) {

@@ -5,9 +5,13 @@ import io.netty.channel.ChannelFutureListener;
 import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
+import io.relais.broker.listener.Cause;
+import io.relais.broker.listener.Peer;
+import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.trace.Timeline;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.Store;
+import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
@@ -146,16 +150,38 @@ final class Lifecycle {
     sendRefusal(ReasonCode.NOT_AUTHORIZED, why, Properties.builder());
   }
 
-  /// The first bytes are not a CONNECT, so the client could not read an answer.
-  void closeStranger() {
-    logRefusal(ReasonCode.MALFORMED_PACKET, "it did not send an MQTT CONNECT");
+  /// CONNECT is malformed. The client gets no explanation, because it may not accept such a large
+  /// packet.
+  void refuseMalformed(MalformedPacket e, @Nullable String clientId) {
+    logRefusal(e.reason(), RefusalLog.cause(e.reason(), e.getMessage(), clientId));
+    sendRefusal(e.reason(), null, Properties.builder());
+  }
+
+  /// There was no CONNECT, so the client could not read an answer.
+  void closeStranger(ReasonCode reason, Cause cause) {
+    logRefusal(reason, cause);
     closeNow();
   }
 
   /// The client has not logged in in time.
   void closeLate() {
-    logRefusal(ReasonCode.MAXIMUM_CONNECT_TIME, "it did not log in in time (connect-timeout)");
+    Cause cause =
+        !isOpening()
+            ? Cause.NO_CONNECT_IN_TIME
+            : connection.admission().awaitsAuth()
+                ? Cause.NO_AUTH_IN_TIME
+                : Cause.NO_DECISION_IN_TIME;
+    logRefusal(ReasonCode.MAXIMUM_CONNECT_TIME, cause);
     closeNow();
+  }
+
+  /// Health checks leave without a byte, so that is not told.
+  private void logIfLeftEarly() {
+    if (isOpening()) {
+      logRefusal(null, Cause.LEFT_BEFORE_CONNACK);
+    } else if (phase == Phase.WAITING && connection.peer().listener().transport().isSecure()) {
+      logRefusal(null, Cause.LEFT_AFTER_TLS);
+    }
   }
 
   void logDisconnect(ReasonCode reason, @Nullable String why) {
@@ -166,13 +192,18 @@ final class Lifecycle {
   }
 
   private void logRefusal(ReasonCode reason, @Nullable String why) {
-    if (opening != null) {
-      String word = ClientEvents.word(reason);
-      connection.trace().note(Timeline.REFUSED + (why == null ? word : why));
-      devices.onRefusedLogin(opening.asking(), store.logTimeMillis(), word, why);
-    }
-    Client client = connection.admission().client();
-    reports.onRefused(connection.peer(), client == null ? null : client.clientId(), reason, why);
+    logRefusal(reason, RefusalLog.cause(reason, why, null));
+  }
+
+  /// @param reason null: the client has left
+  private void logRefusal(@Nullable ReasonCode reason, Cause cause) {
+    Peer peer = connection.peer();
+    Client asking =
+        opening == null ? Client.unknown(cause.clientId(), peer.address()) : opening.asking();
+    connection.trace().note(Timeline.REFUSED + cause.why());
+    devices.onRefusedLogin(asking, store.logTimeMillis(), ClientEvents.word(reason), cause.text());
+    String clientId = asking.clientId().isEmpty() ? null : asking.clientId();
+    reports.onRefused(peer, reason, new Cause(cause.why(), cause.advice(), clientId));
   }
 
   private void sendRefusal(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
@@ -256,6 +287,16 @@ final class Lifecycle {
     closeAfterSending(reason, Command.Parting.LOST);
   }
 
+  /// See [ConnectionControl#closeUndecided].
+  void closeUndecided(String why) {
+    if (isOpening()) {
+      loop.counters().increment(Counter.LOGINS_UNDECIDED);
+      refuse(ReasonCode.SERVER_UNAVAILABLE, why);
+    } else if (isOpen()) {
+      disconnect(ReasonCode.SERVER_BUSY, why);
+    }
+  }
+
   /// CONNACK is larger than the client allows. [MQTT-3.1.2-24]
   void closeUnanswered() {
     connection.trace().note("is closed: its Maximum Packet Size leaves no room for CONNACK");
@@ -293,6 +334,7 @@ final class Lifecycle {
     } else if (hearsAnswers) {
       closeAfterSending(null, Command.Parting.LOST);
     } else {
+      logIfLeftEarly();
       closeNow();
     }
   }
@@ -312,7 +354,7 @@ final class Lifecycle {
   void onSessionTaken(long epoch) {
     assert loop.inEventLoop();
     Session session = connection.session();
-    if (session != null && session.epoch() == epoch && phase == Phase.OPEN) {
+    if (session != null && session.epoch() == epoch && !isOver()) {
       disconnect(ReasonCode.SESSION_TAKEN_OVER, null);
     }
   }
@@ -427,6 +469,7 @@ final class Lifecycle {
     if (phase == Phase.CLOSED) {
       return;
     }
+    logIfLeftEarly();
     leave(null, Command.Parting.LOST, -1);
     phase = Phase.CLOSED;
     connection.reader().close();

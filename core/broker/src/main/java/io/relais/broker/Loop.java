@@ -9,8 +9,6 @@ import io.relais.broker.count.Drops;
 import io.relais.broker.view.ControlCharacterUse;
 import io.relais.cluster.Lane;
 import io.relais.cluster.TimeCounts;
-import io.relais.formats.protobuf.Birth;
-import io.relais.formats.protobuf.Sparkplug;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
@@ -146,16 +144,15 @@ final class Loop {
     }
   }
 
-  /// Stores a Sparkplug birth before the data that follows it. Nobody waits for that.
-  void keepBirth(Message birth) {
-    Message certificate =
-        Message.of(Sparkplug.CERTIFICATES + birth.topic(), birth.payload(), birth.qos(), true);
+  /// See [MessageCopier].
+  void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
+    Message copy = copier.copy(original, mayRetain);
     lane()
         .submitLater(
-            new Command.KeepBirth(birth.topic(), Birth.summary(birth.payload()), certificate),
+            copier.command(original, copy),
             outcome -> {
               if (outcome instanceof Outcome.Refused refused) {
-                dropped(refused.cause(), null, certificate, certificate.qos());
+                dropped(refused.cause(), null, copy, copy.qos());
               }
             });
   }

@@ -17,6 +17,7 @@ final class LoopBudgets {
   private final ByteBudget longNames;
   private final ReadingTurns readingTurns = new ReadingTurns();
   private final long backlogBytesMax;
+  private long windowBytesLeft;
   private long backlogBytes; // of all messages that wait in backlogs
 
   /// @param memoryBytes of the whole broker
@@ -25,6 +26,7 @@ final class LoopBudgets {
     this.unfinished = held(memoryBytes / 8 / loops, UNFINISHED_BYTES_MIN);
     this.longNames = new ByteBudget(Math.max(memoryBytes / 16 / loops, LONG_NAMES_BYTES_MIN));
     this.backlogBytesMax = memoryBytes / 4 / loops;
+    this.windowBytesLeft = memoryBytes / 16 / loops;
   }
 
   private static HeldMemory held(long share, long atLeast) {
@@ -58,5 +60,15 @@ final class LoopBudgets {
   /// @param bytes negative if messages leave a backlog
   void chargeBacklog(long bytes) {
     backlogBytes += bytes;
+  }
+
+  /// If not, clients get only as many messages in flight as they are seen to acknowledge.
+  boolean hasWindowRoom() {
+    return windowBytesLeft > 0;
+  }
+
+  /// @param bytes negative if a message leaves a [Window]
+  void chargeWindow(int bytes) {
+    windowBytesLeft -= bytes;
   }
 }

@@ -109,8 +109,8 @@ public final class Messages {
             () -> {
               loop.updateTime();
               Route route = distributor.routes().of(message.topic(), message.topicBytes());
-              if (route.isBirth()) {
-                loop.keepBirth(message);
+              if (route.copier() != null) {
+                loop.storeCopy(route.copier(), message, true);
               }
               boolean keeps =
                   message.retain()

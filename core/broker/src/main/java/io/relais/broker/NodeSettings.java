@@ -30,4 +30,16 @@ public record NodeSettings(
     }
     ackRules = List.copyOf(ackRules);
   }
+
+  /// As in release ee8dce79.
+  public NodeSettings(
+      String name,
+      int loops,
+      SharedPolicy sharedPolicy,
+      RateSettings rates,
+      TraceLimits traces,
+      List<AckRule> ackRules) {
+    this(
+        name, loops, sharedPolicy, rates, traces, ackRules, Runtime.getRuntime().maxMemory(), true);
+  }
 }

@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.access.Client;
+import io.relais.broker.access.Grant;
 import io.relais.broker.access.Interception;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
@@ -94,7 +95,9 @@ final class Opening {
         peer.address(),
         peer.certificate(),
         peer.listener().name(),
-        peer.mayBeAnonymous());
+        peer.mayBeAnonymous(),
+        Grant.NONE,
+        peer.forwarded());
   }
 
   /// The same for this CONNECT. Its client ID may be empty.
@@ -261,7 +264,9 @@ final class Opening {
   private void onWillVerdict(Policy.Verdict verdict) {
     Packet.Will will = connect.will();
     Interception interception = rules.interception().get();
-    if (verdict != Policy.Verdict.ALLOW) {
+    if (verdict == Policy.Verdict.FAILED) {
+      life.closeUndecided(ConnectionControl.POLICY_FAILED);
+    } else if (verdict != Policy.Verdict.ALLOW) {
       leaveWillOut("it may not publish to that topic");
     } else if (will != null && interception != null && interception.wants(will.topic())) {
       Message message = SessionClaim.stored(will, client().clientId()).message();
@@ -277,6 +282,7 @@ final class Opening {
 
   private void onWillIntercepted(Interception.Result result, Packet.Will said) {
     switch (result) {
+      case Interception.Failed failed -> life.closeUndecided(failed.why());
       case Interception.Refused refused -> leaveWillOut(refused.why());
       case Interception.Passed(Message message) -> {
         List<Properties.Entry> all =
@@ -359,6 +365,9 @@ final class Opening {
       remote.afterAllKnow(false, loop, out::resume);
     }
     connection.deadlines().onOpen(keepAlive);
+    if (keepAlive == 0) {
+      connection.probeWhileSilent();
+    }
     reports.onConnected(
         loop, session.client(), connect.cleanStart(), keepAlive, connection.isOfBridge());
     if (reader.onOpen(peer.listener().maximumPacketBytes())) {

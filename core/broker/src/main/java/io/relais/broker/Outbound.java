@@ -1,11 +1,11 @@
 package io.relais.broker;
 
 import io.relais.broker.Backlog.Waiting;
-import io.relais.broker.access.Client;
-import io.relais.broker.access.Policy;
+import io.relais.broker.Window.Sent;
+import io.relais.broker.Window.State;
+import io.relais.broker.trace.Timeline;
 import io.relais.broker.view.InFlight;
 import io.relais.protocol.MalformedPacket;
-import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
@@ -18,17 +18,16 @@ import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Sends messages to a client. New messages arrive through the *offer* methods. [QueueSender] reads
 /// messages from the session's queue, and [RetainedSender] reads retained messages. All of them
-/// leave through [#send]. If the window or the socket is full, they wait in the [Backlog] or in the
-/// queue.
+/// leave through the [PublishWriter]. If the window or the socket is full, they wait in the
+/// [Backlog] or in the queue.
 ///
 /// Persistent sessions get only QoS 0 messages through *offer*, because QoS 1 and 2 come from their
 /// queue.
@@ -36,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the session's loop. Any thread may call [#load()], [#isBusy()], [#accepts] and
 /// [#holdsBack]. Limits: the client's receive maximum, and those of the types above.
 final class Outbound {
-  private static final int ALIAS_CHARS_MAX = 1_024;
+  /// A message counts as stuck after this time, or when so many later ones were acknowledged.
+  private static final long STUCK_MILLIS = 30_000;
+
+  private static final int STUCK_MESSAGES = 100;
 
   private final SessionStatus session;
   private final ConnectionControl connection;
@@ -49,13 +51,17 @@ final class Outbound {
   private final boolean v5;
   private final boolean persistent;
   private final int windowMax;
-  private final int packetBytesMax;
-  private final int aliasesMax; // that the client allows
-  private final int ownAliasesMax;
-  private volatile @Nullable Predicate<String> readable; // topics; null: all
-  private @Nullable Map<String, Integer> aliases;
+  private final PublishWriter writer;
+  private final boolean isPaced;
+  private final boolean separateCopies;
+  private final ReadRights rights;
+  private final LoopBudgets budgets;
 
-  private final Window window = new Window();
+  private final Window window;
+  private final Pace pace = new Pace();
+  private boolean waitsForPace;
+  private long nextSequence; // of a transient session
+
   private final Backlog backlog;
   private final QueueSender queue; // of a persistent session
   private final RetainedSender retained;
@@ -69,10 +75,8 @@ final class Outbound {
 
   // Subscriptions that match the current message, see [#merge].
   private long stamp;
-  private int mergedQos;
-  private boolean mergedRetain;
-  private int[] mergedIds = QueueEntry.NO_IDS;
-  private int mergedIdCount;
+  private final Overlap merged = new Overlap();
+  private final Map<Integer, Overlap> mergedById; // only for separate copies
 
   /// @param connect the properties of the client's CONNECT
   Outbound(
@@ -96,18 +100,19 @@ final class Outbound {
     this.v5 = version.isV5();
     this.persistent = session.isPersistent();
     int theirs = connect.intValue(Property.RECEIVE_MAXIMUM, 65_535);
+    boolean isBridge = clientId.startsWith(Opening.BRIDGE_PREFIX);
     // A bridge keeps to the limit itself, except to look past refused messages.
-    this.windowMax =
-        clientId.startsWith(Opening.BRIDGE_PREFIX)
-            ? theirs
-            : Math.min(theirs, settings.limits().maxInflight());
-    this.packetBytesMax =
-        (int)
-            Math.min(
-                connect.longValue(Property.MAXIMUM_PACKET_SIZE, Integer.MAX_VALUE),
-                Integer.MAX_VALUE);
-    this.aliasesMax = connect.intValue(Property.TOPIC_ALIAS_MAXIMUM, 0);
-    this.ownAliasesMax = Math.min(aliasesMax, settings.limits().topicAlias());
+    this.windowMax = isBridge ? theirs : Math.min(theirs, settings.limits().maxInflight());
+    this.isPaced = !isBridge && !connect.has(Property.RECEIVE_MAXIMUM);
+    this.separateCopies =
+        v5
+            && !isBridge
+            && settings.mqtt().subscriptionIdentifiers().separatesFor(clientId, connect);
+    this.mergedById = separateCopies ? new LinkedHashMap<>() : Map.of();
+    this.writer = new PublishWriter(session, connection, connect, settings, separateCopies);
+    this.rights = new ReadRights(session, connection);
+    this.budgets = budgets;
+    this.window = new Window(budgets);
     this.timer = new SendTimer(loop, this, slow);
     this.backlog = new Backlog(session, settings, budgets);
     this.queue = new QueueSender(session, this, out, window, timer, budgets.readingTurns());
@@ -124,6 +129,8 @@ final class Outbound {
   Map<SubscriptionFilter, List<Message>> end() {
     queue.end();
     retained.end();
+    rights.end();
+    window.end();
     if (given != null) { // the oldest first, so that other members get them in order
       given.values().forEach(GivenEntry.Ticket::giveBack);
       given = null;
@@ -156,6 +163,18 @@ final class Outbound {
     return queue.sentBelow();
   }
 
+  boolean wantsSeparateCopies() {
+    return separateCopies;
+  }
+
+  PublishWriter writer() {
+    return writer;
+  }
+
+  ReadRights rights() {
+    return rights;
+  }
+
   RetainedSender retained() {
     return retained;
   }
@@ -178,35 +197,45 @@ final class Outbound {
   /// @return whether this is the first subscription for this message
   boolean merge(long messageStamp, Subscription subscriber) {
     assert loop.inEventLoop();
-    if (stamp != messageStamp) {
-      stamp = messageStamp;
-      mergedQos = subscriber.qos;
-      mergedRetain = subscriber.retainAsPublished;
-      mergedIds = subscriber.ids;
-      mergedIdCount = mergedIds.length;
-      return true;
+    boolean isFirst = stamp != messageStamp;
+    stamp = messageStamp;
+    if (isFirst) {
+      merged.beginWith(subscriber);
+    } else {
+      merged.add(subscriber);
     }
-    mergedQos = Math.max(mergedQos, subscriber.qos);
-    mergedRetain |= subscriber.retainAsPublished;
-    if (subscriber.ids.length > 0) {
-      mergedIds = QueueEntry.withId(mergedIds, mergedIdCount++, subscriber.ids[0]);
+    if (separateCopies) {
+      if (isFirst) {
+        mergedById.clear();
+      }
+      mergedById
+          .computeIfAbsent(subscriber.subscription.id(), _ -> new Overlap().beginWith(subscriber))
+          .addOptions(subscriber);
     }
-    return false;
+    return isFirst;
   }
 
   /// The QoS with which [#offerMerged] sends the message.
   int mergedQos(Delivery delivery) {
-    return persistent ? 0 : Math.min(delivery.qos(), mergedQos);
+    return persistent ? 0 : merged.qos(delivery);
   }
 
-  /// Sends a message once for all subscriptions that [#merge] has collected.
+  /// Sends a message for all subscriptions that [#merge] has collected.
   DeliveryOutcome offerMerged(Delivery delivery) {
     assert loop.inEventLoop();
-    return offerWith(
-        delivery,
-        Math.min(delivery.qos(), mergedQos),
-        mergedRetain && delivery.retain(),
-        QueueEntry.firstIds(mergedIds, mergedIdCount));
+    if (!separateCopies) {
+      return offerCopy(delivery, merged);
+    }
+    DeliveryOutcome worst = DeliveryOutcome.SENT;
+    for (Overlap copy : mergedById.values()) {
+      DeliveryOutcome outcome = offerCopy(delivery, copy);
+      worst = outcome.compareTo(worst) > 0 ? outcome : worst;
+    }
+    return worst;
+  }
+
+  private DeliveryOutcome offerCopy(Delivery delivery, Overlap copy) {
+    return offerWith(delivery, copy.qos(delivery), copy.retain(delivery), copy.ids());
   }
 
   /// Makes a message the current one of the loop.
@@ -328,7 +357,7 @@ final class Outbound {
   private boolean isReadyFor(int qos) {
     return !out.isBlocked()
         && backlog.isEmpty(qos)
-        && (qos == 0 || queue.waiting() == 0 && hasRoomFor(window.next()));
+        && (qos == 0 || queue.waiting() == 0 && hasRoom());
   }
 
   /// Sends a message of a stream that does not go through the session's queue.
@@ -353,14 +382,18 @@ final class Outbound {
     }
     if (backlog.isEmpty(qos) && !out.isBlocked()) {
       if (qos == 0) {
-        return send(delivery, 0, retain, false, 0, ids);
+        return writer.send(delivery, 0, retain, false, 0, ids);
       }
-      if (hasRoomFor(window.next())) {
+      if (hasRoom()) {
         return sendInWindow(delivery, qos, retain, ids, member, from, loop.nowMillis());
       }
     }
     long now = loop.nowMillis();
-    if (!backlog.add(new Waiting(delivery.message(), qos, retain, ids, member, from, now))) {
+    // What waits only for the pace must not be dropped for that.
+    int besidesLimit =
+        persistent || out.isBlocked() || pace.hasMeasuredRoom() ? 0 : windowMax - window.inFlight();
+    if (!backlog.add(
+        new Waiting(delivery.message(), qos, retain, ids, member, from, now), besidesLimit)) {
       return DeliveryOutcome.DROPPED;
     }
     timer.onLag();
@@ -394,12 +427,12 @@ final class Outbound {
       Message message = next.message();
       if (!dropIfExpired(message) && !dropIfHeldBack(message, 0)) {
         delivery.begin(message, loop.nowMillis());
-        send(delivery, 0, next.retain(), false, 0, next.ids());
+        writer.send(delivery, 0, next.retain(), false, 0, next.ids());
         delivery.end();
         timer.tellIfSlow(next.sinceMillis(), message.topic());
       }
     }
-    while (!backlog.isEmpty(1) && hasRoomFor(window.next()) && !out.isBlocked()) {
+    while (!backlog.isEmpty(1) && hasRoom() && !out.isBlocked()) {
       Waiting next = backlog.remove(1);
       Message message = next.message();
       DeliveryOutcome outcome = DeliveryOutcome.DROPPED;
@@ -442,42 +475,16 @@ final class Outbound {
     return false;
   }
 
-  /// Sets whether the access rules are checked for every message.
-  void checkDelivery(boolean checks) {
-    Policy policy = session.policy();
-    Client client = session.client();
-    readable = checks ? topic -> policy.mayReceive(client, topic) : null;
-  }
-
   /// Whether a QoS 1 or 2 message is neither forbidden nor too large for the client. Any thread.
   ///
   /// @param ids the subscription identifiers that it would have
   boolean accepts(Message message, int[] ids) {
-    return !holdsBack(message.topic()) && (!v5 || packetBytes(message, ids) <= packetBytesMax);
-  }
-
-  /// The size of an MQTT 5 PUBLISH with a packet ID, if it introduces a topic alias.
-  private int packetBytes(Message message, int[] ids) {
-    int properties =
-        message.properties().length
-            + (message.expiresAtMillis() == 0 ? 0 : 5)
-            + (aliasesMax == 0 ? 0 : 3);
-    for (int id : ids) {
-      properties += 1 + PacketEncoder.variableSize(id);
-    }
-    int remaining =
-        4
-            + message.topicBytes().length
-            + PacketEncoder.variableSize(properties)
-            + properties
-            + message.payload().length;
-    return 1 + PacketEncoder.variableSize(remaining) + remaining;
+    return !holdsBack(message.topic()) && writer.fits(message, ids);
   }
 
   /// Whether the access rules forbid the client to receive this topic.
   boolean holdsBack(String topic) {
-    Predicate<String> allowed = readable;
-    return allowed != null && !allowed.test(topic);
+    return rights.holdsBack(topic);
   }
 
   // ---- writing
@@ -491,10 +498,18 @@ final class Outbound {
       @Nullable Subscription member,
       @Nullable GivenEntry from,
       long sinceMillis) {
-    long sequence = window.next();
-    DeliveryOutcome outcome = send(delivery, qos, retain, false, Window.packetId(sequence), ids);
+    long sequence = window.firstFree(nextSequence);
+    int packetId = Window.usualId(sequence);
+    DeliveryOutcome outcome = writer.send(delivery, qos, retain, false, packetId, ids);
     if (outcome == DeliveryOutcome.SENT) {
-      window.sent(sequence, qos == 1 ? Window.SENT_QOS_1 : Window.SENT_QOS_2);
+      nextSequence = sequence + 1;
+      String topic = budgets.hasWindowRoom() ? Timeline.shortened(delivery.topic()) : null;
+      onSent(
+          sequence,
+          packetId,
+          qos == 1 ? State.SENT_QOS_1 : State.SENT_QOS_2,
+          delivery.payloadBytes(),
+          topic);
       timer.onSent(sequence, sinceMillis, delivery.topic());
       if (from != null) {
         Map<Long, GivenEntry.Ticket> all = given;
@@ -512,65 +527,34 @@ final class Outbound {
     return outcome;
   }
 
-  /// Writes a message into the outbox.
-  DeliveryOutcome send(
-      Delivery delivery, int qos, boolean retain, boolean dup, int packetId, int[] ids) {
-    assert loop.inEventLoop();
-    int written;
-    if (v5 && (ids.length > 0 || aliasesMax > 0)) {
-      int alias = alias(delivery.topic());
-      written =
-          delivery.writeOwn(
-              out, qos, retain, dup, packetId, ids, Math.abs(alias), alias > 0, packetBytesMax);
-      if (written < 0 && alias < 0 && aliases != null) {
-        aliases.remove(delivery.topic()); // the client was never told
-      }
-    } else {
-      written = delivery.write(out, v5, qos, retain, dup, packetId, packetBytesMax);
+  /// Adds a message to the window.
+  Sent onSent(long sequence, int packetId, State state, int payloadBytes, @Nullable String topic) {
+    var sent = new Sent(sequence, packetId, state, loop.nowMillis(), payloadBytes, topic);
+    if (state != State.RELEASED) {
+      pace.onSent(sent);
     }
-    if (written < 0) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
-      delivery.countDrop(loop, DropReason.TOO_LARGE, clientId);
-      return DeliveryOutcome.DROPPED;
-    }
-    return DeliveryOutcome.SENT;
-  }
-
-  /// Returns the topic alias for a message: positive if the client knows it, negative if this
-  /// message introduces it, 0 if there is none. The first topics get an alias, unless they are
-  /// long. [MQTT-3.1.2-26]
-  private int alias(String topic) {
-    if (aliasesMax == 0 || topic.length() > ALIAS_CHARS_MAX) {
-      return 0;
-    }
-    Map<String, Integer> table = aliases;
-    if (table == null) {
-      table = new HashMap<>();
-      aliases = table;
-    }
-    Integer known = table.get(topic);
-    if (known != null) {
-      return known;
-    }
-    if (table.size() >= ownAliasesMax) {
-      return 0;
-    }
-    int made = table.size() + 1;
-    table.put(topic, made);
-    return -made;
+    window.add(sent);
+    return sent;
   }
 
   // ---- acknowledgements
 
   void onPuback(int packetId) throws MalformedPacket {
     assert loop.inEventLoop();
-    long sequence = window.sequenceOf(packetId);
-    if (sequence < 0) {
+    Sent sent = unacknowledged(packetId);
+    if (sent == null) {
       return;
     }
-    if (window.state(sequence) != Window.SENT_QOS_1) {
+    if (sent.state != State.SENT_QOS_1) {
       throw wrongAck(PacketType.PUBACK, packetId, 2);
     }
-    onAcknowledged(sequence); // whatever its reason says [MQTT-4.4.0-2] [MQTT-4.8.2-6]
+    pace.onAnswer(sent, loop.nowMillis());
+    onAcknowledged(sent); // whatever its reason says [MQTT-4.4.0-2] [MQTT-4.8.2-6]
+  }
+
+  private @Nullable Sent unacknowledged(int packetId) {
+    Sent sent = window.get(packetId);
+    return sent == null || sent.state == State.DONE ? null : sent;
   }
 
   private static MalformedPacket wrongAck(PacketType ack, int packetId, int qos) {
@@ -581,33 +565,36 @@ final class Outbound {
 
   void onPubrec(int packetId, int reasonCode) throws MalformedPacket {
     assert loop.inEventLoop();
-    long sequence = window.sequenceOf(packetId);
-    if (sequence < 0) {
-      if (reasonCode < 0x80) { // an error ends the exchange [MQTT-4.3.3-4]
+    Sent sent = unacknowledged(packetId);
+    if (sent == null) {
+      // An error ends the exchange [MQTT-4.3.3-4]. Some clients repeat PUBREC after a reconnect. If
+      // they got PUBREL before the message comes again, they would take that for a new one.
+      if (reasonCode < 0x80 && !queue.sendsAgain()) {
         int code = v5 ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND.code() : 0;
         out.writeAck(PacketType.PUBREL, packetId, code, version);
       }
       return;
     }
-    if (window.state(sequence) == Window.SENT_QOS_1) {
+    if (sent.state == State.SENT_QOS_1) {
       throw wrongAck(PacketType.PUBREC, packetId, 1);
     }
-    if (window.state(sequence) == Window.RELEASED) {
+    if (sent.state == State.RELEASED) {
       out.writeAck(PacketType.PUBREL, packetId, 0, version);
       return;
     }
+    pace.onAnswer(sent, loop.nowMillis());
     if (reasonCode >= 0x80) {
-      onAcknowledged(sequence);
+      onAcknowledged(sent);
       return;
     }
-    window.release(sequence);
+    sent.state = State.RELEASED;
     if (!persistent) {
       out.writeAck(PacketType.PUBREL, packetId, 0, version); // [MQTT-4.3.3-4]
       return;
     }
     loop.lane()
         .submit(
-            new Command.PubrecReceived(clientId, session.epoch(), sequence),
+            new Command.PubrecReceived(clientId, session.epoch(), sent.sequence),
             outcome -> {
               if (session.isOpen() && outcome instanceof Outcome.Found) {
                 out.writeAck(PacketType.PUBREL, packetId, 0, version);
@@ -617,20 +604,21 @@ final class Outbound {
 
   void onPubcomp(int packetId) {
     assert loop.inEventLoop();
-    long sequence = window.sequenceOf(packetId);
-    if (sequence >= 0 && window.state(sequence) == Window.RELEASED) {
-      onAcknowledged(sequence);
+    Sent sent = unacknowledged(packetId);
+    if (sent != null && sent.state == State.RELEASED) {
+      onAcknowledged(sent);
     }
   }
 
   /// The client has received the message completely.
-  private void onAcknowledged(long sequence) {
-    window.done(sequence);
+  private void onAcknowledged(Sent sent) {
+    long sequence = sent.sequence;
+    window.finish(sent);
     timer.onAcknowledged(sequence);
     if (persistent) {
-      queue.acknowledge(sequence);
+      queue.onAcknowledged(sent);
     } else {
-      window.onFreed(window.base());
+      window.free(sent);
       backlog.onAcknowledged(sequence);
       GivenEntry.Ticket from = given == null ? null : given.remove(sequence);
       if (from != null) {
@@ -650,13 +638,32 @@ final class Outbound {
   }
 
   int roomInWindow() {
-    return windowMax - window.inFlight();
+    int room = windowMax - window.inFlight();
+    return isPaced ? Math.min(room, pace.room()) : room;
   }
 
-  /// @param sequence the message to send. If entries of a queue were dropped, it can be much higher
-  ///   than the last one
-  boolean hasRoomFor(long sequence) {
-    return window.inFlight() < windowMax && window.hasIdFor(sequence);
+  /// Whether a QoS 1 or 2 message may be sent. If only the pace forbids it, [#drain] runs later.
+  boolean hasRoom() {
+    if (window.inFlight() >= windowMax || !window.hasFreeId()) {
+      return false;
+    }
+    if (pace.hasMeasuredRoom() || budgets.hasWindowRoom() && (!isPaced || pace.room() > 0)) {
+      return true;
+    }
+    if (!waitsForPace) {
+      waitsForPace = true;
+      var _ = loop.eventLoop().schedule(this::onWaited, Pace.SILENCE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    return false;
+  }
+
+  private void onWaited() {
+    waitsForPace = false;
+    loop.updateTime();
+    if (out.isAllTaken()) {
+      pace.onWaited(loop.nowMillis());
+    }
+    drain();
   }
 
   int inFlightMessages() {
@@ -666,15 +673,27 @@ final class Outbound {
   /// The unacknowledged messages, oldest first.
   List<InFlight> inFlight(int most) {
     assert loop.inEventLoop();
-    List<InFlight> found = new ArrayList<>();
-    for (long s = window.base(); s < window.next() && found.size() < most; s++) {
-      byte state = window.state(s);
-      if (state != Window.NONE) {
-        int qos = state == Window.SENT_QOS_1 ? 1 : 2;
-        found.add(new InFlight(s, Window.packetId(s), qos, state == Window.RELEASED));
-      }
-    }
-    return found;
+    return window.unacknowledged().stream().limit(most).map(this::described).toList();
+  }
+
+  /// Whether stuck messages fill the window.
+  boolean isStalled() {
+    return window.inFlight() >= windowMax && described(window.unacknowledged().getLast()).stuck();
+  }
+
+  private InFlight described(Sent sent) {
+    boolean released = sent.state == State.RELEASED;
+    boolean stuck =
+        loop.nowMillis() - sent.millis >= STUCK_MILLIS
+            || !released && pace.readSince(sent) >= STUCK_MESSAGES;
+    return new InFlight(
+        sent.sequence,
+        sent.packetId,
+        sent.state == State.SENT_QOS_1 ? 1 : 2,
+        released,
+        sent.topic,
+        sent.payloadBytes,
+        stuck);
   }
 
   /// The number of messages that wait in memory. Does not include the queue in the store.

@@ -257,6 +257,11 @@ final class Outbox implements Loop.Buffered {
     answerBytes = 0;
   }
 
+  /// Whether the client's system has accepted all that was sent, as far as we can tell.
+  boolean isAllTaken() {
+    return unsentBytes() == 0 && !Sockets.hasUntaken(channel);
+  }
+
   /// For how long the client has taken nothing; `Long.MAX_VALUE` if that is unknown, or nothing
   /// waits.
   long stalledMillis() {

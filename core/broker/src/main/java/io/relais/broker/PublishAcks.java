@@ -51,6 +51,7 @@ final class PublishAcks {
   private final boolean v5;
   private final AckRing waiting = new AckRing();
   private final BitSet openIds = new BitSet(); // QoS 2, between PUBLISH and PUBCOMP
+  private @Nullable String undecided; // why the connection ends after the waiting ones
   private int unacknowledged; // QoS 1 and 2 whose exchange is not over
   private int ahead; // acknowledged, and the store has not answered
 
@@ -132,6 +133,14 @@ final class PublishAcks {
     send(ack(qos, packetId, reason, properties)); // [MQTT-4.3.3-9]
   }
 
+  /// Ends the connection when the earlier messages are acknowledged, so that the client does not
+  /// send those again.
+  void closeUndecided(String why) {
+    undecided = why;
+    connection.pause(PauseReason.ANSWER);
+    sendAcks();
+  }
+
   private static Packet ack(int qos, int packetId, ReasonCode reason, Properties properties) {
     return qos == 1
         ? new Packet.Puback(packetId, reason, properties)
@@ -206,6 +215,10 @@ final class PublishAcks {
         unacknowledged--;
       }
       connection.send(ack);
+    }
+    if (undecided != null && waiting.isEmpty()) {
+      connection.closeUndecided(undecided);
+      return;
     }
     readOn();
     connection.endIfHandled();

@@ -1,10 +1,15 @@
 package io.relais.broker;
 
+import io.relais.broker.Window.Sent;
+import io.relais.broker.Window.State;
+import io.relais.broker.access.Policy.Verdict;
 import io.relais.protocol.PacketType;
 import io.relais.storage.Command;
+import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -33,9 +38,11 @@ final class QueueSender implements Loop.Buffered {
   private long sentBelow; // an earlier connection sent these
   private long wokenEpoch; // wakes that came before the claim's outcome
   private long wokenSequence;
-  private boolean reading; // or waiting for its turn
-  private long aheadBytes; // of the entries that [#isFarAhead] looks at
-  private long aheadBelow; // the sequence after them
+  private boolean busy; // it waits for its turn, a page, a packet ID from the store or a policy
+  private int awaitedId; // the next entry waits until this packet ID is free; 0: none
+  private long inheritedBelow; // these were queued before this connection
+  private long aheadBytes; // of the entries in flight
+  private List<Sent> finished = List.of(); // those of `done` that have packet IDs
   private long[] done = {};
   private int doneCount;
 
@@ -63,7 +70,7 @@ final class QueueSender implements Loop.Buffered {
       knownEnd = Math.max(knownEnd, wokenSequence);
     }
     sentBelow = claimed.sentBelow();
-    window.startAt(next);
+    inheritedBelow = claimed.nextSequence();
   }
 
   void end() {
@@ -75,17 +82,20 @@ final class QueueSender implements Loop.Buffered {
     return Math.max(sentBelow, next);
   }
 
+  /// Whether entries wait that an earlier connection has sent.
+  boolean sendsAgain() {
+    return next < Math.min(sentBelow, knownEnd);
+  }
+
   /// The number of entries that are waiting. Some of them may have been dropped.
   long waiting() {
     return Math.max(0, knownEnd - next);
   }
 
-  /// Whether [#AHEAD_BYTES] were sent, and the client has not acknowledged all of them yet. Replays
-  /// wait then, because each of them makes its own copies in the store.
+  /// Whether [#AHEAD_BYTES] are in flight. Replays wait then, because each of them makes its own
+  /// copies in the store.
   boolean isFarAhead() {
-    if (window.inFlight() == 0 || window.base() >= aheadBelow) {
-      aheadBytes = 0;
-    }
+
     return aheadBytes >= AHEAD_BYTES;
   }
 
@@ -103,12 +113,10 @@ final class QueueSender implements Loop.Buffered {
     if (sequence < knownEnd) {
       return;
     }
-    boolean caughtUp = next == knownEnd && !reading;
+    boolean caughtUp = next == knownEnd && !busy;
     knownEnd = sequence + 1;
     timer.onSent(sequence, loop.nowMillis(), entry.message().topic());
-    if (caughtUp && outbound.hasRoomFor(sequence) && !out.isBlocked()) {
-      send(entry);
-    } else {
+    if (!caughtUp || !canSend() || !send(entry)) {
       timer.onLag();
       outbound.noteLoad();
     }
@@ -116,15 +124,18 @@ final class QueueSender implements Loop.Buffered {
 
   /// Reads the next page if an entry can be sent.
   void drain() {
-    if (!reading && canSend()) {
-      reading = true;
+    if (!busy && canSend()) {
+      busy = true;
       readingTurns.await(this::read);
     }
   }
 
   /// Whether an entry is waiting, and the window and the socket have room for it.
   private boolean canSend() {
-    return next < knownEnd && outbound.hasRoomFor(next) && !out.isBlocked();
+    return next < knownEnd
+        && (awaitedId == 0 || window.get(awaitedId) == null)
+        && outbound.hasRoom()
+        && !out.isBlocked();
   }
 
   /// Requests a page.
@@ -133,7 +144,7 @@ final class QueueSender implements Loop.Buffered {
   private int read() {
     int most = Math.min(PAGE_ENTRIES, outbound.roomInWindow());
     if (!session.isOpen() || most <= 0) {
-      reading = false;
+      busy = false;
       return 0;
     }
     long known = knownEnd;
@@ -145,17 +156,16 @@ final class QueueSender implements Loop.Buffered {
   /// @param requested the number of entries that were requested
   /// @param known the end of the queue when the page was requested
   private void onPage(List<QueueEntry> page, int requested, long known) {
-    reading = false;
+    busy = false;
     readingTurns.end(requested);
     if (!session.isOpen()) {
       return;
     }
     for (QueueEntry entry : page) {
       next = entry.sequence(); // those before it were dropped
-      if (!canSend()) {
+      if (!canSend() || !send(entry)) {
         break;
       }
-      send(entry);
     }
     if (page.isEmpty()) { // all of them were dropped
       next = Math.max(next, known);
@@ -167,41 +177,102 @@ final class QueueSender implements Loop.Buffered {
 
   // ---- sending
 
-  private void send(QueueEntry entry) {
+  /// @return false if the entry must wait. It is read again
+  private boolean send(QueueEntry entry) {
     long sequence = entry.sequence();
-    next = sequence + 1;
-    int packetId = Window.packetId(sequence);
-    if (entry.released()) {
-      window.sent(sequence, Window.RELEASED);
-      out.writeAck(PacketType.PUBREL, packetId, 0, session.client().version()); // [MQTT-4.3.3-6]
-      return;
-    }
     Message message = entry.message();
-    boolean again = sequence < sentBelow; // [MQTT-3.3.1-1]
-    boolean mayExpire = !again || entry.qos() < 2; // [MQTT-4.3.3-7]
-    if (mayExpire && outbound.dropIfExpired(message)
-        || outbound.dropIfHeldBack(message, entry.qos())
-        || outbound.send(
-                outbound.deliveryOf(message),
-                entry.qos(),
-                entry.retain(),
-                again,
-                packetId,
-                entry.subscriptionIds())
-            == DeliveryOutcome.DROPPED) {
+    int packetId = entry.otherPacketId() != 0 ? entry.otherPacketId() : Window.usualId(sequence);
+    Sent holder = window.get(packetId);
+    awaitedId = holder == null ? 0 : packetId;
+    if (holder != null) {
+      if (holder.state != State.DONE) {
+        renumber(sequence);
+      }
+      return false;
+    }
+    if (entry.released()) {
+      next = sequence + 1;
+      outbound.onSent(sequence, packetId, State.RELEASED, message.payload().length, null);
+      out.writeAck(PacketType.PUBREL, packetId, 0, session.client().version()); // [MQTT-4.3.3-6]
+      return true;
+    }
+    Verdict verdict = outbound.rights().ofQueued(message.topic(), sequence < inheritedBelow);
+    if (verdict == Verdict.LATER || verdict == Verdict.FAILED) {
+      busy = true;
+      if (verdict == Verdict.LATER) {
+        outbound.rights().ask(message.topic(), entry.qos(), this::goOn);
+      }
+      return false;
+    }
+    next = sequence + 1;
+    if (verdict == Verdict.DENY) {
+      loop.dropped(DropReason.NOT_AUTHORIZED, session.clientId(), message, entry.qos());
+    }
+    if (verdict == Verdict.DENY || !write(entry, packetId)) {
       timer.onDropped(sequence);
       acknowledge(sequence);
-    } else {
-      window.sent(sequence, entry.qos() == 1 ? Window.SENT_QOS_1 : Window.SENT_QOS_2);
-      if (aheadBytes < AHEAD_BYTES) {
-        aheadBytes += message.bytes();
-        aheadBelow = next;
-      }
     }
     outbound.noteLoad();
+    return true;
+  }
+
+  /// @return false if it was dropped
+  private boolean write(QueueEntry entry, int packetId) {
+    Message message = entry.message();
+    boolean again = entry.sequence() < sentBelow; // [MQTT-3.3.1-1]
+    boolean mayExpire = !again || entry.qos() < 2; // [MQTT-4.3.3-7]
+    if (mayExpire && outbound.dropIfExpired(message)
+        || outbound
+                .writer()
+                .send(
+                    outbound.deliveryOf(message),
+                    entry.qos(),
+                    entry.retain(),
+                    again,
+                    packetId,
+                    entry.subscriptionIds())
+            == DeliveryOutcome.DROPPED) {
+      return false;
+    }
+    State state = entry.qos() == 1 ? State.SENT_QOS_1 : State.SENT_QOS_2;
+    Sent sent = outbound.onSent(entry.sequence(), packetId, state, message.payload().length, null);
+    sent.storedBytes = message.bytes();
+    aheadBytes += sent.storedBytes;
+    return true;
+  }
+
+  /// An earlier message has the packet ID of this entry, and may never be acknowledged. The store
+  /// must know the new ID before the client does, so that it is the same after a reconnect. A
+  /// cluster that is not finalized refuses that, and the entry waits.
+  private void renumber(long sequence) {
+    busy = true;
+    int packetId = Window.usualId(window.firstFree(sequence + Window.IDS / 2)); // not needed soon
+    loop.lane()
+        .submit(
+            new Command.Renumber(session.clientId(), session.epoch(), sequence, packetId),
+            outcome -> {
+              if (outcome instanceof Outcome.Found) {
+                awaitedId = 0;
+              }
+              goOn();
+            });
+  }
+
+  private void goOn() {
+    busy = false;
+    outbound.drain();
   }
 
   // ---- finished entries
+
+  void onAcknowledged(Sent sent) {
+    aheadBytes -= sent.storedBytes;
+    if (finished.isEmpty()) {
+      finished = new ArrayList<>();
+    }
+    finished.add(sent);
+    acknowledge(sent.sequence);
+  }
 
   /// The client has finished with an entry. The store learns about it at the end of the turn.
   void acknowledge(long sequence) {
@@ -222,14 +293,15 @@ final class QueueSender implements Loop.Buffered {
     }
     long[] sequences = Arrays.copyOf(done, doneCount);
     doneCount = 0;
-    long below = window.inFlight() == 0 ? next : window.base();
+    List<Sent> withIds = finished;
+    finished = List.of();
     // This need not be synced at once. If it is lost, the client gets the messages again with DUP.
     // Their packet IDs are not reused before the answer.
     loop.lane()
         .submitLater(
             new Command.Acknowledge(session.clientId(), session.epoch(), sequences),
             outcome -> {
-              window.onFreed(below);
+              withIds.forEach(window::free);
               outbound.drain();
             });
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param remoteGroups matching shared groups with members on other nodes
 /// @param durableQosMax the highest QoS of the matching durable subscriptions; -1: none
 /// @param recorded whether a stream of the store matches
-/// @param isBirth whether it is the topic of a Sparkplug birth
+/// @param copier the feature that copies its messages; null: none
 /// @param delayed the parsed topic if it starts with `$delayed/`; otherwise null
 /// @param refusal why clients may not publish to this topic; null: they may
 /// @param ackLevel the level of the rule for this topic; null: that of the listener
@@ -47,7 +47,7 @@ record Route(
     RemoteGroup[] remoteGroups,
     int durableQosMax,
     boolean recorded,
-    boolean isBirth,
+    @Nullable MessageCopier copier,
     @Nullable DelayedTopic delayed,
     @Nullable Refusal refusal,
     @Nullable AckLevel ackLevel,

@@ -4,7 +4,6 @@ import io.relais.broker.Route.Refusal;
 import io.relais.broker.count.TopicMeter;
 import io.relais.broker.trace.Watch;
 import io.relais.broker.trace.Watches;
-import io.relais.formats.protobuf.Sparkplug;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
@@ -16,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: none, immutable. Any loop.
 final class Router {
+  private static final List<MessageCopier> COPIERS =
+      ServiceLoader.load(MessageCopier.class, Router.class.getClassLoader()).stream()
+          .map(ServiceLoader.Provider::get)
+          .toList();
   private static final SharedGroup[] NO_GROUPS = {};
   private static final RemoteGroup[] NO_REMOTE_GROUPS = {};
   private static final Refusal RESERVED =
@@ -108,11 +112,20 @@ final class Router {
         remoteGroups,
         durableQosMax,
         durable.hasStream(topic),
-        Sparkplug.isBirth(topic),
+        copier(topic),
         DelayedTopic.parse(topic),
         refusal(topic),
         ackLevel,
         isPortable);
+  }
+
+  private static @Nullable MessageCopier copier(String topic) {
+    for (MessageCopier copier : COPIERS) {
+      if (copier.wants(topic)) {
+        return copier;
+      }
+    }
+    return null;
   }
 
   private static boolean hasPersistents(List<SubscriptionTree.Leaf> leaves) {

@@ -91,9 +91,7 @@ final class Session {
             settings,
             topics,
             paths,
-            distributor,
-            parts.tracing(),
-            parts.devices(),
+            parts,
             services.rules().interception().get());
     this.outbound =
         new Outbound(
@@ -248,6 +246,12 @@ final class Session {
   }
 
   // ---- start and end
+
+  /// See [ReadRights#review]. It comes before [#open].
+  void review(Outcome.Claimed claimed, Runnable then) {
+    status.onClaimed(claimed.epoch()); // so that a takeover is noticed meanwhile
+    outbound.rights().review(claimed::subscriptions, then);
+  }
 
   /// Continues a session that the store has.
   void open(Outcome.Claimed claimed) {

@@ -6,6 +6,7 @@ import io.relais.protocol.Packet;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
@@ -22,7 +23,7 @@ final class SessionClaim {
   private enum Stage {
     /// The connection has not asked for a session yet.
     NEW,
-    /// Waiting for the older connection to end, or for the store.
+    /// Waiting for the older connection to end, for the store, or for policies.
     TAKING,
     /// The connection has the session.
     HELD,
@@ -36,6 +37,7 @@ final class SessionClaim {
   private final RemoteNodes remote;
   private final Loop loop;
   private @Nullable Session session;
+  private @Nullable Runnable afterReview;
   private Stage stage = Stage.NEW;
   private Command.Parting parting = Command.Parting.LOST;
   private List<Runnable> waiting = List.of(); // for the end of the session
@@ -105,8 +107,29 @@ final class SessionClaim {
                 wanted.isPersistent(),
                 wanted.expirySeconds(),
                 wanted.outbound().windowMax(),
-                will == null ? null : stored(will, wanted.clientId())),
-            outcome -> onClaimed(outcome, wanted, opening));
+                will == null ? null : stored(will, wanted.clientId()),
+                wanted.outbound().wantsSeparateCopies() && store.format() >= ClusterFormats.FOURTH),
+            outcome -> onAnswer(outcome, wanted, opening));
+  }
+
+  /// A resumed session opens only after the policies have seen its subscriptions.
+  private void onAnswer(Outcome outcome, Session wanted, Opening opening) {
+    if (stage == Stage.TAKING
+        && outcome instanceof Outcome.Claimed claimed
+        && claimed.sessionPresent()) {
+      afterReview = () -> onClaimed(outcome, wanted, opening);
+      wanted.review(claimed, this::endReview);
+    } else {
+      onClaimed(outcome, wanted, opening);
+    }
+  }
+
+  private void endReview() {
+    Runnable then = afterReview;
+    afterReview = null;
+    if (then != null) {
+      then.run();
+    }
   }
 
   static Command.StoredWill stored(Packet.Will will, String clientId) {
@@ -183,6 +206,7 @@ final class SessionClaim {
     parting = how;
     if (stage == Stage.TAKING) {
       stage = Stage.GIVEN_UP;
+      endReview();
     } else {
       letGo(newExpirySeconds);
     }

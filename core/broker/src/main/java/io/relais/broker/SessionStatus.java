@@ -17,6 +17,7 @@ final class SessionStatus {
   private final LivePolicy livePolicy;
   private Client client;
   private volatile @Nullable String username;
+  private LivePolicy.Parts parts;
   private Policy policy;
   private int policyVersion;
   private long epoch;
@@ -29,7 +30,8 @@ final class SessionStatus {
     this.livePolicy = livePolicy;
     this.client = client;
     this.username = client.username();
-    this.policy = livePolicy.forClient(client);
+    this.parts = livePolicy.partsFor(client);
+    this.policy = parts.both();
   }
 
   Loop loop() {
@@ -58,6 +60,16 @@ final class SessionStatus {
     return policy;
   }
 
+  /// The part of [#policy] that always answers at once.
+  Policy rulesAlone() {
+    return parts.rules();
+  }
+
+  /// The rest of it.
+  Policy otherPolicies() {
+    return parts.others();
+  }
+
   /// Increases when the access rules or the client's name change. Earlier answers of the policy are
   /// then out of date.
   int policyVersion() {
@@ -71,7 +83,7 @@ final class SessionStatus {
 
   /// Whether a policy besides the rules can refuse something.
   boolean hasOtherPolicies() {
-    return !livePolicy.others().isEmpty();
+    return !parts.others().isOpen();
   }
 
   /// Identifies the claim in the store; 0: the store has nothing of this session.
@@ -102,7 +114,8 @@ final class SessionStatus {
 
   /// The access rules may have changed.
   void onPolicy() {
-    policy = livePolicy.forClient(client);
+    parts = livePolicy.partsFor(client);
+    policy = parts.both();
     policyVersion++;
   }
 }

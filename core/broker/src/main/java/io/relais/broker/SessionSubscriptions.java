@@ -115,26 +115,46 @@ final class SessionSubscriptions {
 
   /// The access rules may have changed.
   void onPolicy() {
-    outbound.checkDelivery(byFilter.keySet().stream().anyMatch(this::needsChecks));
-    byFilter.keySet().stream().filter(SubscriptionFilter::isShared).forEach(dispatchers::onMembers);
+    outbound.rights().checkDelivery(byFilter.keySet().stream().anyMatch(this::needsChecks));
+    outbound.rights().review(this::all, () -> byFilter.values().forEach(this::joinOrLeave));
+  }
+
+  /// A member that may not have its subscription would take messages from its group, and drop them.
+  private void joinOrLeave(Subscription member) {
+    SubscriptionFilter filter = member.subscription.filter();
+    if (!filter.isShared()) {
+      return;
+    }
+    // A named queue gives a member only what it may read.
+    boolean joins =
+        !outbound.rights().refuses(filter)
+            && (filter.kind() == SubscriptionFilter.Kind.QUEUE || rulesAllow(filter));
+    if (joins && !member.hasJoined) {
+      tree.join(member);
+    } else if (!joins && member.hasJoined) {
+      tree.leave(member);
+    }
+    member.hasJoined = joins;
+    dispatchers.onMembers(filter);
   }
 
   /// Checks an existing subscription against the current access rules. If the client may no longer
   /// have it, it stays, but its messages are held back.
   private void checkStanding(SubscriptionFilter filter) {
     if (needsChecks(filter)) {
-      outbound.checkDelivery(true);
+      outbound.rights().checkDelivery(true);
     }
   }
 
   private boolean needsChecks(SubscriptionFilter filter) {
     Policy policy = session.policy();
-    if (policy.isOpen()) {
-      return false;
-    }
-    Policy.Verdict verdict = policy.maySubscribe(session.client(), filter.filter(), 0, later -> {});
-    return verdict != Policy.Verdict.ALLOW
-        || policy.checksDelivery(session.client(), filter.filter());
+    return !policy.isOpen()
+        && (!rulesAllow(filter) || policy.checksDelivery(session.client(), filter.filter()));
+  }
+
+  private boolean rulesAllow(SubscriptionFilter filter) {
+    return session.rulesAlone().maySubscribe(session.client(), filter.filter(), 0, later -> {})
+        == Policy.Verdict.ALLOW;
   }
 
   void end() {
@@ -285,12 +305,13 @@ final class SessionSubscriptions {
         reasons.set(i, ReasonCode.QUOTA_EXCEEDED);
         continue;
       }
+      outbound.rights().onSubscribed(subscription.filter(), !has(subscription.filter()));
       attach(subscription);
       events.subscribed(loop, session.client(), subscription);
-      if (allowedBy != session.policyVersion() || settings.narrowsFilters()) {
+      if (settings.narrowsFilters()) {
         checkStanding(subscription.filter());
       } else if (policy.checksDelivery(session.client(), subscription.filter().filter())) {
-        outbound.checkDelivery(true);
+        outbound.rights().checkDelivery(true);
       }
       boolean sends =
           subscription.filter().getsRetained()
@@ -299,6 +320,9 @@ final class SessionSubscriptions {
       if (sends) {
         withRetained.add(subscription);
       }
+    }
+    if (allowedBy != session.policyVersion()) {
+      onPolicy();
     }
     Runnable answer =
         () -> {
@@ -438,6 +462,7 @@ final class SessionSubscriptions {
       return false;
     }
     detach(subscriber);
+    outbound.rights().onUnsubscribed(filter);
     if (isCounted(filter)) {
       longFilters.giveBack(LongNames.bytesOf(filter));
     }
@@ -485,7 +510,7 @@ final class SessionSubscriptions {
     }
     if (shared) {
       outbound.tellLoad(filter);
-      tree.join(subscriber);
+      joinOrLeave(subscriber);
       if (before != null) {
         tree.leave(before);
       }

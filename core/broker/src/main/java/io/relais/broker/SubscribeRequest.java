@@ -156,13 +156,13 @@ final class SubscribeRequest {
                           .eventLoop()
                           .execute(
                               () -> {
-                                decide(later);
-                                run(done);
+                                if (decide(later)) {
+                                  run(done);
+                                }
                               }));
-      if (verdict == Policy.Verdict.LATER) {
+      if (verdict == Policy.Verdict.LATER || !decide(verdict)) {
         return;
       }
-      decide(verdict);
     }
     if (wanted.isEmpty()) {
       done.accept(suback());
@@ -195,10 +195,15 @@ final class SubscribeRequest {
     return "there is not enough memory for more subscriptions";
   }
 
-  private void decide(Policy.Verdict verdict) {
+  /// @return false if there will be no SUBACK
+  private boolean decide(Policy.Verdict verdict) {
+    if (verdict == Policy.Verdict.FAILED) {
+      session.connection().closeUndecided(ConnectionControl.POLICY_FAILED);
+      return false;
+    }
     if (verdict == Policy.Verdict.ALLOW || isNarrowed(wanted.get(next).filter())) {
       next++;
-      return;
+      return true;
     }
     int place = places.get(next);
     places.subList(next, next + 1).clear();
@@ -208,6 +213,7 @@ final class SubscribeRequest {
         "the access rules must allow every topic that this filter matches");
     reasons[place] = ReasonCode.NOT_AUTHORIZED;
     why = "this client is not allowed to subscribe to this filter";
+    return true;
   }
 
   private boolean isNarrowed(SubscriptionFilter filter) {

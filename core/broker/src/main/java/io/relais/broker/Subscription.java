@@ -17,6 +17,9 @@ final class Subscription {
   /// Whether the SUBACK was sent. A named queue sends nothing before that.
   volatile boolean isAnswered;
 
+  /// Whether it is in its [SharedGroup].
+  boolean hasJoined;
+
   /// Its position in its [SubscriptionList] or [SharedGroup], whose owner sets it.
   int index;
 

@@ -147,7 +147,7 @@ final class SubscriptionTree {
     Leaf leaf = tree.get(filter);
     if (leaf != null) {
       for (Tap tap : leaf.taps) {
-        if (tap instanceof WatchedTopics(Watch other) && other == watch) {
+        if (tap instanceof WatchedTopics(Watch other) && other.equals(watch)) {
           remove(filter, tap);
         }
       }

@@ -308,6 +308,11 @@ public final class Subscriptions {
     }
   }
 
+  /// A filter, written like those of [FilterState], without the prefix of its group.
+  public static String plain(String filter) {
+    return parse(filter).filter();
+  }
+
   /// Whether a filter, written like those of [FilterState], matches a topic.
   public static boolean matches(String filter, String topic) {
     return Topics.matches(parse(filter).filter(), topic);
@@ -374,7 +379,16 @@ public final class Subscriptions {
   /// Which of these clients have a subscription that matches the topic, but may not read it.
   /// Clients that are not connected are left out.
   public CompletableFuture<Set<String>> withoutPermission(List<String> clientIds, String topic) {
-    return desk.askSessions(clientIds, session -> session.outbound().holdsBack(topic))
+    return those(clientIds, outbound -> outbound.holdsBack(topic));
+  }
+
+  /// Which of these clients get no more messages of QoS 1 and 2, because they acknowledge none.
+  public CompletableFuture<Set<String>> stalled(List<String> clientIds) {
+    return those(clientIds, Outbound::isStalled);
+  }
+
+  private CompletableFuture<Set<String>> those(List<String> clientIds, Predicate<Outbound> wanted) {
+    return desk.askSessions(clientIds, session -> wanted.test(session.outbound()))
         .thenApply(
             answers -> {
               answers.values().removeIf(holds -> !holds);

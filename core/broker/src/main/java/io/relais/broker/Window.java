@@ -1,113 +1,169 @@
 package io.relais.broker;
 
-/// The QoS 1 and 2 messages that were sent to a client and are not acknowledged yet, by sequence.
-/// The packet ID is 1 + sequence mod 65,535. So a message that is sent again after a reconnect has
-/// the same packet ID [MQTT-4.4.0-1]. The window contains only a byte for each message. The
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The QoS 1 and 2 messages that were sent to a client and still have their packet IDs. The
 /// messages themselves are in the queue in the store. Those of transient sessions are not kept.
 ///
-/// Owner: the session's loop. Limits: 65,535 sequences between the oldest unacknowledged message
-/// and the newest. The ring grows as needed.
+/// Owner: the session's loop. Limits: [#IDS] messages. Their memory counts in [LoopBudgets].
 final class Window {
-  static final byte NONE = 0;
-  static final byte SENT_QOS_1 = 1;
-  static final byte SENT_QOS_2 = 2;
+  static final int IDS = 65_535;
 
-  /// The client has sent PUBREC. PUBREL is waiting for the store or was sent.
-  static final byte RELEASED = 3;
+  private static final int SENT_BYTES = 64;
+  private static final @Nullable Sent[] EMPTY = {};
 
-  private static final int IDS = 65_535;
+  enum State {
+    SENT_QOS_1,
+    SENT_QOS_2,
+    /// The client has sent PUBREC. PUBREL is waiting for the store or was sent.
+    RELEASED,
+    /// The client has finished with it, but the store does not know that yet.
+    DONE
+  }
 
-  private static final byte[] EMPTY = {};
+  static final class Sent {
+    final long sequence;
+    final int packetId;
+    final long millis;
+    final int payloadBytes;
+    final @Nullable String topic;
+    State state;
+    int storedBytes; // for QueueSender
+    int number; // these two for Pace
+    long bytesSoFar;
+    private @Nullable Sent next; // in the same slot
 
-  private byte[] ring = EMPTY;
-  private long base; // the oldest that is not acknowledged, or next
-  private long next; // behind the newest that was sent
-  private long freed; // below: acknowledged, and the store knows
+    /// @param topic null: it is not kept here
+    Sent(
+        long sequence,
+        int packetId,
+        State state,
+        long millis,
+        int payloadBytes,
+        @Nullable String topic) {
+      this.sequence = sequence;
+      this.packetId = packetId;
+      this.state = state;
+      this.millis = millis;
+      this.payloadBytes = payloadBytes;
+      this.topic = topic;
+    }
+
+    private int heapBytes() {
+      return SENT_BYTES + (topic == null ? 0 : SENT_BYTES + 2 * topic.length());
+    }
+  }
+
+  private final LoopBudgets budgets;
+
+  /// By packet ID. A HashMap would need three objects for each.
+  private @Nullable Sent[] slots = EMPTY;
+
+  private int size;
   private int inFlight;
 
-  /// @param sequence of the first message
-  void startAt(long sequence) {
-    base = sequence;
-    next = sequence;
-    freed = sequence;
+  Window(LoopBudgets budgets) {
+    this.budgets = budgets;
+  }
+
+  /// It follows from the sequence, so it is the same after a reconnect. [MQTT-4.4.0-1]
+  static int usualId(long sequence) {
+    return 1 + (int) (sequence % IDS);
   }
 
   int inFlight() {
     return inFlight;
   }
 
-  long base() {
-    return base;
+  boolean hasFreeId() {
+    return size < IDS;
   }
 
-  long next() {
-    return next;
-  }
-
-  /// Whether the packet ID of this sequence is free.
-  ///
-  /// @param sequence at least [#next()]
-  boolean hasIdFor(long sequence) {
-    return sequence - freed < IDS || freed >= next;
-  }
-
-  void onFreed(long below) {
-    freed = Math.max(freed, below);
-  }
-
-  static int packetId(long sequence) {
-    return 1 + (int) (sequence % IDS);
-  }
-
-  /// @param sequence at least [#next()]. Sequences in between were skipped
-  void sent(long sequence, byte state) {
-    if (inFlight == 0) {
-      base = sequence;
-      next = sequence;
+  /// The first sequence from this one on whose usual ID is free. There must be one.
+  long firstFree(long from) {
+    long sequence = from;
+    while (get(usualId(sequence)) != null) {
+      sequence++;
     }
-    while (sequence - base >= ring.length) {
-      grow();
+    return sequence;
+  }
+
+  /// @return null if the packet ID is free
+  @Nullable Sent get(int packetId) {
+    Sent one = size == 0 ? null : slots[slot(packetId)];
+    while (one != null && one.packetId != packetId) {
+      one = one.next;
     }
-    for (long skipped = next; skipped < sequence; skipped++) {
-      ring[slot(skipped)] = NONE;
+    return one;
+  }
+
+  /// @param sent has a free packet ID
+  void add(Sent sent) {
+    if (size == slots.length) {
+      List<Sent> all = all();
+      slots = new Sent[Math.max(2, 2 * size)];
+      all.forEach(this::link);
     }
-    ring[slot(sequence)] = state;
-    next = sequence + 1;
+    link(sent);
+    size++;
     inFlight++;
+    budgets.chargeWindow(sent.heapBytes());
   }
 
-  /// The sequence with this packet ID, or -1 if there is none.
-  long sequenceOf(int packetId) {
-    long ahead = Math.floorMod(packetId - 1 - base % IDS, (long) IDS);
-    long sequence = base + ahead;
-    return sequence < next && ring[slot(sequence)] != NONE ? sequence : -1;
+  private void link(Sent sent) {
+    sent.next = slots[slot(sent.packetId)];
+    slots[slot(sent.packetId)] = sent;
   }
 
-  byte state(long sequence) {
-    return ring[slot(sequence)];
-  }
-
-  void release(long sequence) {
-    ring[slot(sequence)] = RELEASED;
-  }
-
-  void done(long sequence) {
-    ring[slot(sequence)] = NONE;
+  /// The message is no longer in flight. It keeps its packet ID until [#free].
+  void finish(Sent sent) {
+    sent.state = State.DONE;
     inFlight--;
-    while (base < next && ring[slot(base)] == NONE) {
-      base++;
+  }
+
+  void free(Sent sent) {
+    Sent before = null;
+    for (Sent one = slots[slot(sent.packetId)]; one != null; before = one, one = one.next) {
+      if (one == sent) {
+        if (before == null) {
+          slots[slot(sent.packetId)] = one.next;
+        } else {
+          before.next = one.next;
+        }
+        size--;
+        budgets.chargeWindow(-sent.heapBytes());
+        return;
+      }
     }
   }
 
-  private int slot(long sequence) {
-    return (int) (sequence & ring.length - 1);
+  void end() {
+    all().forEach(this::free);
+    inFlight = 0;
   }
 
-  private void grow() {
-    byte[] larger = new byte[Math.max(8, ring.length * 2)];
-    for (long sequence = base; sequence < next; sequence++) {
-      larger[(int) (sequence & larger.length - 1)] = ring[slot(sequence)];
+  /// The oldest first.
+  List<Sent> unacknowledged() {
+    List<Sent> all = all();
+    all.removeIf(one -> one.state == State.DONE);
+    all.sort(Comparator.comparingLong(one -> one.sequence));
+    return all;
+  }
+
+  private List<Sent> all() {
+    List<Sent> all = new ArrayList<>(size);
+    for (Sent first : slots) {
+      for (Sent one = first; one != null; one = one.next) {
+        all.add(one);
+      }
     }
-    ring = larger;
+    return all;
+  }
+
+  private int slot(int packetId) {
+    return packetId & (slots.length - 1);
   }
 }

@@ -109,4 +109,9 @@ final class FakeConnection implements ConnectionControl {
   public void closeRefused(ReasonCode reason, String why) {
     endedWith = reason;
   }
+
+  @Override
+  public void closeUndecided(String why) {
+    endedWith = ReasonCode.SERVER_BUSY;
+  }
 }

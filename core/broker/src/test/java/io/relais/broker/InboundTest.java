@@ -277,4 +277,21 @@ class InboundTest {
     assertThat(subscriber.payloads()).containsExactly("a", "b", "c");
     assertThat(node.lane.commands()).isEmpty();
   }
+
+  @Test
+  void a_failed_policy_ends_the_connection_after_the_earlier_acknowledgements()
+      throws MalformedPacket {
+    publish(inbound, retained(1, 1, "a"));
+    SlowPolicy policy = useSlowPolicy();
+    publish(inbound, plain(1, 2, "b"));
+    policy.questions.remove().accept(Policy.Verdict.FAILED);
+    node.runTasks();
+    assertThat(publisher.connection.endedWith).isNull();
+    assertThat(publisher.connection.pauses).isNotEmpty();
+
+    node.lane.answer(STORED);
+
+    assertThat(publisher.received()).containsExactly(puback(1, ReasonCode.SUCCESS));
+    assertThat(publisher.connection.endedWith).isEqualTo(ReasonCode.SERVER_BUSY);
+  }
 }

@@ -28,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,7 @@ final class OneLoop implements AutoCloseable {
       new BrokerSettings(
           new Limits(
               RECEIVE_MAXIMUM,
-              10,
+              100,
               10,
               10,
               100,
@@ -190,15 +191,7 @@ final class OneLoop implements AutoCloseable {
               parts.distributor().routes(),
               parts.budgets().longNames());
       return new Inbound(
-          session,
-          connection,
-          SETTINGS,
-          topics,
-          paths,
-          parts.distributor(),
-          parts.tracing(),
-          parts.devices(),
-          rules.interception().get());
+          session, connection, SETTINGS, topics, paths, parts, rules.interception().get());
     }
 
     Subscription subscribe(String text, int qos) throws MalformedPacket {
@@ -281,6 +274,7 @@ final class OneLoop implements AutoCloseable {
   void pass(long millis) {
     nowMillis += millis;
     loop.updateTime();
+    tasks.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
   }
 
   long count(Counter counter) {

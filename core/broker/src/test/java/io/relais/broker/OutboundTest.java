@@ -12,13 +12,19 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
+import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
+import io.relais.storage.QueueEntry;
+import io.relais.storage.StoredSubscription;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OutboundTest {
   private final OneLoop node = new OneLoop();
@@ -202,5 +208,116 @@ class OutboundTest {
     Map<SubscriptionFilter, List<Message>> unsent = client.outbound.end();
 
     assertThat(unsent).containsExactly(Map.entry(member.subscription.filter(), messages));
+  }
+
+  @Test
+  void a_silent_client_gets_more_each_second_and_loses_nothing_to_the_pace()
+      throws MalformedPacket {
+    var client = connect(Properties.NONE);
+    Subscription subscription = client.subscribe("t", 1);
+    IntStream.range(0, 70).forEach(_ -> offer(subscription, "a", 1));
+
+    for (int expected : new int[] {20, 20, 30}) {
+      assertThat(client.received()).hasSize(expected);
+      node.pass(Pace.SILENCE_MILLIS);
+      node.runTasks();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000000, 70", "1000, 20"})
+  void a_receive_maximum_holds_at_once_while_windows_have_memory(long memoryBytes, int expected)
+      throws MalformedPacket {
+    try (var other = new OneLoop(null, memoryBytes)) {
+      var client = other.connect("c", ProtocolVersion.MQTT_5, false, OneLoop.receiveMaximum(100));
+      Subscription subscription = client.subscribe("t", 1);
+
+      IntStream.range(0, 70).forEach(_ -> offer(subscription, "a", 1));
+
+      assertThat(client.received()).hasSize(expected);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"nodered1 | [q2 [7], q0 [8]]", "other | [q2 [7, 8, 7]]"})
+  void overlapping_subscriptions_get_one_copy_or_one_for_each_identifier(String id, String expected)
+      throws MalformedPacket {
+    var client = node.connect(id);
+    for (int[] qosAndId : new int[][] {{1, 7}, {0, 8}, {2, 7}}) {
+      var options =
+          new StoredSubscription(
+              SubscriptionFilter.parse("t"), qosAndId[0], false, false, 0, qosAndId[1]);
+      client.outbound.merge(1, new Subscription(client.outbound, options));
+    }
+
+    client.outbound.offerMerged(client.outbound.deliveryOf(OneLoop.message("a", 2, 0)));
+
+    assertThat(copies(client)).hasToString(expected);
+  }
+
+  @Test
+  void an_entry_with_several_identifiers_reaches_each_input_of_node_red() throws MalformedPacket {
+    var client = node.connect("nodered1", ProtocolVersion.MQTT_5, true, Properties.NONE);
+
+    client.outbound.onQueued(
+        0, new QueueEntry(0, OneLoop.message("a", 1, 0), 1, false, new int[] {7, 8}, false));
+
+    assertThat(copies(client)).containsExactly("q0 [8]", "q1 [7]");
+  }
+
+  private static List<String> copies(OneLoop.Connected client) throws MalformedPacket {
+    return client.received().stream()
+        .map(Packet.Publish.class::cast)
+        .map(
+            one ->
+                "q"
+                    + one.qos()
+                    + " "
+                    + one.properties().entries().stream().map(Properties.Entry::value).toList())
+        .toList();
+  }
+
+  @Test
+  void an_entry_that_the_store_does_not_renumber_waits_until_the_store_has_freed_its_id()
+      throws MalformedPacket {
+    var client = node.connect("subscriber", ProtocolVersion.MQTT_5, true, Properties.NONE);
+    QueueEntry late = OneLoop.entry(Window.IDS, OneLoop.message("b", 1, 0));
+    client.outbound.onQueued(0, OneLoop.entry(0, OneLoop.message("a", 1, 0)));
+    client.outbound.onQueued(0, late);
+    assertThat(node.lane.commands()).singleElement().isInstanceOf(Command.Renumber.class);
+
+    node.lane.answer(
+        new Outcome.Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, DropReason.NOT_RECORDED, ""));
+    client.outbound.onPuback(1);
+    assertThat(client.payloads()).containsExactly("a");
+    assertThat(node.lane.hasReads()).isFalse();
+
+    node.lane.answer(Outcome.DONE);
+    node.lane.answerRead(List.of(late));
+    assertThat(client.payloads()).containsExactly("b");
+  }
+
+  @Test
+  void a_repeated_pubrec_waits_for_its_message_to_be_sent_again() throws MalformedPacket {
+    var client = node.connect("subscriber", ProtocolVersion.MQTT_5, true, Properties.NONE);
+    client.outbound.open(
+        new Outcome.Claimed(1, true, List.of(), 0, 30, 30, Map.of(), new BitSet(), false));
+
+    client.outbound.onPubrec(25, 0);
+
+    assertThat(client.received()).isEmpty();
+  }
+
+  @Test
+  void a_client_is_stalled_when_all_its_places_have_waited_for_30_seconds() throws MalformedPacket {
+    var client = connect(OneLoop.receiveMaximum(1));
+    offer(client.subscribe("t", 1), "a", 1);
+    assertThat(client.outbound.isStalled()).isFalse();
+
+    node.pass(30_000);
+
+    assertThat(client.outbound.isStalled()).isTrue();
   }
 }

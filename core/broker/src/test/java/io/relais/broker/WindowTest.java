@@ -2,89 +2,81 @@ package io.relais.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class WindowTest {
-  private final Window window = new Window();
+  private final LoopBudgets budgets = new LoopBudgets(16, 1);
+  private final Window window = new Window(budgets);
 
-  @Test
-  void a_packet_id_is_never_0_and_comes_again_after_65535_sequences() {
-    assertThat(Window.packetId(0)).isEqualTo(1);
-    assertThat(Window.packetId(65_534)).isEqualTo(65_535);
-    assertThat(Window.packetId(65_535)).isEqualTo(1);
+  private Window.Sent send(long sequence) {
+    var sent =
+        new Window.Sent(sequence, Window.usualId(sequence), Window.State.SENT_QOS_1, 0, 0, "t");
+    window.add(sent);
+    return sent;
   }
 
   @Test
-  void an_id_that_is_not_in_flight_has_no_sequence() {
-    window.startAt(10);
-    window.sent(10, Window.SENT_QOS_1);
-    window.done(10);
-
-    assertThat(window.sequenceOf(Window.packetId(10))).isEqualTo(-1);
-    assertThat(window.sequenceOf(Window.packetId(11))).isEqualTo(-1);
+  void a_packet_id_is_never_0_and_comes_again_after_65535_sequences() {
+    assertThat(Window.usualId(0)).isEqualTo(1);
+    assertThat(Window.usualId(65_534)).isEqualTo(65_535);
+    assertThat(Window.usualId(65_535)).isEqualTo(1);
   }
 
   @Test
   void skipped_sequences_are_not_in_flight() {
-    window.startAt(3);
-    window.sent(3, Window.SENT_QOS_2);
-    window.sent(9, Window.SENT_QOS_1);
+    var sent = List.of(send(3), send(200_000));
 
-    assertThat(window.inFlight()).isEqualTo(2);
-    assertThat(window.sequenceOf(Window.packetId(5))).isEqualTo(-1);
-    assertThat(window.sequenceOf(Window.packetId(9))).isEqualTo(9);
+    assertThat(window.unacknowledged()).isEqualTo(sent);
+    assertThat(window.get(Window.usualId(5))).isNull();
   }
 
   @Test
   void an_id_is_free_only_when_the_store_knows_of_its_end() {
-    window.startAt(0);
-    window.sent(0, Window.SENT_QOS_1);
-    window.done(0);
+    Window.Sent sent = send(0);
+    window.finish(sent);
+    assertThat(window.unacknowledged()).isEmpty();
+    assertThat(window.firstFree(65_535)).isEqualTo(65_536);
 
-    assertThat(window.hasIdFor(65_535)).isFalse();
-    window.onFreed(1);
-    assertThat(window.hasIdFor(65_535)).isTrue();
+    window.free(sent);
+
+    assertThat(window.firstFree(65_535)).isEqualTo(65_535);
   }
 
   @Test
-  void with_nothing_in_flight_every_id_is_free_however_many_sequences_were_skipped() {
-    window.startAt(0);
-    window.sent(0, Window.SENT_QOS_1);
-    boolean whileInFlight = window.hasIdFor(200_000);
+  void its_end_gives_the_memory_back_once() {
+    Window.Sent sent = send(0);
 
-    window.done(0);
-    window.onFreed(1);
+    window.end();
+    assertThat(budgets.hasWindowRoom()).isTrue();
 
-    assertThat(whileInFlight).isFalse();
-    assertThat(window.hasIdFor(200_000)).isTrue();
+    window.free(sent); // the answer of the store comes later
+    send(1);
+    assertThat(budgets.hasWindowRoom()).isFalse();
   }
 
   @Test
-  void it_behaves_like_a_map_from_ids_to_sequences_over_random_histories() {
+  void it_behaves_like_a_map_from_ids_to_messages_over_random_histories() {
     long seed = Long.getLong("relais.seed", 1);
     var random = new Random(seed);
-    Map<Integer, Long> model = new HashMap<>();
-    long next = 60_000;
-    window.startAt(next);
-
+    List<Window.Sent> model = new ArrayList<>();
+    Window.Sent stuck = send(0);
+    long next = 1;
     for (int step = 0; step < 200_000; step++) {
       if (model.size() < 50 && random.nextBoolean()) {
-        next += random.nextInt(10) == 0 ? 3 : 0;
-        window.sent(next, Window.SENT_QOS_1);
-        model.put(Window.packetId(next), next);
-        next++;
+        next = window.firstFree(next + random.nextInt(1, 3));
+        model.add(send(next));
       } else if (!model.isEmpty()) {
-        int id =
-            model.keySet().stream().skip(random.nextInt(model.size())).findFirst().orElseThrow();
-        long sequence = Objects.requireNonNull(model.remove(id));
-        assertThat(window.sequenceOf(id)).as("seed %d, step %d", seed, step).isEqualTo(sequence);
-        window.done(sequence);
+        Window.Sent sent = model.remove(random.nextInt(model.size()));
+        assertThat(window.get(sent.packetId)).as("seed %d, step %d", seed, step).isSameAs(sent);
+        window.finish(sent);
+        window.free(sent);
+        assertThat(window.get(sent.packetId)).isNull();
       }
-      assertThat(window.inFlight()).as("seed %d, step %d", seed, step).isEqualTo(model.size());
+      assertThat(window.inFlight()).as("seed %d, step %d", seed, step).isEqualTo(model.size() + 1);
+      assertThat(window.get(1)).isSameAs(stuck);
     }
   }
 }

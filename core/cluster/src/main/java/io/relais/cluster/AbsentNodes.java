@@ -1,13 +1,15 @@
 package io.relais.cluster;
 
 import io.relais.cluster.log.ReplicatedLog;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import io.relais.storage.Command;
 import io.relais.storage.State;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,21 +25,30 @@ final class AbsentNodes {
   /// clients may be on other nodes, and their wills are due.
   static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
-  private static final long LOOKS_EACH_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration LOOKS_EACH = Duration.ofSeconds(1);
   private static final int ENTRY_CHARS_MAX = 1 << 20; // client IDs can be long
 
   private final String node;
   private final State state;
   private final ReplicatedLog log;
   private final @Nullable KnownMembers members; // null: nobody is ever removed
-  private long lookedNanos = System.nanoTime();
+  private final Interval looks;
   private final ArrayDeque<Command> left = new ArrayDeque<>(); // still to be sent
+  private boolean mayHaveUnknownOwners = true; // finding them reads every session
 
-  AbsentNodes(String node, State state, ReplicatedLog log, @Nullable KnownMembers members) {
+  AbsentNodes(
+      String node, State state, ReplicatedLog log, @Nullable KnownMembers members, Clock clock) {
+    this.looks = new Interval(clock, LOOKS_EACH);
+    looks.endAfter(LOOKS_EACH);
     this.node = node;
     this.state = state;
     this.log = log;
     this.members = members;
+  }
+
+  /// The state has forgotten a removed node. A last claim of that node may have come just before.
+  void onNodeGone() {
+    mayHaveUnknownOwners = true;
   }
 
   /// @return the commands to send now, if any
@@ -45,33 +56,38 @@ final class AbsentNodes {
     if (!left.isEmpty()) {
       return List.of(left.remove());
     }
-    if (System.nanoTime() - lookedNanos < LOOKS_EACH_NANOS) {
+    if (!looks.tryStart()) {
       return List.of();
     }
-    lookedNanos = System.nanoTime();
     for (String silent : log.silent(SILENCE_MAX)) {
       List<String> clients = state.ownedBefore(silent, Long.MAX_VALUE);
       if (!clients.isEmpty()) {
         LOG.warn("{} is silent: its {} clients are taken for gone", silent, clients.size());
-        return release(silent, clients);
+        return release(silent, state.incarnation(silent) + 1, clients);
       }
     }
     if (members != null && node.equals(log.leader())) {
-      for (String known : state.startedNodes()) {
+      for (String known :
+          mayHaveUnknownOwners ? state.nodes() : new TreeSet<>(state.startedNodes())) {
         if (!members.roster().has(known)) {
           List<String> clients = state.ownedBefore(known, Long.MAX_VALUE);
-          return clients.isEmpty() ? List.of(new Command.NodeGone(known)) : release(known, clients);
+          return clients.isEmpty()
+              ? List.of(new Command.NodeGone(known))
+              : release(known, Long.MAX_VALUE, clients);
         }
       }
+      mayHaveUnknownOwners = false;
     }
     return List.of();
   }
 
   /// First gives the node a new incarnation. So if it is still alive, the others ignore what it
   /// sends.
-  private List<Command> release(String absent, List<String> clients) {
+  ///
+  /// @param before the sessions of incarnations below this one are released
+  private List<Command> release(String absent, long before, List<String> clients) {
     long next = state.incarnation(absent) + 1;
-    left.addAll(disown(absent, next, clients));
+    left.addAll(disown(absent, before, clients));
     return List.of(new Command.NodeUp(absent, next), left.remove());
   }
 

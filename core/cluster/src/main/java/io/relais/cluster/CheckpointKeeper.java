@@ -1,6 +1,7 @@
 package io.relais.cluster;
 
 import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.runtime.Clock;
 import io.relais.storage.table.StoreFailure;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
@@ -27,6 +28,7 @@ final class CheckpointKeeper implements AutoCloseable {
 
   private static final long DUE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+  private final Clock clock;
   private final Checkpoints checkpoints;
   private final CheckpointTransfer transfer;
   private final Tables tables;
@@ -41,11 +43,17 @@ final class CheckpointKeeper implements AutoCloseable {
   private volatile boolean hasFetched;
   private boolean closed; // guarded by this
   private long bytes;
-  private long madeNanos = System.nanoTime();
+  private long madeNanos;
 
   /// @param wake lets the applier call [#look] soon
   CheckpointKeeper(
-      Checkpoints checkpoints, CheckpointTransfer transfer, Tables tables, Runnable wake) {
+      Checkpoints checkpoints,
+      CheckpointTransfer transfer,
+      Tables tables,
+      Runnable wake,
+      Clock clock) {
+    this.clock = clock;
+    this.madeNanos = clock.nanos();
     this.checkpoints = checkpoints;
     this.transfer = transfer;
     this.tables = tables;
@@ -67,12 +75,12 @@ final class CheckpointKeeper implements AutoCloseable {
 
   /// True once for each checkpoint that is due.
   boolean takeDue() {
-    boolean isDue = bytes >= DUE_BYTES || bytes > 0 && System.nanoTime() - madeNanos >= DUE_NANOS;
+    boolean isDue = bytes >= DUE_BYTES || bytes > 0 && clock.nanos() - madeNanos >= DUE_NANOS;
     if (!isDue || isMaking.get()) {
       return false;
     }
     bytes = 0;
-    madeNanos = System.nanoTime();
+    madeNanos = clock.nanos();
     return true;
   }
 

@@ -1,6 +1,7 @@
 package io.relais.cluster;
 
 import io.relais.cluster.peer.Transfers;
+import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
 import java.io.DataInputStream;
@@ -41,12 +42,14 @@ final class CheckpointTransfer {
     }
   }
 
+  private final Clock clock;
   private final Checkpoints checkpoints;
   private final Transfers transfers;
   private final Map<String, Offer> offers = new HashMap<>(); // by node
   private String downloading = ""; // the ID of the offer
 
-  CheckpointTransfer(Checkpoints checkpoints, Transfers transfers) {
+  CheckpointTransfer(Checkpoints checkpoints, Transfers transfers, Clock clock) {
+    this.clock = clock;
     this.checkpoints = checkpoints;
     this.transfers = transfers;
     transfers.offer(Transfers.WHOLE_CHECKPOINT, (to, _, out) -> send(to, "", Map.of(), false, out));
@@ -110,7 +113,7 @@ final class CheckpointTransfer {
 
   private synchronized void leave(Offer offer) {
     offer.readers--;
-    offer.endedNanos = System.nanoTime();
+    offer.endedNanos = clock.nanos();
   }
 
   /// Whether another node needs the entries after an older checkpoint.
@@ -118,15 +121,15 @@ final class CheckpointTransfer {
     return offers.values().stream().anyMatch(one -> !isOver(one));
   }
 
-  private static boolean isOver(Offer offer) {
-    return offer.readers == 0 && System.nanoTime() - offer.endedNanos > KEPT.toNanos();
+  private boolean isOver(Offer offer) {
+    return offer.readers == 0 && clock.nanos() - offer.endedNanos > KEPT.toNanos();
   }
 
   /// Deletes the checkpoints that nobody has asked for lately.
   void release() throws IOException {
     List<Offer> over;
     synchronized (this) {
-      over = offers.values().stream().filter(CheckpointTransfer::isOver).toList();
+      over = offers.values().stream().filter(this::isOver).toList();
       offers.values().removeAll(over);
     }
     for (Offer offer : over) {

@@ -7,6 +7,7 @@ import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Peers.Change;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Roster;
+import io.relais.runtime.Clock;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Outcome;
 import io.relais.storage.State;
@@ -63,6 +64,7 @@ public final class ClusterControl {
   /// @param sendAway disconnects all of them, without waiting
   public record Service(Supplier<String> address, Runnable sendAway) {}
 
+  private final Clock clock;
   private final ClusterSettings settings;
   private final String node;
   private final KnownMembers members;
@@ -81,7 +83,9 @@ public final class ClusterControl {
       Peers peers,
       ReplicatedLog log,
       Requests requests,
-      State state) {
+      State state,
+      Clock clock) {
+    this.clock = clock;
     this.settings = settings;
     this.node = settings.node();
     this.members = members;
@@ -90,7 +94,12 @@ public final class ClusterControl {
     this.requests = requests;
     this.limits =
         new SharedLimits(
-            members, peers, state, requests.lane(Runnable::run), () -> node.equals(log.leader()));
+            members,
+            peers,
+            state,
+            requests.lane(Runnable::run),
+            () -> node.equals(log.leader()),
+            clock);
   }
 
   SharedLimits limits() {
@@ -535,10 +544,10 @@ public final class ClusterControl {
   }
 
   /// @return whether the condition came true in time
-  private static boolean await(Duration most, BooleanSupplier condition) {
-    long start = System.nanoTime();
+  private boolean await(Duration most, BooleanSupplier condition) {
+    long start = clock.nanos();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - start > most.toNanos() || Thread.currentThread().isInterrupted()) {
+      if (clock.nanos() - start > most.toNanos() || Thread.currentThread().isInterrupted()) {
         return false;
       }
       LockSupport.parkNanos(LOOKS_EACH_NANOS);

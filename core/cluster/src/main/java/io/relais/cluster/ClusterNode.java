@@ -9,6 +9,7 @@ import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Presence.Standing;
 import io.relais.cluster.peer.Roster;
+import io.relais.runtime.Clock;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.DataDirectory;
 import java.io.IOException;
@@ -46,6 +47,7 @@ public final class ClusterNode {
   /// A removed node runs this much longer, because it may have to answer the call that removed it.
   private static final long FAREWELL_MILLIS = 1_000;
 
+  private final Clock clock;
   private final ClusterSettings settings;
   private final Consensus consensus;
   private final KnownMembers members;
@@ -60,8 +62,10 @@ public final class ClusterNode {
   private volatile BooleanSupplier isDiskFull = () -> false;
   private volatile LongSupplier applied = () -> Presence.UNKNOWN;
 
-  private ClusterNode(ClusterSettings settings, Engines engines, Consumer<Throwable> failed)
+  private ClusterNode(
+      ClusterSettings settings, Engines engines, Consumer<Throwable> failed, Clock clock)
       throws IOException {
+    this.clock = clock;
     this.settings = settings;
     this.consensus = engines.consensus();
     this.members =
@@ -71,14 +75,14 @@ public final class ClusterNode {
     this.peers =
         new Peers(settings.node(), settings.bind(), addresses.all(), settings.tls(), new Duties());
     peers.whenFound(addresses::onFound);
-    this.transfer = new CheckpointTransfer(data.checkpoints, peers.transfers());
+    this.transfer = new CheckpointTransfer(data.checkpoints, peers.transfers(), clock);
     this.search = new ClusterSearch(settings, peers);
     LogServer server = settings.log();
     this.external =
         server == null
             ? null
             : new ExternalStart(
-                settings, server, data.checkpoints, transfer, peers, data.logFolder);
+                settings, server, data.checkpoints, transfer, peers, data.logFolder, clock);
     addresses.followBy(peers::setMembers);
     members.followBy(addresses::onRoster);
     settings.configured().addresses().forEach(peers::lookAlsoAt);
@@ -93,7 +97,7 @@ public final class ClusterNode {
     Recovery.finish(settings.data());
     while (true) {
       try {
-        return new ClusterNode(settings, engines, failed).openWatched(failed);
+        return new ClusterNode(settings, engines, failed, Clock.SYSTEM).openWatched(failed);
       } catch (StartWatch.NewCluster e) {
         LOG.info(e.getMessage());
         var _ = Thread.interrupted(); // that was the watch
@@ -102,7 +106,7 @@ public final class ClusterNode {
   }
 
   private Store openWatched(Consumer<Throwable> failed) throws IOException, InterruptedException {
-    var watch = new StartWatch(settings, this::situation);
+    var watch = new StartWatch(settings, this::situation, clock);
     try {
       return open(failed);
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -176,7 +180,7 @@ public final class ClusterNode {
     // Ratis becomes a listener only when it opens. Until then, it would close at an election.
     boolean mustReopen = own.phase() == Phase.COPYING && !own.roster().votes(settings.node());
     while (true) {
-      EntryApplier entries = data.open(own);
+      EntryApplier entries = data.open(own, clock);
       NodeState state = entries.own;
       members.learn(state.state.documents());
       var requests = new Requests();
@@ -186,13 +190,13 @@ public final class ClusterNode {
               entries,
               requests,
               replica -> openLog(own, replica, failed),
-              new CheckpointKeeper(data.checkpoints, transfer, state.tables, requests::wake),
+              new CheckpointKeeper(data.checkpoints, transfer, state.tables, requests::wake, clock),
               peers,
               members,
               settings.diskReserveBytes());
       var opened =
           new ClusterControl(
-              settings, members, peers, Objects.requireNonNull(log), requests, state.state);
+              settings, members, peers, Objects.requireNonNull(log), requests, state.state, clock);
       control = opened;
       isDiskFull = order.space()::isFull;
       applied = order::applied;

@@ -37,6 +37,33 @@ public record ClusterView(
     @Nullable String obstacle,
     boolean isBehind,
     Duration diskWait) {
+
+  /// As in release ee8dce79.
+  public ClusterView(
+      @Nullable String leader,
+      Set<String> members,
+      Set<String> silent,
+      Map<String, String> addresses,
+      long committed,
+      long applied,
+      ReplicatedLog.@Nullable External external,
+      Set<String> slow,
+      Set<String> differing) {
+    this(
+        leader,
+        members,
+        silent,
+        addresses,
+        committed,
+        applied,
+        external,
+        slow,
+        differing,
+        null,
+        false,
+        Duration.ZERO);
+  }
+
   public boolean hasQuorum() {
     return leader != null;
   }

@@ -26,7 +26,7 @@ final class EntryApplier implements AutoCloseable {
   private final State state;
   private final @Nullable AppliedMark mark;
   private final long unfinished;
-  private final SystemClocks clocks = new SystemClocks();
+  private final SystemClocks clocks;
   private volatile Position last;
 
   /// @param last the entry that the tables end with
@@ -35,6 +35,7 @@ final class EntryApplier implements AutoCloseable {
   EntryApplier(NodeState own, Position last, @Nullable AppliedMark mark, long unfinished) {
     this.own = own;
     this.state = own.state;
+    this.clocks = new SystemClocks(own.logTimeMillis(), own.clock.millis());
     this.last = last;
     this.mark = mark;
     this.unfinished = unfinished;
@@ -76,6 +77,7 @@ final class EntryApplier implements AutoCloseable {
     var before = new Point(last, state.position());
     note(before, new Point(at, -1));
     long now = entry.logTimeMillis();
+    state.useFormat(entry.format());
     boolean isNew = !((Outcome.Begun) state.apply(entry.begin(), now)).repeated();
     if (isNew) {
       own.effects.onEntry(entry.begin().node(), isOwn);

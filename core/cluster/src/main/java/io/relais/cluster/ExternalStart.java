@@ -12,6 +12,7 @@ import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Presence;
+import io.relais.runtime.Clock;
 import io.relais.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -36,6 +37,7 @@ final class ExternalStart {
   private static final long RETRY_MILLIS = 1_000;
   private static final Pattern POSITION = Pattern.compile("(\\d{19}) (\\d{19})\n");
 
+  private final Clock clock;
   private final ClusterSettings settings;
   private final LogServer server;
   private final Checkpoints checkpoints;
@@ -51,7 +53,9 @@ final class ExternalStart {
       Checkpoints checkpoints,
       CheckpointTransfer transfer,
       Peers peers,
-      Path logFolder) {
+      Path logFolder,
+      Clock clock) {
+    this.clock = clock;
     this.settings = settings;
     this.server = server;
     this.checkpoints = checkpoints;
@@ -69,7 +73,7 @@ final class ExternalStart {
   ///
   /// @return the position of its first checkpoint
   Position begin(UUID cluster) throws InterruptedException {
-    Position first = ask(() -> LogCursor.begin(server, cluster));
+    Position first = ask(() -> LogCursor.begin(server, cluster, clock));
     waitsFor = null;
     return first;
   }
@@ -126,7 +130,7 @@ final class ExternalStart {
   }
 
   private Finding check(UUID cluster, Position at) throws InterruptedException {
-    return ask(() -> LogCursor.check(server, cluster, at));
+    return ask(() -> LogCursor.check(server, cluster, at, clock));
   }
 
   private interface Question<T> {
@@ -154,7 +158,8 @@ final class ExternalStart {
         new ExternalLog.Settings(
             cluster, settings.node(), server, () -> members.roster().names(), this::remember, loss),
         replica,
-        failed);
+        failed,
+        clock);
   }
 
   /// Notes a recent entry, so that the next start can report a loss. That needs no sync, because

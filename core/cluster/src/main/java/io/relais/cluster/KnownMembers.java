@@ -29,8 +29,13 @@ final class KnownMembers {
   private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
   private static final String COLLECTION = "members";
 
+  /// Keeps the membership for the next start.
+  interface Storage {
+    void write(Membership next) throws IOException;
+  }
+
   private final ClusterSettings settings;
-  private final Path logFolder;
+  private final Storage storage;
   private final Consumer<Throwable> failed;
   private final CompletableFuture<Boolean> removed = new CompletableFuture<>();
   private volatile @Nullable Membership membership; // null: no cluster yet
@@ -39,10 +44,27 @@ final class KnownMembers {
   /// @throws IOException if the data directory does not fit the configuration
   KnownMembers(ClusterSettings settings, Path logFolder, Consumer<Throwable> failed)
       throws IOException {
+    this(
+        settings,
+        Membership.read(logFolder),
+        next -> {
+          if (next.roster().format() >= ClusterFormats.SECOND) {
+            DataDirectory.raiseFormat(settings.data(), next.roster().format());
+          }
+          next.write(logFolder);
+        },
+        failed);
+  }
+
+  KnownMembers(
+      ClusterSettings settings,
+      @Nullable Membership stored,
+      Storage storage,
+      Consumer<Throwable> failed)
+      throws IOException {
     this.settings = settings;
-    this.logFolder = logFolder;
+    this.storage = storage;
     this.failed = failed;
-    Membership stored = Membership.read(logFolder);
     if (stored != null) {
       stored.check(settings);
     }
@@ -80,10 +102,7 @@ final class KnownMembers {
   }
 
   synchronized void set(Membership next) throws IOException {
-    if (next.roster().format() >= ClusterFormats.SECOND) {
-      DataDirectory.raiseFormat(settings.data());
-    }
-    next.write(logFolder);
+    storage.write(next);
     membership = next;
     follower.accept(next.roster());
   }

@@ -44,15 +44,15 @@ final class LocalOrder implements Order {
 
   /// Also releases the sessions that had a connection when the node last stopped.
   LocalOrder(String node, NodeState own, Requests requests, long reserveBytes) {
-    long opening = System.nanoTime();
+    long opening = own.clock.nanos();
     this.own = own;
     this.state = own.state;
     this.requests = requests;
     this.space = new DiskSpace(own.tables, reserveBytes);
     this.incarnation = state.incarnation(node) + 1;
-    state.beginBatch(System.currentTimeMillis());
+    state.beginBatch(own.clock.millis());
     apply(new Command.NodeUp(node, incarnation));
-    state.commit(System.currentTimeMillis());
+    state.commit(own.clock.millis());
     disownAll(node);
     StateSizes restored = state.sizes();
     if (restored.sessions() > 0 || restored.retainedMessages() > 0) {
@@ -64,14 +64,14 @@ final class LocalOrder implements Order {
           restored.queuedMessages(),
           restored.retainedMessages(),
           restored.delayedMessages(),
-          (System.nanoTime() - opening) / 1_000_000);
+          (own.clock.nanos() - opening) / 1_000_000);
     }
   }
 
   @Override
   public void begin(StoreLimits limits) {
     apply(new Command.SetLimits(limits));
-    state.commit(System.currentTimeMillis());
+    state.commit(own.clock.millis());
   }
 
   private void apply(Command command) {
@@ -87,7 +87,7 @@ final class LocalOrder implements Order {
       if (!other.equals(node)) {
         ended += disown(other, Long.MAX_VALUE);
         apply(new Command.NodeGone(other));
-        state.commit(System.currentTimeMillis());
+        state.commit(own.clock.millis());
       }
     }
     if (ended > 0) {
@@ -100,7 +100,7 @@ final class LocalOrder implements Order {
     for (int from = 0; from < clients.size(); from += Command.DISOWNED_MAX) {
       int to = Math.min(clients.size(), from + Command.DISOWNED_MAX);
       apply(new Command.Disown(owner, before, List.copyOf(clients.subList(from, to))));
-      state.commit(System.currentTimeMillis());
+      state.commit(own.clock.millis());
     }
     return clients.size();
   }
@@ -138,7 +138,7 @@ final class LocalOrder implements Order {
   /// batch.
   private void apply(ArrayDeque<Request> batch, long now) {
     long before = state.position();
-    state.beginBatch(System.currentTimeMillis());
+    state.beginBatch(own.clock.millis());
     boolean awaited = own.applyWhatIsDue(now);
     List<Request> applied = new ArrayList<>(batch.size());
     while (!batch.isEmpty() && state.publishedBytes() <= 2 * BATCH_BYTES) { // due ones leave room
@@ -156,7 +156,7 @@ final class LocalOrder implements Order {
       own.commit();
       requests.answer(unsynced);
     } else if (state.position() != before) {
-      state.commitLater(System.currentTimeMillis());
+      state.commitLater(own.clock.millis());
       unsyncedMillis = unsynced.isEmpty() ? now : unsyncedMillis;
     }
     own.ask(applied);

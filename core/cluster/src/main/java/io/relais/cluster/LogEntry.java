@@ -12,11 +12,13 @@ import java.util.List;
 
 /// An entry of the cluster's log: a batch of commands that all nodes apply.
 ///
+/// @param format the cluster format in which it was written
 /// @param begin identifies the batch
 /// @param logTimeMillis the log time of the node that sent it
 /// @param wallMillis the system time of that node
 /// @param report the state of that node after an earlier entry. Format 1 has none
 record LogEntry(
+    int format,
     Command.BeginBatch begin,
     long logTimeMillis,
     long wallMillis,
@@ -36,7 +38,7 @@ record LogEntry(
   }
 
   LogEntry withoutCommands() {
-    return new LogEntry(begin, logTimeMillis, wallMillis, report, List.of());
+    return new LogEntry(format, begin, logTimeMillis, wallMillis, report, List.of());
   }
 
   /// @throws StoreFailure if the entry is damaged, or has a format that this build cannot read
@@ -58,6 +60,6 @@ record LogEntry(
     while (!from.isAtEnd()) {
       commands.add(CommandCodec.read(from));
     }
-    return new LogEntry(begin, logTimeMillis, wallMillis, report, commands);
+    return new LogEntry(format, begin, logTimeMillis, wallMillis, report, commands);
   }
 }

@@ -2,6 +2,7 @@ package io.relais.cluster;
 
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.Presence;
+import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
 import io.relais.storage.State;
@@ -43,7 +44,7 @@ final class NodeFiles {
   }
 
   /// Opens the state. It ends with the newest checkpoint, after which the log continues.
-  EntryApplier open(Membership own) throws IOException {
+  EntryApplier open(Membership own, Clock clock) throws IOException {
     if (checkpoints.isNewestDownloaded()) {
       engines.consensus().empty(logFolder);
       checkpoints.useDownloaded();
@@ -58,7 +59,7 @@ final class NodeFiles {
     var mark = new AppliedMark(logFolder);
     try {
       var applier =
-          new EntryApplier(new NodeState(opened.tables), opened.at, mark, left.unfinished());
+          new EntryApplier(new NodeState(opened.tables, clock), opened.at, mark, left.unfinished());
       if (hasLog) {
         var files = engines.consensus().stored(logFolder, own.cluster());
         files.read(opened.at.index(), files.committed(), applier::replay);

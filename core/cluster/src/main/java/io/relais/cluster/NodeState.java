@@ -1,6 +1,7 @@
 package io.relais.cluster;
 
 import io.relais.cluster.Requests.Request;
+import io.relais.runtime.Clock;
 import io.relais.storage.Command;
 import io.relais.storage.State;
 import io.relais.storage.table.Tables;
@@ -18,10 +19,11 @@ final class NodeState {
 
   private static final int FIRED_AT_ONCE_MAX = 1_000;
 
+  final Clock clock;
   final Tables tables;
   final State state;
   final LateEffects effects = new LateEffects();
-  final SyncTimes syncs = new SyncTimes();
+  final SyncTimes syncs;
   final Replication replication = new Replication();
   private volatile long startMillis;
   private final long startNanos;
@@ -29,11 +31,13 @@ final class NodeState {
   /// Restores the state from the tables.
   ///
   /// @throws StoreFailure if they cannot be read
-  NodeState(Tables tables) {
+  NodeState(Tables tables, Clock clock) {
+    this.clock = clock;
+    this.syncs = new SyncTimes(clock);
     this.tables = tables;
     this.state = State.open(tables, effects, restored -> LOG.info("Restored {} so far", restored));
-    this.startMillis = startMillis(state, System.currentTimeMillis());
-    this.startNanos = System.nanoTime(); // not earlier: a restore takes time
+    this.startMillis = startMillis(state, clock.millis());
+    this.startNanos = clock.nanos(); // not earlier: a restore takes time
   }
 
   /// Log time continues where it stopped, plus the system time that has passed since then. It never
@@ -46,7 +50,7 @@ final class NodeState {
 
   /// See [Store#logTimeMillis]. Any thread.
   long logTimeMillis() {
-    return startMillis + (System.nanoTime() - startNanos) / 1_000_000;
+    return startMillis + (clock.nanos() - startNanos) / 1_000_000;
   }
 
   /// Another node's log time is ahead: continue from there. Called by the applier.
@@ -82,7 +86,7 @@ final class NodeState {
   /// Writes the batch. When this returns, it is on disk.
   void commit() {
     syncs.begin();
-    state.commit(System.currentTimeMillis());
+    state.commit(clock.millis());
     syncs.end();
   }
 

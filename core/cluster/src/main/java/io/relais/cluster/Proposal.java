@@ -3,6 +3,7 @@ package io.relais.cluster;
 import io.relais.cluster.Requests.Request;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.peer.Receipt;
+import io.relais.runtime.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -28,13 +29,16 @@ final class Proposal {
 
   final long sequence;
   final List<Request> requests;
-  final long madeNanos = System.nanoTime();
+  final long madeNanos;
+  private final Clock clock;
   private final byte[] bytes;
   private Attempt attempt = new Attempt(null, 0);
   private volatile long againAtNanos;
   private volatile boolean isSending;
 
-  Proposal(long sequence, byte[] bytes, List<Request> requests) {
+  Proposal(long sequence, byte[] bytes, List<Request> requests, Clock clock) {
+    this.clock = clock;
+    this.madeNanos = clock.nanos();
     this.sequence = sequence;
     this.bytes = bytes;
     this.requests = requests;
@@ -49,7 +53,7 @@ final class Proposal {
           try {
             receipt = log.propose(bytes);
           } finally {
-            againAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patience(receipt));
+            againAtNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(patience(receipt));
             isSending = false;
           }
         });
@@ -64,7 +68,7 @@ final class Proposal {
   }
 
   long waitedMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - madeNanos);
+    return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - madeNanos);
   }
 
   /// The node that it is still being sent to, although another one leads; null: there is none.
@@ -79,7 +83,7 @@ final class Proposal {
       return false;
     }
     String leader = log.leader();
-    return System.nanoTime() - againAtNanos > 0
+    return clock.nanos() - againAtNanos > 0
         || leader != null
             && (!Objects.equals(leader, attempt.leader) || log.term() != attempt.term);
   }

@@ -5,6 +5,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Roster;
+import io.relais.runtime.Clock;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
@@ -14,7 +15,6 @@ import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -52,6 +52,7 @@ public final class Recovery {
   public record Result(
       Target target, long entries, long lastEntry, List<String> notes, Path kept) {}
 
+  private final Clock clock;
   private final Path data;
   private final Path work;
   private final Membership own;
@@ -61,8 +62,9 @@ public final class Recovery {
   private final List<String> notes = new ArrayList<>();
   private long entries;
 
-  private Recovery(Path data, Membership own, Set<Long> skipped, Engines engines)
+  private Recovery(Path data, Membership own, Set<Long> skipped, Engines engines, Clock clock)
       throws IOException {
+    this.clock = clock;
     this.data = data;
     this.work = data.resolve(UNFINISHED);
     this.own = own;
@@ -83,7 +85,7 @@ public final class Recovery {
           "The data directory %s does not belong to a cluster, so there is nothing to recover. A node can start with it as it is"
               .formatted(data.toAbsolutePath().normalize()));
     }
-    var recovery = new Recovery(data, own, skipped, engines);
+    var recovery = new Recovery(data, own, skipped, engines, Clock.SYSTEM);
     try {
       return recovery.run(target == null ? new Target(own.node(), own.roster()) : target);
     } finally {
@@ -131,7 +133,7 @@ public final class Recovery {
     }
     PrivateFiles.syncAll(tables);
     DataDirectory.raiseFormat(data);
-    Path kept = Files.createTempDirectory(data, KEPT + "-" + TIME.format(Instant.now()) + "-");
+    Path kept = Files.createTempDirectory(data, KEPT + "-" + TIME.format(clock.instant()) + "-");
     PrivateFiles.write(work.resolve(KEPT), kept.getFileName().toString());
     Files.move(work, data.resolve(FINISHED), ATOMIC_MOVE);
     PrivateFiles.sync(data);
@@ -149,7 +151,7 @@ public final class Recovery {
       opened = old.openCheckpoint(tables);
     }
     try (Tables recovered = opened.tables()) {
-      var applier = new EntryApplier(new NodeState(recovered), opened.at(), null, -1);
+      var applier = new EntryApplier(new NodeState(recovered, clock), opened.at(), null, -1);
       var files = engines.consensus().stored(old.logFolder, own.cluster());
       long after = opened.at().index();
       long last =

@@ -1,5 +1,6 @@
 package io.relais.cluster;
 
+import io.relais.runtime.Clock;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,7 @@ final class ReplicaCheck {
     }
   }
 
+  private final Clock clock;
   private final String node;
   private final Supplier<Set<String>> voters;
   private final LinkedHashMap<Long, Applied> recent = new LinkedHashMap<>();
@@ -49,7 +51,8 @@ final class ReplicaCheck {
   private final Map<String, Long> differedNanos = new ConcurrentHashMap<>();
 
   /// @param voters only these count for the majority
-  ReplicaCheck(String node, Supplier<Set<String>> voters) {
+  ReplicaCheck(String node, Supplier<Set<String>> voters, Clock clock) {
+    this.clock = clock;
     this.node = node;
     this.voters = voters;
   }
@@ -98,7 +101,7 @@ final class ReplicaCheck {
       LOG.error(
           "After entry {}, the data of {} differs from that of this node", report.index, from);
     }
-    differedNanos.put(from, System.nanoTime());
+    differedNanos.put(from, clock.nanos());
     if (!applied.isReported && owed.size() < OWED_MAX) {
       applied.isReported = true;
       owed.add(applied.own);
@@ -119,7 +122,7 @@ final class ReplicaCheck {
     if (differedNanos.isEmpty()) {
       return Set.of();
     }
-    differedNanos.values().removeIf(nanos -> System.nanoTime() - nanos > SHOWN_NANOS);
+    differedNanos.values().removeIf(nanos -> clock.nanos() - nanos > SHOWN_NANOS);
     return Set.copyOf(differedNanos.keySet());
   }
 }

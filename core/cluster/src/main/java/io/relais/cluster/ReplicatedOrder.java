@@ -9,6 +9,7 @@ import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Presence;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.runtime.Clock;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Command.Served;
@@ -28,13 +29,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,6 +85,7 @@ final class ReplicatedOrder implements Order {
 
   private record Arrived(Position at, byte[] bytes) {}
 
+  private final Clock clock;
   private final String node;
   private final EntryApplier entries;
   private final NodeState own;
@@ -95,8 +97,8 @@ final class ReplicatedOrder implements Order {
   private final LinkedBlockingQueue<Arrived> arrived =
       new LinkedBlockingQueue<>(ENTRIES_WAITING_MAX);
   private final Semaphore room = new Semaphore(BYTES_WAITING_MAX); // in `arrived`
-  private final ExecutorService sender =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("relais-log").factory());
+  private final ExecutorService sender;
+  private final RandomGenerator random;
   private volatile long incarnation;
   private volatile boolean closed;
   private final @Nullable CheckpointKeeper checkpoints; // null: entries are never forgotten
@@ -114,7 +116,8 @@ final class ReplicatedOrder implements Order {
   private long gatheredNanos; // since when there are some
   private volatile @Nullable Proposal sent; // others ask for its time
   private boolean joined;
-  private long madeNanos = System.nanoTime(); // the last entry of this node
+  private @Nullable Iterator<Command.Disown> toDisown; // while it joins; null: not known yet
+  private long madeNanos; // the last entry of this node
   private long sequence;
   private @Nullable String leader; // as it was last told
 
@@ -128,21 +131,51 @@ final class ReplicatedOrder implements Order {
       @Nullable Peers peers,
       @Nullable KnownMembers members,
       long reserveBytes) {
+    this(
+        node,
+        entries,
+        requests,
+        log,
+        checkpoints,
+        peers,
+        members,
+        reserveBytes,
+        Executors.newSingleThreadExecutor(Thread.ofPlatform().name("relais-log").factory()),
+        new SplittableRandom());
+  }
+
+  /// @param sender calls the log, which can block. It is shut down with this
+  ReplicatedOrder(
+      String node,
+      EntryApplier entries,
+      Requests requests,
+      ReplicatedLog.Source log,
+      @Nullable CheckpointKeeper checkpoints,
+      @Nullable Peers peers,
+      @Nullable KnownMembers members,
+      long reserveBytes,
+      ExecutorService sender,
+      RandomGenerator random) {
+    this.sender = sender;
+    this.random = random;
     this.node = node;
     this.entries = entries;
     this.own = entries.own;
+    this.clock = own.clock;
+    this.madeNanos = clock.nanos();
     this.state = own.state;
     this.requests = requests;
     this.checkpoints = checkpoints;
     this.peers = peers;
     this.members = members;
     this.space = new DiskSpace(own.tables, reserveBytes);
-    this.check = new ReplicaCheck(node, this::voters);
+    this.check = new ReplicaCheck(node, this::voters, clock);
     this.slow = new SlowNodes(() -> peers == null ? List.of() : peers.present().values());
+    this.incarnation = nextIncarnation();
     this.log = log.open(new LogReader());
     this.isExternal = this.log.external() != null;
     this.isReplicated = !isExternal || Objects.requireNonNull(this.log.external()).isReplicated();
-    this.absent = new AbsentNodes(node, state, this.log, members);
+    this.absent = new AbsentNodes(node, state, this.log, members, clock);
   }
 
   /// Passes entries from the thread of the log to the applier.
@@ -188,28 +221,59 @@ final class ReplicatedOrder implements Order {
   ///
   /// @return false if a checkpoint of another node has arrived, or the log has closed itself
   boolean join() throws InterruptedException {
-    incarnation = nextIncarnation();
-    // When an entry of this node appears in the log, all entries before it have been applied.
-    if (!applyOwn(() -> new Command.NodeUp(node, incarnation))) {
-      return false;
-    }
-    List<String> clients = state.ownedBefore(node, incarnation);
-    for (Command.Disown some : AbsentNodes.disown(node, incarnation, clients)) {
-      if (!applyOwn(() -> new Command.Disown(node, incarnation, some.clientIds()))) {
-        return false;
+    while (!hasFetched() && !log.hasClosed()) {
+      if (joinStep(SENT_NANOS)) {
+        return true;
       }
     }
-    while (members != null && members.hasMoved()) { // again if another change came first
-      if (!applyOwn(members::storeAddress)) {
-        return false;
+    return false;
+  }
+
+  /// One step of [#join]. It applies at most one entry.
+  ///
+  /// @param waitNanos how long to wait for that entry
+  /// @return whether this node has joined
+  boolean joinStep(long waitNanos) throws InterruptedException {
+    Arrived next = sent == null ? arrived.poll() : arrived.poll(waitNanos, TimeUnit.NANOSECONDS);
+    if (next != null) {
+      apply(next);
+    }
+    sendAgainIfLost();
+    cancelEntryToFormerLeader();
+    if (checkpoints != null) {
+      checkpoints.look(entries.last());
+    }
+    if (sent == null) {
+      sendNextOfJoin();
+    }
+    return joined;
+  }
+
+  /// When an entry of this node appears in the log, all entries before it have been applied. Until
+  /// then, the node may not know its last incarnation. If the new number is lower, all nodes ignore
+  /// the entry, and it starts over with a higher number, see [#beginAgain].
+  private void sendNextOfJoin() {
+    if (sequence == 0 || state.incarnation(node) != incarnation) {
+      toDisown = null;
+      send(List.of(new Command.NodeUp(node, incarnation)));
+      return;
+    }
+    if (toDisown == null) {
+      List<String> clients = state.ownedBefore(node, incarnation);
+      if (!clients.isEmpty()) {
+        LOG.info("{} clients were connected when this node last ended", clients.size());
       }
+      toDisown = AbsentNodes.disown(node, incarnation, clients).iterator();
     }
-    if (!clients.isEmpty()) {
-      LOG.info("{} clients were connected when this node last ended", clients.size());
+    if (toDisown.hasNext()) {
+      send(List.of(toDisown.next()));
+    } else if (members != null && members.hasMoved()) { // again if another change came first
+      send(List.of(members.storeAddress()));
+    } else {
+      toDisown = null;
+      joined = true;
+      check.onStarted();
     }
-    joined = true;
-    check.onStarted();
-    return true;
   }
 
   @Override
@@ -217,33 +281,6 @@ final class ReplicatedOrder implements Order {
     if (!state.hasLimits() || members != null && !state.limits().equals(limits)) {
       send(List.of(new Command.SetLimits(limits)));
     }
-  }
-
-  /// Sends a command, and applies entries until the command was among them.
-  ///
-  /// This node may not know its last incarnation yet. If the new number is lower, all nodes ignore
-  /// the entry, and the command is sent again with a higher number.
-  ///
-  /// @return as for [#join]
-  private boolean applyOwn(Supplier<Command> command) throws InterruptedException {
-    do {
-      send(List.of(command.get()));
-      while (sent != null) {
-        if (hasFetched() || log.hasClosed()) {
-          return false;
-        }
-        Arrived next = arrived.poll(SENT_NANOS, TimeUnit.NANOSECONDS);
-        if (next != null) {
-          apply(next);
-        }
-        sendAgainIfLost();
-        cancelEntryToFormerLeader();
-        if (checkpoints != null) {
-          checkpoints.look(entries.last());
-        }
-      }
-    } while (state.incarnation(node) != incarnation); // see #beginAgain
-    return true;
   }
 
   /// Stops reading the log, so that the state can be opened again.
@@ -261,28 +298,41 @@ final class ReplicatedOrder implements Order {
 
   @Override
   public void run(Closing closing) {
-    long closesAt = Long.MAX_VALUE;
-    while (System.nanoTime() < closesAt) {
-      boolean isClosing = closing.isUnderWay();
-      if (isClosing && closesAt == Long.MAX_VALUE) {
-        closesAt = System.nanoTime() + CLOSE_NANOS;
-      }
-      Arrived next = arrived.poll();
-      if (next != null) {
-        apply(next);
-      }
-      // Also while entries of others come without end.
-      lookAround();
-      // Absent nodes come first, because there may always be commands of this node.
-      boolean isBusy =
-          !isClosing && giveUpAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
-      if (next == null && !isBusy) {
-        if (isClosing && (sent == null || isLeftAlone())) {
-          break;
-        }
-        requests.await(sent != null || !gathered.isEmpty() ? SENT_NANOS : IDLE_NANOS);
+    while (!closing.isUnderWay()) {
+      if (!step(false)) {
+        requests.await(pauseNanos());
       }
     }
+    long closingNanos = clock.nanos();
+    while (clock.nanos() - closingNanos < CLOSE_NANOS) {
+      if (!step(true)) {
+        if (sent == null || isLeftAlone()) {
+          return;
+        }
+        requests.await(pauseNanos());
+      }
+    }
+  }
+
+  /// One step of [#run]. It applies at most one entry, and never waits.
+  ///
+  /// @return false if there was nothing to do
+  boolean step(boolean isClosing) {
+    Arrived next = arrived.poll();
+    if (next != null) {
+      apply(next);
+    }
+    // Also while entries of others come without end.
+    lookAround();
+    // Absent nodes come first, because there may always be commands of this node.
+    boolean isBusy =
+        !isClosing && giveUpAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
+    return next != null || isBusy;
+  }
+
+  /// The time until the next step, unless an entry or a request arrives.
+  long pauseNanos() {
+    return sent != null || !gathered.isEmpty() ? SENT_NANOS : IDLE_NANOS;
   }
 
   /// Whether it is useless to wait for the log, for example because all nodes stop together.
@@ -312,7 +362,7 @@ final class ReplicatedOrder implements Order {
   /// Tasks that are done from time to time.
   private void lookAround() {
     space.look(own.logTimeMillis());
-    slow.look(System.nanoTime());
+    slow.look(clock.nanos());
     tellWhoLeads();
     cancelEntryToFormerLeader();
     if (hasFetched()) {
@@ -382,7 +432,7 @@ final class ReplicatedOrder implements Order {
     boolean wasEmpty = gathered.isEmpty();
     boolean hasRead = gather();
     if (wasEmpty) {
-      gatheredNanos = System.nanoTime();
+      gatheredNanos = clock.nanos();
     }
     if (sent != null) {
       return hasRead;
@@ -390,7 +440,7 @@ final class ReplicatedOrder implements Order {
     if (gathered.isEmpty()) {
       return hasRead || sendBecauseOfTime() || sendOwedReport();
     }
-    boolean isAwaited = now || System.nanoTime() - gatheredNanos >= COMPANY_NANOS;
+    boolean isAwaited = now || clock.nanos() - gatheredNanos >= COMPANY_NANOS;
     boolean needsEntry = false;
     for (Request request : gathered) {
       needsEntry |= request instanceof Submission || request.isAwaited();
@@ -412,7 +462,7 @@ final class ReplicatedOrder implements Order {
   /// Whether messages wait for a slow node. The lanes then fill up, and the loops stop reading from
   /// publishers.
   private boolean holdsBack() {
-    return slow.holdsBack(System.nanoTime() - madeNanos)
+    return slow.holdsBack(clock.nanos() - madeNanos)
         && gathered.stream()
             .anyMatch(
                 one ->
@@ -498,9 +548,13 @@ final class ReplicatedOrder implements Order {
     return true;
   }
 
-  /// Even a node without clients must say which of two different replicas it agrees with.
+  /// Even a node without clients must say which of two different replicas it agrees with, and that
+  /// it has outlived a message to the topic of a will.
   private boolean sendOwedReport() {
-    boolean isDue = check.owesReport() && System.nanoTime() - madeNanos > SECOND_NANOS;
+    long quietNanos = clock.nanos() - madeNanos;
+    boolean isDue =
+        check.owesReport() && quietNanos > SECOND_NANOS
+            || state.awaitsBatchOf(node) && quietNanos > COMPANY_NANOS;
     if (isDue) {
       send(List.of());
     }
@@ -515,17 +569,17 @@ final class ReplicatedOrder implements Order {
 
   private ByteWriter beginEntry() {
     sequence++;
-    madeNanos = System.nanoTime();
+    madeNanos = clock.nanos();
     return LogEntry.begin(
         members == null ? ClusterFormats.OWN.newest() : members.roster().format(),
         new Command.BeginBatch(node, incarnation, sequence),
         own.logTimeMillis(),
-        System.currentTimeMillis(),
+        clock.millis(),
         check.nextReport());
   }
 
   private void send(ByteWriter entry, List<Request> from) {
-    var proposal = new Proposal(sequence, entry.copy(), from);
+    var proposal = new Proposal(sequence, entry.copy(), from, clock);
     sent = proposal;
     proposal.send(log, sender);
   }
@@ -556,7 +610,7 @@ final class ReplicatedOrder implements Order {
         !entries.apply(
             next.at, entry, isOwn, (command, outcome) -> onApplied(command, outcome, submitted));
     check.onApplied(next.at.index(), state.digest());
-    slow.onApplied(next.at.index(), next.bytes.length, System.nanoTime());
+    slow.onApplied(next.at.index(), next.bytes.length, clock.nanos());
     if (checkpoints != null) {
       checkpoints.onApplied(next.bytes.length);
     }
@@ -568,7 +622,7 @@ final class ReplicatedOrder implements Order {
     if (isRepeated) {
       beginAgain(waiting);
     } else {
-      own.replication.onApplied(System.nanoTime() - waiting.madeNanos);
+      own.replication.onApplied(clock.nanos() - waiting.madeNanos);
       own.ask(waiting.requests);
       sent = null;
       requests.onApplied(waiting.requests);
@@ -615,17 +669,22 @@ final class ReplicatedOrder implements Order {
   /// Includes a random number. Otherwise, a clock that was set back could give the same incarnation
   /// twice, and this node would mistake entries of its earlier run for its own.
   private long nextIncarnation() {
-    return Math.max(state.incarnation(node), System.currentTimeMillis())
+    return Math.max(state.incarnation(node), clock.millis())
         + 1
-        + ThreadLocalRandom.current().nextInt(INCARNATION_STEP_MAX);
+        + random.nextInt(INCARNATION_STEP_MAX);
   }
 
   /// @param submitted the remaining requests of the entry, if this node has sent it
   private void onApplied(Command command, Outcome outcome, @Nullable Iterator<Request> submitted) {
     publish(command, outcome, submitted != null);
-    if (members != null && checkpoints != null && KnownMembers.isChange(command)) {
+    if (command instanceof Command.NodeGone) {
+      absent.onNodeGone();
+    }
+    if (members != null && KnownMembers.isChange(command)) {
       members.learn(state.documents());
-      checkpoints.makeDue(); // so that a new member has little to replay
+      if (checkpoints != null) {
+        checkpoints.makeDue(); // so that a new member has little to replay
+      }
     }
     while (submitted != null && submitted.hasNext()) {
       if (submitted.next() instanceof Submission submission && !submission.refused) {
@@ -708,7 +767,7 @@ final class ReplicatedOrder implements Order {
         slow.names(),
         check.differing(),
         obstacle(status.leader()),
-        lag.isBehind(applied, newest, System.nanoTime()),
+        lag.isBehind(applied, newest, clock.nanos()),
         log.diskWait());
   }
 

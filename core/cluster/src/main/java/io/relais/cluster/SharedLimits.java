@@ -2,6 +2,7 @@ package io.relais.cluster;
 
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Presence;
+import io.relais.runtime.Clock;
 import io.relais.storage.Command;
 import io.relais.storage.State;
 import io.relais.storage.StoreLimits;
@@ -27,6 +28,7 @@ final class SharedLimits implements AutoCloseable {
   private static final Duration START_MAX = Duration.ofSeconds(5);
   private static final Duration START_LOOKS_EACH = Duration.ofMillis(100);
 
+  private final Clock clock;
   private final KnownMembers members;
   private final Peers peers;
   private final State state;
@@ -35,7 +37,14 @@ final class SharedLimits implements AutoCloseable {
   private final Thread thread = Thread.ofVirtual().name("relais-limits").unstarted(this::run);
   private volatile @Nullable StoreLimits wanted;
 
-  SharedLimits(KnownMembers members, Peers peers, State state, Lane lane, BooleanSupplier leads) {
+  SharedLimits(
+      KnownMembers members,
+      Peers peers,
+      State state,
+      Lane lane,
+      BooleanSupplier leads,
+      Clock clock) {
+    this.clock = clock;
     this.members = members;
     this.peers = peers;
     this.state = state;
@@ -58,11 +67,11 @@ final class SharedLimits implements AutoCloseable {
   StoreLimits begin(StoreLimits own) {
     want(own);
     StoreLimits first = state.hasLimits() ? state.limits() : own;
-    long start = System.nanoTime();
+    long start = clock.nanos();
     while (!first.equals(own) && isComplete(peers.present())) {
       Map<String, Presence> others = peers.presentNow();
       if (others.values().stream().noneMatch(one -> one.requests() > 0 && one.limits() == null)
-          || System.nanoTime() - start > START_MAX.toNanos()) {
+          || clock.nanos() - start > START_MAX.toNanos()) {
         first = agreed(others);
         break;
       }

@@ -4,8 +4,11 @@ import io.relais.cluster.Membership.Phase;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Presence.Standing;
 import io.relais.cluster.peer.Roster;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -26,9 +29,9 @@ import org.slf4j.LoggerFactory;
 final class StartWatch {
   private static final Logger LOG = LoggerFactory.getLogger(StartWatch.class);
   private static final long LOOKS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-  private static final long LOGS_EACH_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long LOGS_FIRST_NANOS = TimeUnit.SECONDS.toNanos(3);
-  private static final long INTERRUPTS_EACH_NANOS = TimeUnit.SECONDS.toNanos(5); // time to clean up
+  private static final Duration LOGS_EACH = Duration.ofSeconds(10);
+  private static final Duration LOGS_FIRST = Duration.ofSeconds(3);
+  private static final Duration INTERRUPTS_EACH = Duration.ofSeconds(5); // time to clean up
 
   static final String ONLY_COPY =
       "Most nodes have lost their data, so this node may have the only copy. If their disks do not come back, stop it, run `relais cluster recover` with its data directory, and start it again";
@@ -63,13 +66,16 @@ final class StartWatch {
   private final ClusterSettings settings;
   private final Supplier<Situation> now;
   private final Thread starter = Thread.currentThread();
-  private long loggedNanos = System.nanoTime() - LOGS_EACH_NANOS + LOGS_FIRST_NANOS;
-  private long interruptedNanos;
+  private final Interval logs;
+  private final Interval interrupts;
   private boolean ended;
   private @Nullable IOException refusal;
 
   /// Watches the current thread.
-  StartWatch(ClusterSettings settings, Supplier<Situation> now) {
+  StartWatch(ClusterSettings settings, Supplier<Situation> now, Clock clock) {
+    this.logs = new Interval(clock, LOGS_EACH);
+    logs.endAfter(LOGS_FIRST);
+    this.interrupts = new Interval(clock, INTERRUPTS_EACH);
     this.settings = settings;
     this.now = now;
     Thread.ofVirtual()
@@ -93,10 +99,7 @@ final class StartWatch {
       return false;
     }
     if (refusal != null) {
-      // A library can swallow an interrupt. RocksDB does while it loads.
-      if (System.nanoTime() - interruptedNanos >= INTERRUPTS_EACH_NANOS) {
-        interrupt();
-      }
+      interrupt();
       return true;
     }
     Situation situation = now.get();
@@ -108,16 +111,17 @@ final class StartWatch {
     }
     if (refusal != null) {
       interrupt();
-    } else if (System.nanoTime() - loggedNanos >= LOGS_EACH_NANOS) {
-      loggedNanos = System.nanoTime();
+    } else if (logs.tryStart()) {
       log(situation);
     }
     return true;
   }
 
+  /// Repeats it, because a library can swallow an interrupt. RocksDB does while it loads.
   private void interrupt() {
-    interruptedNanos = System.nanoTime();
-    starter.interrupt();
+    if (interrupts.tryStart()) {
+      starter.interrupt();
+    }
   }
 
   /// Only a cluster that has a majority counts: otherwise a single wrong node, or one that was

@@ -4,6 +4,7 @@ import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.peer.Bus;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Transfers;
+import io.relais.runtime.Clock;
 import io.relais.storage.Births;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Documents;
@@ -91,7 +92,7 @@ public final class Store implements AutoCloseable {
   /// @throws StoreFailure if the tables cannot be read or written
   public static Store ofSingleNode(
       String node, Tables tables, long reserveBytes, Consumer<Throwable> failed) {
-    var own = new NodeState(tables);
+    var own = new NodeState(tables, Clock.SYSTEM);
     var requests = new Requests();
     return new Store(
         node,
@@ -113,7 +114,7 @@ public final class Store implements AutoCloseable {
   public static Store ofCluster(
       String node, Tables tables, ReplicatedLog.Source log, Consumer<Throwable> failed)
       throws InterruptedException {
-    var own = new NodeState(tables);
+    var own = new NodeState(tables, Clock.SYSTEM);
     var requests = new Requests();
     var order =
         new ReplicatedOrder(
@@ -134,10 +135,15 @@ public final class Store implements AutoCloseable {
   /// @param limits the limits in the configuration
   /// @param effects called by this method, and later on the applier's thread
   public void start(StoreLimits limits, Effects effects) {
-    own.effects.begin(effects);
-    order.begin(control == null ? limits : control.limits().begin(limits));
+    prepare(limits, effects);
     requests.arriveAt(applier);
     applier.start();
+  }
+
+  /// [#start] without the thread, for a caller that takes the steps of the order itself.
+  void prepare(StoreLimits limits, Effects effects) {
+    own.effects.begin(effects);
+    order.begin(control == null ? limits : control.limits().begin(limits));
   }
 
   /// The limits that hold. In a cluster, the configuration of this node may have others. Any

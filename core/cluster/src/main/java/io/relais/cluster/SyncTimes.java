@@ -1,25 +1,30 @@
 package io.relais.cluster;
 
+import io.relais.runtime.Clock;
+
 /// Measures how long it takes to write and sync a batch.
 ///
 /// Owner: the applier. Any thread may read it.
 public final class SyncTimes {
+  private final Clock clock;
   private volatile long count;
   private volatile long nanos;
   private volatile long sinceNanos; // of the one under way
   private volatile boolean underWay;
   private final TimeCounts counts = new TimeCounts();
 
-  SyncTimes() {}
+  SyncTimes(Clock clock) {
+    this.clock = clock;
+  }
 
   void begin() {
-    sinceNanos = System.nanoTime();
+    sinceNanos = clock.nanos();
     underWay = true;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // only the applier writes
   void end() {
-    long took = System.nanoTime() - sinceNanos;
+    long took = clock.nanos() - sinceNanos;
     nanos += took;
     counts.add(took);
     count++;
@@ -43,6 +48,6 @@ public final class SyncTimes {
 
   /// How long the current sync has taken so far; 0: there is none.
   public long underWayNanos() {
-    return underWay ? Math.max(0, System.nanoTime() - sinceNanos) : 0;
+    return underWay ? Math.max(0, clock.nanos() - sinceNanos) : 0;
   }
 }

@@ -11,11 +11,18 @@ import java.util.Map;
 /// Owner: the applier. Limits: one number for each node that has sent an entry.
 final class SystemClocks {
   private final Map<String, Long> aheadOfLogTime = new HashMap<>();
+  private final long aheadAtStart;
+
+  /// Takes the times of this node at its start, when its clock was compared with the others. They
+  /// count until two nodes have sent entries, because the first one may have the wrong clock.
+  SystemClocks(long logTimeMillis, long wallMillis) {
+    aheadAtStart = wallMillis - logTimeMillis;
+  }
 
   /// @return what the clock that is furthest ahead showed when the entry was made
   long onEntry(String node, long logTimeMillis, long wallMillis) {
     aheadOfLogTime.put(node, wallMillis - logTimeMillis);
-    long most = Long.MIN_VALUE;
+    long most = aheadOfLogTime.size() < 2 ? aheadAtStart : Long.MIN_VALUE;
     for (long ahead : aheadOfLogTime.values()) {
       most = Math.max(most, ahead);
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.runtime.Clock;
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.State;
 import io.relais.storage.table.HeapTables;
@@ -26,7 +28,9 @@ class AppliedMarkTest {
 
   AppliedMarkTest(@TempDir Path folder) throws IOException {
     this.folder = folder;
-    applier = new EntryApplier(new NodeState(tables), Position.NONE, new AppliedMark(folder), -1);
+    applier =
+        new EntryApplier(
+            new NodeState(tables, Clock.SYSTEM), Position.NONE, new AppliedMark(folder), -1);
     applier.apply(FIRST, entry(1), false, (_, _) -> {});
   }
 
@@ -37,6 +41,7 @@ class AppliedMarkTest {
 
   private static LogEntry entry(long sequence) {
     return new LogEntry(
+        ClusterFormats.OWN.written(),
         new Command.BeginBatch("n1", 1, sequence),
         1,
         1,

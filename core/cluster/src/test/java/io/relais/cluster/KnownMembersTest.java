@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.peer.Roster;
+import io.relais.runtime.Clock;
 import io.relais.storage.State;
 import io.relais.storage.table.HeapTables;
 import java.io.IOException;
@@ -59,7 +60,7 @@ class KnownMembersTest {
 
   @Test
   void rosters_in_the_backup_of_another_cluster_do_not_count() throws IOException {
-    State state = new NodeState(new HeapTables()).state;
+    State state = new NodeState(new HeapTables(), Clock.SYSTEM).state;
     KnownMembers before = ofNewCluster();
     state.apply(before.change(FIRST.without("b")), 1);
     KnownMembers restored = ofNewCluster();

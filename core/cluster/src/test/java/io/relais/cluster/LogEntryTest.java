@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.relais.cluster.ReplicaCheck.Report;
 import io.relais.storage.Command;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LogEntryTest {
@@ -34,7 +35,9 @@ class LogEntryTest {
         HexFormat.of().parseHex("01" + "0000000000000004" + "0000000000000005" + "1d026e31030c");
 
     assertThat(entry(1, new Report(6, 7))).isEqualTo(old);
-    assertThat(LogEntry.read(old)).isEqualTo(LogEntry.read(entry(2, Report.NONE)));
+    assertThat(LogEntry.read(old))
+        .isEqualTo(
+            new LogEntry(1, new Command.BeginBatch("n1", 3, 12), 4, 5, Report.NONE, List.of()));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.relais.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.cluster.ReplicaCheck.Report;
+import io.relais.runtime.Clock;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ class ReplicaCheckTest {
   private static final Report OTHER = new Report(1, 666);
 
   private Set<String> voters = Set.of("n1", "n2", "n3");
-  private final ReplicaCheck check = new ReplicaCheck("n1", () -> voters);
+  private final ReplicaCheck check = new ReplicaCheck("n1", () -> voters, Clock.SYSTEM);
 
   @BeforeEach
   void applyTwoEntries() {

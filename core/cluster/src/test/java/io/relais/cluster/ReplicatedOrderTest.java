@@ -5,17 +5,27 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.peer.Receipt;
+import io.relais.cluster.peer.Roster;
+import io.relais.runtime.Clock;
+import io.relais.runtime.ManualClock;
 import io.relais.storage.Command;
 import io.relais.storage.CommandCodec;
 import io.relais.storage.Outcome;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.HeapTables;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ReplicatedOrderTest {
   /// A log that contains one entry, and takes others at once. The node n2 is silent.
@@ -89,6 +99,58 @@ class ReplicatedOrderTest {
     }
   }
 
+  @Test
+  void a_session_that_a_removed_node_claims_at_the_last_moment_is_released(@TempDir Path data)
+      throws IOException, InterruptedException {
+    var clock = new ManualClock();
+    var own = new NodeState(new HeapTables(), clock);
+    var address = InetSocketAddress.createUnresolved("::1", 1);
+    var settings =
+        new ClusterSettings(
+            "n1",
+            address,
+            address,
+            Roster.ofFounders(Map.of("n1", address)),
+            null,
+            null,
+            data,
+            Duration.ZERO,
+            0,
+            null);
+    var reader = new AtomicReference<ReplicatedLog.Replica>();
+    var order =
+        new ReplicatedOrder(
+            "n1",
+            new EntryApplier(own, ReplicatedLog.Position.NONE, null, -1),
+            new Requests(),
+            replica -> {
+              reader.set(replica);
+              return new ShortLog(replica);
+            },
+            null,
+            null,
+            new KnownMembers(settings, data, _ -> {}),
+            0);
+    assertThat(order.join()).isTrue();
+    clock.advance(Duration.ofSeconds(1));
+    order.step(false); // finds no removed node
+
+    ByteWriter late =
+        LogEntry.begin(2, new Command.BeginBatch("n3", 7, 1), 1, 1, ReplicaCheck.Report.NONE);
+    CommandCodec.write(late, new Command.Claim("c", "n3", 7, true, false, 0, 10, null));
+    CommandCodec.write(late, new Command.NodeGone("n3"));
+    Objects.requireNonNull(reader.get()).apply(new ReplicatedLog.Position(0, 2), late.copy());
+    order.step(false);
+    assertThat(own.state.ownerOf("c")).isEqualTo("n3");
+    clock.advance(Duration.ofSeconds(1));
+
+    await()
+        .pollInSameThread()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> !order.step(false) && !own.state.hasSession("c"));
+    order.close();
+  }
+
   /// The random part of an incarnation can make it lower than the last one, which the node learns
   /// only from the log.
   @Test
@@ -99,7 +161,7 @@ class ReplicatedOrderTest {
         LogEntry.begin(2, new Command.BeginBatch("n1", last, 1), 1, 1, ReplicaCheck.Report.NONE);
     CommandCodec.write(first, new Command.Claim("old", "n1", last, true, false, 0, 10, null));
     CommandCodec.write(first, new Command.TakeExclusive("old", "n1", last, "t"));
-    var own = new NodeState(new HeapTables());
+    var own = new NodeState(new HeapTables(), Clock.SYSTEM);
     var order =
         new ReplicatedOrder(
             "n1",

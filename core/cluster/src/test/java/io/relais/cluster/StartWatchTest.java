@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.peer.Roster;
+import io.relais.runtime.ManualClock;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,17 +21,20 @@ class StartWatchTest {
     var own = InetSocketAddress.createUnresolved("::1", 1);
     Roster roster = Roster.ofFounders(Map.of("a", own));
     var removed = new Membership(Membership.Phase.REMOVED, UUID.randomUUID(), "a", roster, "raft");
+    var clock = new ManualClock();
     var never = new CountDownLatch(1);
 
     var watch =
         new StartWatch(
             new ClusterSettings("a", own, own, roster, null, null, data, Duration.ZERO, 0, null),
-            () -> new StartWatch.Situation(removed, "", null, true, Map.of(), Map.of(), 1));
+            () -> new StartWatch.Situation(removed, "", null, true, Map.of(), Map.of(), 1),
+            clock);
 
     try {
       for (int interrupt = 0; interrupt < 2; interrupt++) {
         assertThatThrownBy(() -> never.await(1, TimeUnit.MINUTES))
             .isInstanceOf(InterruptedException.class);
+        clock.advance(Duration.ofSeconds(5));
       }
     } finally {
       assertThat(watch.end()).isInstanceOf(NodeRemoved.class);

@@ -5,7 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class SystemClocksTest {
-  private final SystemClocks clocks = new SystemClocks();
+  private final SystemClocks clocks = new SystemClocks(0, 5_000);
+
+  @Test
+  void a_clock_that_is_behind_does_not_count_as_the_first_after_a_start() {
+    assertThat(clocks.onEntry("n2", 200, 7)).isEqualTo(5_200);
+  }
+
+  @Test
+  void two_clocks_overrule_that_of_the_start() {
+    clocks.onEntry("n1", 100, 1_100);
+
+    assertThat(clocks.onEntry("n2", 200, 1_200)).isEqualTo(1_200);
+  }
 
   @Test
   void a_clock_that_is_behind_does_not_count() {

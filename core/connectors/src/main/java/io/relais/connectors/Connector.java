@@ -1,5 +1,6 @@
 package io.relais.connectors;
 
+import io.relais.server.config.BridgeConfiguration;
 import java.io.IOException;
 import java.util.Locale;
 
@@ -7,7 +8,8 @@ import java.util.Locale;
 /// one continues.
 public interface Connector {
   /// The keys of an entry in `bridges`.
-  interface Settings {
+  interface Settings extends BridgeConfiguration {
+    @Override
     Connector connector();
 
     /// Signs in at the other server and leaves again. A running bridge does not notice it.
@@ -42,11 +44,21 @@ public interface Connector {
   /// The other server, without secrets.
   String address();
 
+  /// The server of a bridge. A source has only an [#address].
+  default Remote remote() {
+    throw new UnsupportedOperationException("Only a bridge has this; use address()");
+  }
+
   /// Does what must be done before clients publish. It must not wait for the other server.
   default void prepare(ConnectorThread thread) throws IOException, InterruptedException {}
 
   /// Called once for each thread. It must not wait or connect.
   Attempts open(ConnectorThread thread);
+
+  /// Makes a single attempt.
+  default void run(ConnectorThread thread) throws IOException, InterruptedException {
+    open(thread).run();
+  }
 
   /// A running connector. It can remember something from one attempt to the next.
   interface Attempts {

@@ -2,10 +2,14 @@ package io.relais.connectors;
 
 import io.relais.broker.Broker;
 import io.relais.protocol.Topics;
+import io.relais.runtime.Backoff;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.runtime.OutageLog;
+import io.relais.runtime.Retry;
+import io.relais.runtime.Worker;
 import io.relais.telemetry.Failures;
 import io.relais.telemetry.LastError;
-import io.relais.telemetry.OutageLog;
-import io.relais.telemetry.Retry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -21,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /// Owner: its thread. Any thread may call the methods that are not private.
 public final class ConnectorThread {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectorThread.class);
-  private static final long IDLE_MILLIS = 100;
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration IDLE = Duration.ofMillis(100);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
   /// A connection that ends sooner does not count as a success, so the pauses keep growing.
   private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -31,9 +35,11 @@ public final class ConnectorThread {
   private final Connector connector;
   private final Broker broker;
   private final int payloadBytesMax;
-  private final Thread thread;
-  private final Retry retry = new Retry();
-  private final Failures failures = new Failures();
+  private final Clock clock;
+  private final Worker worker;
+  private final Retry retry;
+  private final Failures failures;
+  private final Interval rejectionLog;
   private final OutageLog delays;
   private final CountDownLatch prepared = new CountDownLatch(1);
   private final AtomicLong received = new AtomicLong();
@@ -45,54 +51,51 @@ public final class ConnectorThread {
   private volatile long connectedNanos;
   private volatile boolean connected;
   private volatile boolean hasConnected;
-  private volatile boolean stopped;
+  private Connector.@Nullable Attempts attempts;
 
-  ConnectorThread(Connector.Id id, Connector connector, Broker broker, int payloadBytesMax) {
+  ConnectorThread(
+      Connector.Id id, Connector connector, Broker broker, int payloadBytesMax, Clock clock) {
     this.id = id;
     this.delays = new OutageLog(LOG, id.toString());
     this.connector = connector;
     this.broker = broker;
     this.payloadBytesMax = payloadBytesMax;
-    thread =
-        Thread.ofPlatform()
-            .daemon()
-            .name("relais-" + id.kind().word() + "-" + id.name())
-            .unstarted(this::run);
+    this.clock = clock;
+    retry = new Retry(clock, Backoff.DEFAULT);
+    failures = new Failures(clock);
+    rejectionLog = new Interval(clock, Duration.ofMinutes(1));
+    worker = Worker.platform(id.kind().word() + "-" + id.name(), this::step);
   }
 
   /// Returns when the connector is prepared, unless the store takes long.
   void start() throws InterruptedException {
-    thread.start();
+    worker.start();
     if (isActive() && !prepared.await(10, TimeUnit.SECONDS)) {
       LOG.warn("The {} starts when the store answers again", id);
     }
   }
 
-  private void run() {
-    Connector.Attempts attempts = connector.open(this);
-    try {
-      while (!stopped) {
-        if (!isActive()) {
-          retry.onSuccess();
-        } else if (retry.isDue()) {
-          attempt(attempts);
-        }
-        TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
-      }
-    } catch (InterruptedException _) {
-      LOG.debug("The {} stops", id);
+  private Duration step() throws InterruptedException {
+    if (!isActive()) {
+      retry.onSuccess();
+    } else if (retry.isDue()) {
+      attempt();
     }
+    return IDLE;
   }
 
-  private void attempt(Connector.Attempts attempts) throws InterruptedException {
+  private void attempt() throws InterruptedException {
     try {
+      if (attempts == null) {
+        attempts = connector.open(this);
+      }
       connector.prepare(this);
       prepared.countDown();
       attempts.run();
     } catch (IOException e) {
       onFailure(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
-      if (!stopped) {
+      if (!worker.isStopped()) {
         LOG.error("The {} fails because of an internal error", id, e);
       }
       onFailure("An internal error occurred; see the log");
@@ -110,12 +113,12 @@ public final class ConnectorThread {
     if (isStable()) {
       retry.onSuccess();
     }
-    lastError = LastError.now(problem);
+    lastError = new LastError(problem, clock.instant());
     retry.onFailure(problem);
   }
 
   private boolean isStable() {
-    return connected && System.nanoTime() - connectedNanos > STABLE_NANOS;
+    return connected && clock.nanos() - connectedNanos > STABLE_NANOS;
   }
 
   // ---- for the connector
@@ -134,7 +137,7 @@ public final class ConnectorThread {
 
   /// Whether the connector should go on.
   public boolean isActive() {
-    return !stopped && broker.administration().store().leads();
+    return !worker.isStopped() && broker.administration().store().leads();
   }
 
   /// Why this node does not take a message; null: it does.
@@ -153,7 +156,7 @@ public final class ConnectorThread {
 
   public void onConnected() {
     if (!connected) {
-      connectedNanos = System.nanoTime();
+      connectedNanos = clock.nanos();
       connected = true;
       hasConnected = true;
       LOG.info("The {} is connected to {}", id, connector.address());
@@ -179,6 +182,11 @@ public final class ConnectorThread {
     count(1, why);
   }
 
+  /// For a message whose content is unknown.
+  public void onRejected(String why) {
+    onLost(1, why);
+  }
+
   /// The same for messages that Relais could not read.
   public void onLost(long messages, String why) {
     failures.onLost(Remote.oneLine(why));
@@ -196,9 +204,8 @@ public final class ConnectorThread {
 
   private void count(long messages, String why) {
     rejected.addAndGet(messages);
-    LastError before = rejection;
-    LastError now = LastError.now(Remote.oneLine(why));
-    if (before == null || before.at().isBefore(now.at().minusSeconds(60))) {
+    LastError now = new LastError(Remote.oneLine(why), clock.instant());
+    if (rejectionLog.tryStart()) {
       LOG.warn("The {} rejects a message: {}", id, now.message());
     }
     rejection = now;
@@ -210,7 +217,7 @@ public final class ConnectorThread {
     delays.see(why);
     delay = why;
     if (why != null) {
-      lastError = LastError.now(why);
+      lastError = new LastError(why, clock.instant());
     }
   }
 
@@ -238,15 +245,15 @@ public final class ConnectorThread {
   /// Lets the connector acknowledge what it has stored, so that a planned stop causes no
   /// duplicates.
   void stop() {
-    stopped = true;
+    worker.stop();
     if (!connected) {
-      thread.interrupt();
+      worker.close();
     }
   }
 
   void awaitEnd() throws InterruptedException {
-    if (!thread.join(PATIENCE)) {
-      thread.interrupt();
+    if (!worker.awaitEnd(STOP_TIMEOUT)) {
+      worker.close();
     }
   }
 }

@@ -3,14 +3,11 @@ package io.relais.connectors;
 import io.relais.broker.Administration;
 import io.relais.broker.Broker;
 import io.relais.cluster.Store;
+import io.relais.runtime.Clock;
 import io.relais.storage.Command;
 import io.relais.storage.KeptSession;
 import io.relais.telemetry.Failures;
-import io.relais.telemetry.LastError;
-import io.relais.telemetry.Trouble;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,14 +24,15 @@ import org.slf4j.LoggerFactory;
 /// Owner: its lock for changes. Any thread may ask.
 public final class Connectors implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Connectors.class);
-  private static final Duration REJECTION_SHOWN = Duration.ofMinutes(5);
 
   private final Broker broker;
+  private final Clock clock;
   private final Map<Connector.Id, ConnectorThread> running =
       new ConcurrentSkipListMap<>(Comparator.comparing(Connector.Id::toString));
   private boolean closed;
 
-  public Connectors(Broker broker) {
+  public Connectors(Broker broker, Clock clock) {
+    this.clock = clock;
     this.broker = broker;
   }
 
@@ -55,7 +53,8 @@ public final class Connectors implements AutoCloseable {
       stop(ending);
       for (var one : wanted.entrySet()) {
         if (!running.containsKey(one.getKey())) {
-          var thread = new ConnectorThread(one.getKey(), one.getValue(), broker, payloadBytesMax);
+          var thread =
+              new ConnectorThread(one.getKey(), one.getValue(), broker, payloadBytesMax, clock);
           running.put(one.getKey(), thread);
           thread.start();
         }
@@ -133,27 +132,6 @@ public final class Connectors implements AutoCloseable {
     return ids.isEmpty()
         ? CompletableFuture.completedFuture(Map.of())
         : broker.administration().clients().keptSessions(ids);
-  }
-
-  /// What should have an alarm now.
-  public List<Trouble> troubles() {
-    List<Trouble> found = new ArrayList<>();
-    for (ConnectorStatus one : all()) {
-      if (one.problem() != null) {
-        Trouble.Kind kind =
-            one.id().kind() == Connector.Kind.BRIDGE
-                ? Trouble.Kind.BRIDGE_FAILING
-                : Trouble.Kind.SOURCE_FAILING;
-        found.add(new Trouble(kind, one.id().name(), 0, 0, one.problem()));
-      }
-      LastError rejection = one.rejection();
-      if (rejection != null && rejection.at().plus(REJECTION_SHOWN).isAfter(Instant.now())) {
-        found.add(
-            new Trouble(
-                Trouble.Kind.MESSAGES_REJECTED, one.id().toString(), 0, 0, rejection.message()));
-      }
-    }
-    return found;
   }
 
   /// Call this before the broker is closed.

@@ -1,13 +1,14 @@
 package io.relais.connectors;
 
 import io.relais.formats.tls.ClientTls;
+import io.relais.spi.toolkit.ConnectionKeys;
 import io.relais.telemetry.sink.Secret;
 import java.io.IOException;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Another server, and how Relais signs in to it.
@@ -17,6 +18,15 @@ import org.jspecify.annotations.Nullable;
 public record Remote(
     ServerUrl url, @Nullable String username, Secret password, ClientTls tls, Duration timeout) {
   private static final int REASON_CHARS_MAX = 300;
+
+  public static Remote of(ConnectionKeys keys, Function<String, ServerUrl> parser) {
+    return new Remote(
+        parser.apply(keys.url()),
+        keys.username(),
+        new Secret(keys.password(), keys.passwordFile()),
+        new ClientTls(keys.ca(), keys.certificate(), keys.certificateKey()),
+        keys.timeout());
+  }
 
   public int timeoutMillis() {
     return Math.toIntExact(timeout.toMillis());
@@ -32,25 +42,12 @@ public record Remote(
 
   /// An error for operators, with the address and the innermost reason.
   public IOException failure(Throwable cause) {
-    String reason = cause.getClass().getSimpleName();
-    for (Throwable at = cause; at != null; at = inner(at)) {
-      if (at instanceof UnknownHostException) {
-        reason = "the host name is unknown";
-      } else if (at.getMessage() != null) {
-        reason = at.getMessage();
-      }
-    }
-    return new IOException(url + ": " + oneLine(reason), cause);
+    return url.failure(cause);
   }
 
   /// Makes a text from outside fit for a log.
   public static String oneLine(String text) {
     return text.substring(0, Math.min(text.length(), REASON_CHARS_MAX))
         .replaceAll("[\\p{Cc}\\p{Cs}]", " ");
-  }
-
-  private static @Nullable Throwable inner(Throwable outer) {
-    Throwable[] suppressed = outer.getSuppressed();
-    return outer.getCause() == null && suppressed.length > 0 ? suppressed[0] : outer.getCause();
   }
 }

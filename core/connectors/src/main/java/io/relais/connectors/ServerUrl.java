@@ -3,20 +3,25 @@ package io.relais.connectors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.broker.access.Loopback;
+import io.relais.spi.toolkit.ServerAddress;
+import java.io.IOException;
 import java.net.URLDecoder;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Where another server is, like `kafka://one:9092,two:9092` or `amqps://example.com/plant`.
 ///
 /// @param scheme without the `s` that asks for TLS
 /// @param addresses servers that can take each other's place
 /// @param path without the first slash, and decoded
-public record ServerUrl(String scheme, boolean isTls, List<Address> addresses, String path) {
+public record ServerUrl(String scheme, boolean isTls, List<Address> addresses, String path)
+    implements ServerAddress {
   private static final Pattern SHAPE = Pattern.compile("([a-z]+)://([^/?#@]+)(?:/([^?#@]*))?");
   private static final Pattern ADDRESS =
       Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(\\d{1,5}))?");
@@ -63,12 +68,30 @@ public record ServerUrl(String scheme, boolean isTls, List<Address> addresses, S
         scheme, isTls, List.copyOf(addresses), URLDecoder.decode(path.replace("+", "%2B"), UTF_8));
   }
 
-  /// Whether others on the network can read what is sent.
+  @Override
   public boolean isExposed() {
     return !isTls && !addresses.stream().allMatch(one -> Loopback.isHost(one.host));
   }
 
-  /// The addresses with commas between them.
+  @Override
+  public IOException failure(Throwable cause) {
+    String reason = cause.getClass().getSimpleName();
+    for (Throwable at = cause; at != null; at = inner(at)) {
+      if (at instanceof UnknownHostException) {
+        reason = "the host name is unknown";
+      } else if (at.getMessage() != null) {
+        reason = at.getMessage();
+      }
+    }
+    return new IOException(this + ": " + Remote.oneLine(reason), cause);
+  }
+
+  private static @Nullable Throwable inner(Throwable outer) {
+    Throwable[] suppressed = outer.getSuppressed();
+    return outer.getCause() == null && suppressed.length > 0 ? suppressed[0] : outer.getCause();
+  }
+
+  @Override
   public String hosts() {
     return addresses.stream().map(Address::toString).collect(Collectors.joining(","));
   }

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Ends a write to a server that has stopped reading. A socket has a timeout only for reads. So the
 /// work runs on a virtual thread, where an interrupt closes a blocked socket.
@@ -19,11 +20,14 @@ public final class Watchdog {
     void run(Runnable onProgress) throws IOException, InterruptedException;
   }
 
-  private final Duration patience;
-  private volatile long progressNanos = System.nanoTime();
+  /// How often it looks for progress within the timeout.
+  private static final int CHECKS = 10;
 
-  private Watchdog(Duration patience) {
-    this.patience = patience;
+  private final Duration timeout;
+  private final AtomicInteger checksWithoutProgress = new AtomicInteger();
+
+  private Watchdog(Duration timeout) {
+    this.timeout = timeout;
   }
 
   /// The work gets twice the timeout for each message: once to send it, and once for the answer.
@@ -34,7 +38,7 @@ public final class Watchdog {
       watchdog.await(
           thread.submit(
               () -> {
-                work.run(() -> watchdog.progressNanos = System.nanoTime());
+                work.run(() -> watchdog.checksWithoutProgress.set(0));
                 return true;
               }));
     }
@@ -43,9 +47,9 @@ public final class Watchdog {
   private void await(Future<?> pending) throws IOException, InterruptedException {
     try {
       while (!endsInTime(pending)) {
-        if (leftNanos() <= 0) {
+        if (checksWithoutProgress.incrementAndGet() > CHECKS) {
           throw new IOException(
-              "it did not take a message within %d ms".formatted(patience.toMillis()));
+              "it did not take a message within %d ms".formatted(timeout.toMillis()));
         }
       }
     } catch (ExecutionException e) {
@@ -61,14 +65,10 @@ public final class Watchdog {
 
   private boolean endsInTime(Future<?> pending) throws ExecutionException, InterruptedException {
     try {
-      pending.get(leftNanos(), NANOSECONDS);
+      pending.get(timeout.toNanos() / CHECKS, NANOSECONDS);
       return true;
     } catch (TimeoutException _) {
       return false;
     }
-  }
-
-  private long leftNanos() {
-    return progressNanos + patience.toNanos() - System.nanoTime();
   }
 }

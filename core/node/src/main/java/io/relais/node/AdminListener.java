@@ -20,9 +20,6 @@ public interface AdminListener extends AutoCloseable {
   /// contain a password, so do not log it. Null if somebody has signed in before.
   @Nullable String firstSignIn();
 
-  /// All listeners of the node are open.
-  void ready();
-
   /// Whether new clients should come to this node, as `/health/ready` tells it.
   boolean isReady();
 

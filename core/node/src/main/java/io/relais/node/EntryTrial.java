@@ -1,17 +1,15 @@
 package io.relais.node;
 
 import io.relais.broker.listener.Listener;
-import io.relais.connectors.Connector;
+import io.relais.node.feature.EntryTester;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.HostPort;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Transport;
-import io.relais.server.config.WebhookConfiguration;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.List;
 
 /// Tries an entry of the configuration that is not saved. What runs on the node does not notice it.
 ///
@@ -23,19 +21,19 @@ public record EntryTrial(Node node) {
   /// @return what works
   /// @throws IOException with what does not
   public String run(Object entry) throws IOException, InterruptedException {
-    return switch (entry) {
-      case Connector.Settings bridge -> bridge.test();
-      case WebhookConfiguration webhook -> Webhooks.make(List.of(webhook)).getFirst().test();
-      case ListenerConfiguration listener -> listener(listener);
-      default -> VALID; // queues and streams need nothing outside the node
-    };
+    for (EntryTester feature : node.features().all(EntryTester.class)) {
+      String result = feature.test(entry);
+      if (result != null) {
+        return result;
+      }
+    }
+    // Queues and streams need nothing outside the node.
+    return entry instanceof ListenerConfiguration listener ? listener(listener) : VALID;
   }
 
   private String listener(ListenerConfiguration wanted) throws IOException {
     Configuration now = node.configuration();
-    if (wanted.usesAcme() && now.acme() == null) {
-      throw new IOException("tls.acme needs the section acme in the configuration file");
-    }
+
     Listener.verify(Settings.listener(wanted, now, now.admin()));
     String place =
         wanted.transport() == Transport.UNIX ? socketFile(wanted.bind()) : port(wanted.hostPort());

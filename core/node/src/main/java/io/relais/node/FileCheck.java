@@ -4,13 +4,11 @@ import io.relais.broker.access.PasswordFile;
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ServerTls;
 import io.relais.broker.listener.TlsSettings;
-import io.relais.server.config.AcmeConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.JwtConfiguration;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;
-import io.relais.server.config.OidcConfiguration;
 import io.relais.server.config.Origin;
 import io.relais.server.config.Problem;
 import io.relais.server.config.Setting;
@@ -20,13 +18,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the files that a node needs for its start, as the node would. It opens no socket and no
 /// store.
 ///
 /// Owner: one check.
 public final class FileCheck {
-  private interface Reading {
+  /// Reads files, and keeps nothing open.
+  public interface Reading {
     void run() throws IOException;
   }
 
@@ -51,11 +51,10 @@ public final class FileCheck {
   }
 
   private void readAll(Configuration configuration) {
-    // The node writes this file when it starts.
-    boolean hasAcmeFile = Files.isReadable(AcmeConfiguration.fileIn(configuration.data()));
+
     for (int i = 0; i < configuration.listeners().size(); i++) {
       ListenerConfiguration one = configuration.listeners().get(i);
-      if (hasAcmeFile || !one.usesAcme()) {
+      if (!isWrittenAtStart(one.tls())) {
         read(
             "listeners." + i + ".tls",
             () -> Listener.verify(Settings.listener(one, configuration, configuration.admin())));
@@ -67,17 +66,10 @@ public final class FileCheck {
     }
     TlsConfiguration https = configuration.admin().tls();
     TlsSettings admin = Settings.tls(https, configuration.data());
-    if (admin != null && https != null && (hasAcmeFile || !https.acme())) {
+    if (admin != null && !isWrittenAtStart(https)) {
       read("admin.tls", () -> new ServerTls("admin", admin).close());
     }
-    AcmeConfiguration acme = configuration.acme();
-    if (acme != null) {
-      read("acme.ca", () -> SourceOpener.trusting(acme.ca()));
-    }
-    OidcConfiguration oidc = configuration.admin().oidc();
-    if (oidc != null) {
-      read("admin.oidc.ca", () -> SourceOpener.trusting(oidc.ca()));
-    }
+
     var cluster = configuration.cluster() == null ? null : configuration.cluster().tls();
     if (cluster != null) {
       read("cluster.tls", () -> ClusterCertificates.read(cluster));
@@ -96,7 +88,13 @@ public final class FileCheck {
     if (service != null) {
       read("authentication.http", () -> SourceOpener.http(service).close());
     }
-    read("webhooks", () -> Webhooks.make(configuration.webhooks()));
+    Features.onClassPath().forEach(feature -> feature.files(configuration).forEach(this::read));
+  }
+
+  private boolean isWrittenAtStart(@Nullable TlsConfiguration tls) {
+    return tls != null
+        && tls.certificate() == null
+        && !Files.isReadable(tls.certificateIn(loaded.configuration().data()));
   }
 
   /// @param key of the value or section that names the files

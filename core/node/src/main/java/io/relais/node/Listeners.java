@@ -80,10 +80,7 @@ final class Listeners {
   /// @param admin the configuration with which the admin listener was opened
   /// @throws IOException with the listener and the problem. Then nothing has changed
   void follow(Configuration configuration, Configuration admin) throws IOException {
-    if (admin.acme() == null
-        && configuration.listeners().stream().anyMatch(ListenerConfiguration::usesAcme)) {
-      throw new IOException("The section acme is new, so tls.acme needs a restart of the node");
-    }
+
     List<Wanted> wanted =
         configuration.listeners().stream()
             .map(

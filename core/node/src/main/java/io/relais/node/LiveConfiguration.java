@@ -8,7 +8,6 @@ import io.relais.broker.Broker;
 import io.relais.broker.control.Revisions;
 import io.relais.cluster.Store;
 import io.relais.server.config.Configuration;
-import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.ConfigurationSchema;
 import io.relais.server.config.Effect;
 import io.relais.server.config.InvalidConfiguration;
@@ -16,18 +15,13 @@ import io.relais.server.config.KnownKey;
 import io.relais.server.config.LimitsConfiguration;
 import io.relais.server.config.Loaded;
 import io.relais.server.config.Origin;
-import io.relais.server.config.Problem;
 import io.relais.server.config.Setting;
 import io.relais.server.config.Spelling;
 import io.relais.server.config.StoreLimitKeys;
 import io.relais.server.config.Stored;
-import io.relais.server.config.TelemetryRuleConfiguration;
-import io.relais.spi.InvalidSettings;
 import io.relais.spi.SetBy;
-import io.relais.spi.Violations;
 import io.relais.storage.Command;
 import io.relais.storage.StoreLimits;
-import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -259,25 +253,6 @@ final class LiveConfiguration implements RunningConfiguration {
   // ---- changes
 
   @Override
-  public Rule rule(String name, JsonNode value) throws Unfit {
-    try {
-      TelemetryRuleConfiguration rule = ConfigurationLoader.rule(name, value);
-      var violations = new Violations();
-      rule.check(
-          configuration().telemetry().libraries(), "telemetry.rules." + name + ".", violations);
-      violations.throwIfAny();
-      return rule.rule(name);
-    } catch (InvalidSettings e) {
-      throw new Unfit(
-          e.violations().stream()
-              .map(one -> new FieldError(one.key(), one.key() + " " + one.message()))
-              .toList());
-    } catch (InvalidConfiguration e) {
-      throw new Unfit(e.problems().stream().map(LiveConfiguration::error).toList());
-    }
-  }
-
-  @Override
   public synchronized Plan plan(long revision, Map<String, JsonNode> values) throws Unfit {
     Plan plan = plan(stored(schema, isShared(), revision, values));
     Store store = broker.administration().store();
@@ -351,7 +326,7 @@ final class LiveConfiguration implements RunningConfiguration {
       // At its next start, the node checks the file before it can read the API's values.
       var _ = start.again(Stored.NONE);
     } catch (InvalidConfiguration e) {
-      throw new Unfit(e.problems().stream().map(LiveConfiguration::error).toList());
+      throw new Unfit(e);
     }
     Loaded base = wanted;
     List<ConfigurationChange> changes = changes(base, loaded);
@@ -367,17 +342,6 @@ final class LiveConfiguration implements RunningConfiguration {
         changeLimits(base.configuration().limits(), loaded.configuration().limits());
       }
     };
-  }
-
-  private static FieldError error(Problem problem) {
-    if (problem.origin() instanceof Origin.Api api) {
-      String message = problem.message();
-      String beginning = api.key() + " ";
-      return new FieldError(
-          api.key(),
-          message.startsWith(beginning) ? message.substring(beginning.length()) : message);
-    }
-    return new FieldError(problem.origin().toString(), problem.message());
   }
 
   private List<ConfigurationChange> changes(Loaded from, Loaded to) {
@@ -407,7 +371,7 @@ final class LiveConfiguration implements RunningConfiguration {
     }
     Configuration from = base.configuration();
     Configuration to = next.configuration();
-    var webhooks = Webhooks.make(to.webhooks());
+    Runnable changeFeatures = node.features().reconfigure(to);
     AuthenticationSources.Prepared prepared = sources.prepare(to);
     try {
       listeners.follow(to, start.configuration());
@@ -421,9 +385,7 @@ final class LiveConfiguration implements RunningConfiguration {
     QueuesAndStreams.follow(to, broker.administration());
     node.controls().rules().change(Settings.rules(to), rulesOrigin(next));
     node.controls().rewrites().change(Settings.rewrites(to), rewriteOrigin(next));
-    node.changeWebhooks(webhooks);
-    node.telemetry().change(Settings.telemetry(to, node.plugins()));
-    node.connectors().change(Settings.connectors(to, node.plugins()), to.limits().payloadBytes());
+    changeFeatures.run();
     if (!from.metrics().slowSubscribers().equals(to.metrics().slowSubscribers())) {
       broker.administration().measurements().setSlowLimits(Settings.slow(to));
     }

@@ -11,12 +11,13 @@ import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.Bans;
 import io.relais.broker.control.Explainer;
 import io.relais.broker.control.RewriteRules;
-import io.relais.broker.webhook.Webhook;
+import io.relais.broker.listener.ProxyTls;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.Store;
-import io.relais.connectors.Connectors;
+import io.relais.node.FeatureContext.Stage;
 import io.relais.node.extension.Plugins;
 import io.relais.node.extension.RunningPlugins;
+import io.relais.runtime.Clock;
 import io.relais.server.config.ClusterConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationSchema;
@@ -26,10 +27,8 @@ import io.relais.server.config.StoreKind;
 import io.relais.server.config.TlsConfiguration;
 import io.relais.server.config.UsernameFrom;
 import io.relais.storage.Command;
-import io.relais.storage.DataDirectory;
-import io.relais.telemetry.Telemetry;
-import io.relais.telemetry.TelemetrySettings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -50,12 +49,13 @@ public final class Node implements AutoCloseable {
   private final List<AutoCloseable> closedAfter;
   private final Broker broker;
   private final Listeners listeners;
-  private final Connectors connectors;
-  private final Webhooks webhooks;
+  private final Features features = new Features();
+  private final Clock clock = Clock.SYSTEM;
+  private volatile boolean ready;
 
   // Set by open(). They stay null if it fails before.
   private @Nullable Controls controls;
-  private @Nullable Telemetry telemetry;
+  private @Nullable ApiParts api;
   private @Nullable LiveConfiguration live;
   private @Nullable AdminListener admin;
 
@@ -68,6 +68,11 @@ public final class Node implements AutoCloseable {
   /// @param given values that override those that were set with the API
   /// @throws IOException with the address or file that causes the problem. Then nothing is running
   public static Node start(Loaded given, NodeOptions options) throws IOException {
+    return start(given, options, Features.onClassPath());
+  }
+
+  static Node start(Loaded given, NodeOptions options, List<FeatureFactory<?>> factories)
+      throws IOException {
     Plugins installed = given.schema().plugins();
     AdminListener.Launcher admin =
         options.hasAdmin()
@@ -75,9 +80,7 @@ public final class Node implements AutoCloseable {
                 AdminListener.Launcher.class,
                 "The dashboard needs io.relais:relais-admin on the class path")
             : null;
-    if (admin == null && given.configuration().acme() != null) {
-      throw new IOException("The section acme needs the dashboard, which gets the certificate");
-    }
+
     List<AutoCloseable> closedAfter = new ArrayList<>();
     Store store =
         Stores.open(given.configuration(), installed, options.log(), closedAfter, options.failed());
@@ -89,7 +92,8 @@ public final class Node implements AutoCloseable {
     StartupConfiguration startup;
     try {
       startup =
-          StartupConfiguration.of(given, store, options, new SourceOpener(passwords, plugins));
+          StartupConfiguration.of(
+              given, store, options, new SourceOpener(passwords, plugins), factories);
     } catch (IOException | RuntimeException e) {
       closeAll(List.of(store, plugins));
       closeAll(closedAfter);
@@ -99,7 +103,7 @@ public final class Node implements AutoCloseable {
     closedAfter.addAll(List.of(startup.sources(), plugins));
     var node = new Node(options, plugins, startup, store, closedAfter);
     try {
-      node.open(admin);
+      node.open(factories, admin);
     } catch (IOException | RuntimeException e) {
       node.close();
       throw e;
@@ -135,30 +139,26 @@ public final class Node implements AutoCloseable {
     sources.acceptScram(new MadeUpSalts(store.documents(), administration::submit));
     sources.onRemoved(administration.access()::onUsersChanged);
     listeners = new Listeners(broker);
-    connectors = new Connectors(broker);
-    webhooks = new Webhooks(administration);
-    closedAfter.add(webhooks);
   }
 
-  private void open(AdminListener.@Nullable Launcher launcher) throws IOException {
+  private void open(List<FeatureFactory<?>> factories, AdminListener.@Nullable Launcher launcher)
+      throws IOException {
     Configuration configuration = startup.loaded().configuration();
     Administration administration = broker.administration();
     Store store = administration.store();
     openControls(startup.loaded());
-    TelemetrySettings recorded = Settings.telemetry(configuration, plugins);
-    telemetry =
-        new Telemetry(
-            store,
-            isOnDisk() ? configuration.data().resolve(DataDirectory.HISTORY) : null,
-            options.memoryBytes(),
-            recorded);
-    // Without the settings of the API, it would delete their backlogs and use the wrong retention.
+
+    // Without the settings of the API, it would delete their backlogs.
     if (startup.conflict() == null) {
       QueuesAndStreams.follow(configuration, administration);
-      telemetry.change(recorded);
     }
-    webhooks.change(startup.webhooks());
+
     live = new LiveConfiguration(startup, this, listeners);
+    api = ApiParts.of(administration, live, clock);
+    var context = new FeatureContext(this, features);
+    for (FeatureFactory<?> factory : factories) {
+      features.start(factory, context);
+    }
     admin = launcher == null ? null : launcher.open(this);
     options.beforeClients().accept(this);
 
@@ -166,10 +166,7 @@ public final class Node implements AutoCloseable {
     if (control != null) {
       control.awaitLinks();
     }
-    if (startup.conflict() == null) {
-      connectors.change(
-          Settings.connectors(configuration, plugins), configuration.limits().payloadBytes());
-    }
+    features.enter(Stage.OPENING);
     listeners.follow(configuration, configuration);
     ClusterConfiguration cluster = configuration.cluster();
     if (control != null && cluster != null) {
@@ -177,9 +174,7 @@ public final class Node implements AutoCloseable {
           new ClusterControl.Service(
               () -> listeners.clientAddress(store.node(), cluster), broker::sendClientsAway));
     }
-    if (admin != null) {
-      admin.ready();
-    }
+    ready = true;
     if (store.isShared()) {
       administration.documentChanges().start();
     }
@@ -219,6 +214,7 @@ public final class Node implements AutoCloseable {
   private static void warnIfClosed(ListenerConfiguration listener) {
     TlsConfiguration tls = listener.tls();
     if (!listener.acceptsLocalAnonymous()
+        && listener.proxyTls() != ProxyTls.USERNAME_FROM_CN
         && (tls == null || tls.usernameFrom() == UsernameFrom.NONE)) {
       LOG.warn(
           "Nobody can connect to {} yet, because there are no users and anonymous clients are"
@@ -266,12 +262,26 @@ public final class Node implements AutoCloseable {
     return Objects.requireNonNull(controls);
   }
 
-  public Telemetry telemetry() {
-    return Objects.requireNonNull(telemetry);
+  public Features features() {
+    return features;
   }
 
-  public Connectors connectors() {
-    return connectors;
+  public ApiParts api() {
+    return Objects.requireNonNull(api);
+  }
+
+  public Clock clock() {
+    return clock;
+  }
+
+  /// Whether all listeners have opened, and the node has not begun to close them.
+  public boolean isReady() {
+    return ready;
+  }
+
+  /// The data directory; null: the store is in memory.
+  public @Nullable Path data() {
+    return isOnDisk() ? startup.loaded().configuration().data() : null;
   }
 
   public RunningPlugins plugins() {
@@ -280,14 +290,6 @@ public final class Node implements AutoCloseable {
 
   public BuiltInUsers users() {
     return startup.sources().users();
-  }
-
-  public List<Webhook> webhooks() {
-    return webhooks.all();
-  }
-
-  void changeWebhooks(List<Webhook> wanted) {
-    webhooks.change(wanted);
   }
 
   public RunningConfiguration running() {
@@ -326,7 +328,7 @@ public final class Node implements AutoCloseable {
   /// at most.
   @Override
   public void close() {
-    connectors.close();
+    features.enter(Stage.DRAINING);
     ClusterControl control = broker.administration().store().control();
     if (control != null) {
       control.drainToStop();
@@ -336,12 +338,13 @@ public final class Node implements AutoCloseable {
 
   /// Stops as after a crash: tells neither its clients nor the other nodes.
   public void kill() {
-    connectors.close();
+    features.enter(Stage.DRAINING);
     broker.cutClients();
     stop();
   }
 
   private void stop() {
+    ready = false;
     broker.administration().documentChanges().close();
     if (admin != null) {
       admin.close();
@@ -349,14 +352,13 @@ public final class Node implements AutoCloseable {
     if (controls != null) {
       controls.bans.close();
     }
-    if (telemetry != null) {
-      telemetry.close();
-    }
+    features.close();
     broker.close();
+    features.enter(Stage.STOPPED);
     closeAll(closedAfter);
   }
 
-  static void closeAll(List<AutoCloseable> all) {
+  static void closeAll(List<? extends AutoCloseable> all) {
     for (AutoCloseable closed : all) {
       try {
         closed.close();

@@ -4,7 +4,9 @@ import io.relais.api.ConfigurationChange;
 import io.relais.api.ConfigurationKey;
 import io.relais.api.Problem.FieldError;
 import io.relais.server.config.Configuration;
-import io.relais.telemetry.rule.Rule;
+import io.relais.server.config.InvalidConfiguration;
+import io.relais.server.config.Origin;
+import io.relais.server.config.Problem;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -45,11 +47,6 @@ public interface RunningConfiguration {
   /// @return null: nowhere
   @Nullable String setElsewhere(String key);
 
-  /// Reads an entry of `telemetry.rules` without setting it.
-  ///
-  /// @throws Unfit with all errors
-  Rule rule(String name, JsonNode value) throws Unfit;
-
   /// Checks values that the API wants to set. Also reads the file again.
   ///
   /// @param revision the number of the new revision
@@ -85,6 +82,21 @@ public interface RunningConfiguration {
     public Unfit(List<FieldError> errors) {
       super("The configuration cannot be used");
       this.errors = List.copyOf(errors);
+    }
+
+    public Unfit(InvalidConfiguration invalid) {
+      this(invalid.problems().stream().map(Unfit::error).toList());
+    }
+
+    private static FieldError error(Problem problem) {
+      if (problem.origin() instanceof Origin.Api api) {
+        String message = problem.message();
+        String beginning = api.key() + " ";
+        return new FieldError(
+            api.key(),
+            message.startsWith(beginning) ? message.substring(beginning.length()) : message);
+      }
+      return new FieldError(problem.origin().toString(), problem.message());
     }
 
     public List<FieldError> errors() {

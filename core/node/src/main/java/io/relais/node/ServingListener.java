@@ -35,7 +35,8 @@ public record ServingListener(
         certificate,
         hosts(),
         node,
-        listener.name().endsWith(listener.path()) ? null : listener.path());
+        listener.name().endsWith(listener.path()) ? null : listener.path(),
+        listener.acceptsRemoteAnonymous());
   }
 
   private @Nullable List<String> hosts() {

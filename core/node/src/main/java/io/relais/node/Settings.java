@@ -16,13 +16,7 @@ import io.relais.broker.rate.FlappingLimits;
 import io.relais.broker.rewrite.Rewrites;
 import io.relais.broker.trace.TraceLimits;
 import io.relais.broker.view.SlowLimits;
-import io.relais.connectors.Connector;
-import io.relais.connectors.message.Inlet;
-import io.relais.connectors.message.SourceConnector;
-import io.relais.connectors.message.Template;
-import io.relais.node.extension.RunningPlugins;
 import io.relais.server.config.Acknowledge;
-import io.relais.server.config.AcmeConfiguration;
 import io.relais.server.config.AdminConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.LimitsConfiguration;
@@ -31,19 +25,13 @@ import io.relais.server.config.QueueFull;
 import io.relais.server.config.RewriteConfiguration;
 import io.relais.server.config.RuleConfiguration;
 import io.relais.server.config.SharedSubscriptionPolicy;
-import io.relais.server.config.SinkSection;
-import io.relais.server.config.SourceSection;
 import io.relais.server.config.TlsConfiguration;
 import io.relais.server.config.WideFilters;
 import io.relais.storage.StoreLimits;
-import io.relais.telemetry.TelemetrySettings;
-import io.relais.telemetry.history.NoHistory;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +123,7 @@ public final class Settings {
         listener.name(),
         transport(listener.transport()),
         listener.bind(),
-        listener.allowAnonymous(),
+        listener.acceptsRemoteAnonymous(),
         listener.acceptsLocalAnonymous(),
         listener.path(),
         listener.maxConnections(),
@@ -147,7 +135,9 @@ public final class Settings {
         origins,
         tls(listener.tls(), configuration.data()),
         listener.anyPath(),
-        reach(listener, configuration.listeners()));
+        reach(listener, configuration.listeners()),
+        listener.handshakeTimeout(),
+        listener.proxyTls());
   }
 
   private static Reach reach(ListenerConfiguration listener, List<ListenerConfiguration> all) {
@@ -174,8 +164,7 @@ public final class Settings {
     if (tls == null) {
       return null;
     }
-    Path certificate =
-        Objects.requireNonNullElse(tls.certificate(), AcmeConfiguration.fileIn(data));
+    Path certificate = tls.certificateIn(data);
     return new TlsSettings(
         certificate,
         Objects.requireNonNullElse(tls.key(), certificate),
@@ -211,51 +200,8 @@ public final class Settings {
     };
   }
 
-  static TelemetrySettings telemetry(Configuration configuration, RunningPlugins plugins) {
-    var telemetry = configuration.telemetry();
-    return new TelemetrySettings(
-        telemetry.rules().entrySet().stream()
-            .map(rule -> rule.getValue().rule(rule.getKey()))
-            .toList(),
-        telemetry.sinks().entrySet().stream()
-            .map(sink -> sink(sink.getKey(), sink.getValue(), plugins))
-            .toList(),
-        Objects.requireNonNullElseGet(telemetry.history(), NoHistory::new),
-        telemetry.backlogBytes(),
-        telemetry.backlogAge(),
-        telemetry.libraries(),
-        configuration.limits().payloadBytes());
-  }
-
   static SlowLimits slow(Configuration configuration) {
     var slow = configuration.metrics().slowSubscribers();
     return new SlowLimits(slow.threshold(), slow.count(), slow.window());
-  }
-
-  private static TelemetrySettings.NamedSink sink(
-      String name, SinkSection sink, RunningPlugins plugins) {
-    return new TelemetrySettings.NamedSink(
-        name, sink.type(), plugins.guarded(sink.settings()), sink.batchPoints(), sink.batchTime());
-  }
-
-  static Map<Connector.Id, Connector> connectors(
-      Configuration configuration, RunningPlugins plugins) {
-    Map<Connector.Id, Connector> all = new HashMap<>();
-    configuration
-        .bridges()
-        .forEach(
-            (name, one) -> all.put(new Connector.Id(Connector.Kind.BRIDGE, name), one.connector()));
-    configuration
-        .telemetry()
-        .sources()
-        .forEach(
-            (name, one) ->
-                all.put(new Connector.Id(Connector.Kind.SOURCE, name), source(one, plugins)));
-    return all;
-  }
-
-  private static Connector source(SourceSection source, RunningPlugins plugins) {
-    var inlet = new Inlet(new Template(source.to()), source.qos(), source.retain());
-    return new SourceConnector(source.type(), plugins.guarded(source.settings()), inlet);
   }
 }

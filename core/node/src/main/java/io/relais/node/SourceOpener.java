@@ -66,7 +66,7 @@ record SourceOpener(Passwords passwords, RunningPlugins plugins) {
   static HttpSource http(HttpConfiguration service) throws IOException {
     Map<String, String> headers = new HashMap<>();
     for (var header : service.headers()) {
-      headers.put(header.name(), Webhooks.value(header));
+      headers.put(header.name(), header.read());
     }
     return new HttpSource(service.uri(), service.timeout(), trusting(service.ca()), headers);
   }

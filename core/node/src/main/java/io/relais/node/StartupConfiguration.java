@@ -1,7 +1,6 @@
 package io.relais.node;
 
 import io.relais.broker.access.AuthenticationSource;
-import io.relais.broker.webhook.Webhook;
 import io.relais.cluster.Store;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.Loaded;
@@ -19,11 +18,7 @@ import org.slf4j.LoggerFactory;
 /// @param stored the values that the API has set
 /// @param conflict why this node cannot apply them; null: it can
 record StartupConfiguration(
-    Loaded loaded,
-    Stored stored,
-    @Nullable String conflict,
-    AuthenticationSources sources,
-    List<Webhook> webhooks) {
+    Loaded loaded, Stored stored, @Nullable String conflict, AuthenticationSources sources) {
   private static final Logger LOG = LoggerFactory.getLogger(StartupConfiguration.class);
 
   /// Adds the values that the API has set. In a cluster, they may come from another node and not
@@ -33,7 +28,12 @@ record StartupConfiguration(
   /// @param given the configuration without these values. It takes precedence over them
   /// @throws IOException with the file that causes the problem
   static StartupConfiguration of(
-      Loaded given, Store store, NodeOptions options, SourceOpener opener) throws IOException {
+      Loaded given,
+      Store store,
+      NodeOptions options,
+      SourceOpener opener,
+      List<FeatureFactory<?>> features)
+      throws IOException {
     List<AuthenticationSource> first =
         Stream.concat(options.sources().stream(), opener.plugins().authenticatorsOfHost().stream())
             .toList();
@@ -44,7 +44,7 @@ record StartupConfiguration(
     }
     try {
       Loaded loaded = stored == Stored.NONE ? given : given.again(stored);
-      StartupConfiguration startup = open(loaded, stored, null, first, opener);
+      StartupConfiguration startup = open(loaded, stored, null, first, opener, features);
       if (stored != Stored.NONE) {
         tell(given, loaded, stored, options);
       }
@@ -54,7 +54,7 @@ record StartupConfiguration(
         throw e;
       }
       LOG.warn(LiveConfiguration.UNFIT, stored.revision(), e.getMessage());
-      return open(given, stored, e.getMessage(), first, opener);
+      return open(given, stored, e.getMessage(), first, opener, features);
     }
   }
 
@@ -72,11 +72,16 @@ record StartupConfiguration(
       Stored stored,
       @Nullable String conflict,
       List<AuthenticationSource> first,
-      SourceOpener opener)
+      SourceOpener opener,
+      List<FeatureFactory<?>> features)
       throws IOException {
-    List<Webhook> webhooks = Webhooks.make(loaded.configuration().webhooks());
+    for (FeatureFactory<?> feature : features) {
+      for (FileCheck.Reading file : feature.files(loaded.configuration()).values()) {
+        file.run();
+      }
+    }
     var sources = new AuthenticationSources(first, opener, loaded.configuration());
-    return new StartupConfiguration(loaded, stored, conflict, sources, webhooks);
+    return new StartupConfiguration(loaded, stored, conflict, sources);
   }
 
   private static void tell(Loaded given, Loaded loaded, Stored stored, NodeOptions options) {

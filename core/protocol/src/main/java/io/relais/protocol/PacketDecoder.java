@@ -79,8 +79,9 @@ public final class PacketDecoder {
       }
       case PUBREL, SUBSCRIBE, UNSUBSCRIBE -> {
         // [MQTT-3.6.1-1] [MQTT-3.8.1-1] [MQTT-3.10.1-1] [v3:MQTT-3.6.1-1] [v3:MQTT-3.8.1-1]
-        // [v3:MQTT-3.10.1-1]; [MQIsdp-10]: they had a QoS of 1 and a DUP of their own
-        if (flags != 0x02 && !(lenient && (flags & 0x06) == 0x02)) {
+        // [v3:MQTT-3.10.1-1]; [MQIsdp-10]: they had a QoS and a DUP of their own, and some clients
+        // send QoS 0
+        if (flags != 0x02 && !(lenient && (flags & 0x04) == 0)) {
           throw wrongFlags(type, flags, 0x02);
         }
       }
@@ -401,6 +402,25 @@ public final class PacketDecoder {
       }
     }
     return -1;
+  }
+
+  /// The client ID of a CONNECT that may be incomplete or malformed; null if it cannot be read.
+  public static @Nullable String connectClientId(byte[] a, int at, int end) {
+    int level = connectLevel(a, at, end);
+    if (level < 0) {
+      return null;
+    }
+    int name = afterVariable(a, at + 1);
+    int next = name + 2 + Fields.unsignedShort(a, name) + 4; // level, flags and keep alive
+    try {
+      if (level >= 5 && next < end) {
+        int length = Fields.variable(a, next, end, "The Property Length");
+        next += PacketEncoder.variableSize(length) + length;
+      }
+      return next < end ? new Reader(a, next, end).string("The Client Identifier") : null;
+    } catch (MalformedPacket unreadable) {
+      return null;
+    }
   }
 
   private static Packet.Connack connack(ProtocolVersion v, Sender from, Reader in)

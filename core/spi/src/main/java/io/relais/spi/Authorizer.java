@@ -6,7 +6,8 @@ import java.io.IOException;
 /// authorizers allow it. Each method allows everything, unless you override it.
 ///
 /// Several threads call it at once, and it may wait: meanwhile, Relais reads nothing more from that
-/// client. If it throws or takes longer than `limits.plugin-timeout`, the answer is no.
+/// client. If it throws or takes longer than `limits.plugin-timeout`, nothing is acknowledged, and
+/// the client is disconnected so that it tries again.
 public interface Authorizer extends AutoCloseable {
   /// The keys of `authorization.NAME`.
   interface Settings {
@@ -27,6 +28,8 @@ public interface Authorizer extends AutoCloseable {
     return true;
   }
 
+  /// Called for each SUBSCRIBE, and for each subscription of a resumed session.
+  ///
   /// A client that may subscribe to a filter gets all its topics. So look out for wildcards: `#`
   /// includes `secret/key`.
   ///

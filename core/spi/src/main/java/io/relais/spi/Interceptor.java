@@ -7,7 +7,8 @@ import java.io.IOException;
 ///
 /// Several threads call it at once, but the messages of one client come in order. It may wait:
 /// meanwhile, Relais reads nothing more from that client. If it throws or takes longer than
-/// `limits.plugin-timeout`, the message is refused.
+/// `limits.plugin-timeout`, the message is not acknowledged, and the client is disconnected so that
+/// it sends it again. For a message that will never pass, throw a [Refusal].
 @FunctionalInterface
 public interface Interceptor extends AutoCloseable {
   /// The keys of `interceptors.NAME`.

@@ -13,10 +13,14 @@ import java.io.IOException;
 /// @param newest the last format that it can read
 public record ClusterFormats(int written, int oldest, int newest) {
   /// This build, in a cluster that has switched on its newest format.
-  public static final ClusterFormats OWN = new ClusterFormats(3, 1, 3);
+  public static final ClusterFormats OWN = new ClusterFormats(4, 1, 4);
 
   /// The format that brought queues, replay, SCRAM, non-voting members and store format 6.
   public static final int SECOND = 2;
+
+  /// The format that brought outdated wills, separate copies, [Command.Renumber] and store format
+  /// 7.
+  public static final int FOURTH = 4;
 
   public ClusterFormats writing(int format) {
     return new ClusterFormats(format, oldest, newest);

@@ -39,6 +39,7 @@ public sealed interface Command {
   /// @param expirySeconds after the connection ends; [#NEVER]: the session does not expire; 0: it
   ///   ends with the connection
   /// @param window how many messages may be unacknowledged, at least 1
+  /// @param separateCopies whether a message enters its queue once for each subscription identifier
   record Claim(
       String clientId,
       String node,
@@ -47,8 +48,22 @@ public sealed interface Command {
       boolean persistent,
       long expirySeconds,
       int window,
-      @Nullable StoredWill will)
-      implements Command {}
+      @Nullable StoredWill will,
+      boolean separateCopies)
+      implements Command {
+    /// With one copy of each message.
+    public Claim(
+        String clientId,
+        String node,
+        long incarnation,
+        boolean cleanStart,
+        boolean persistent,
+        long expirySeconds,
+        int window,
+        @Nullable StoredWill will) {
+      this(clientId, node, incarnation, cleanStart, persistent, expirySeconds, window, will, false);
+    }
+  }
 
   /// A session expiry in seconds that means never.
   long NEVER = 0xFFFF_FFFFL;
@@ -71,7 +86,7 @@ public sealed interface Command {
     /// The connection was lost. The will is published after its delay.
     LOST,
     /// The server ended the connection. The will waits for at least [#GRACE_MILLIS]. If the client
-    /// returns by then, it is deleted.
+    /// returns by then, or a client replaces what it would have retained, it is deleted.
     BY_SERVER
   }
 
@@ -196,6 +211,10 @@ public sealed interface Command {
 
   /// The client has sent PUBREC. From now on, it only gets PUBREL for this entry.
   record PubrecReceived(String clientId, long epoch, long sequence) implements Command {}
+
+  /// Gives an entry that was never sent another packet ID, because an earlier one still has its
+  /// own.
+  record Renumber(String clientId, long epoch, long sequence, int packetId) implements Command {}
 
   /// The client has finished with entries of its queue, or they have expired.
   record Acknowledge(String clientId, long epoch, long[] sequences) implements Command {}

@@ -60,6 +60,8 @@ public final class CommandCodec {
   private static final int REPUBLISH = 39;
   private static final int ADD_TO_STREAM = 40;
   private static final int KEEP_BIRTH = 41;
+  private static final int RENUMBER = 42;
+  private static final int CLAIM_SEPARATE_COPIES = 43;
 
   // The flags of an APPEND. Most messages have a publisher and nothing else.
   private static final int BY_PUBLISHER = 1; // its client is the publisher of the message
@@ -81,7 +83,7 @@ public final class CommandCodec {
         list(to, c.clientIds(), ByteWriter::sized);
       }
       case Command.SetLimits c -> c.limits().write(to.u1(SET_LIMITS));
-      case Command.Claim c -> claim(to.u1(CLAIM), c);
+      case Command.Claim c -> claim(to.u1(c.separateCopies() ? CLAIM_SEPARATE_COPIES : CLAIM), c);
       case Command.LeaveSession c ->
           to.u1(LEAVE_SESSION)
               .sized(c.clientId())
@@ -147,6 +149,12 @@ public final class CommandCodec {
           to.u1(PUBREL_RECEIVED).sized(c.clientId()).variable(c.epoch()).variable(c.receivedId());
       case Command.PubrecReceived c ->
           to.u1(PUBREC_RECEIVED).sized(c.clientId()).variable(c.epoch()).variable(c.sequence());
+      case Command.Renumber c ->
+          to.u1(RENUMBER)
+              .sized(c.clientId())
+              .variable(c.epoch())
+              .variable(c.sequence())
+              .u2(c.packetId());
       case Command.Acknowledge c ->
           numbers(to.u1(ACKNOWLEDGE).sized(c.clientId()).variable(c.epoch()), c.sequences());
       case Command.PutUser c -> {
@@ -221,7 +229,7 @@ public final class CommandCodec {
       case DISOWN ->
           new Command.Disown(from.string(), from.variable(), list(from, ByteReader::string));
       case SET_LIMITS -> new Command.SetLimits(StoreLimits.read(from));
-      case CLAIM -> claim(from);
+      case CLAIM, CLAIM_SEPARATE_COPIES -> claim(from, kind == CLAIM_SEPARATE_COPIES);
       case LEAVE_SESSION ->
           new Command.LeaveSession(
               from.string(),
@@ -289,6 +297,8 @@ public final class CommandCodec {
           new Command.PubrelReceived(from.string(), from.variable(), from.variableInt());
       case PUBREC_RECEIVED ->
           new Command.PubrecReceived(from.string(), from.variable(), from.variable());
+      case RENUMBER ->
+          new Command.Renumber(from.string(), from.variable(), from.variable(), from.u2());
       case ACKNOWLEDGE -> new Command.Acknowledge(from.string(), from.variable(), numbers(from));
       case PUT_USER -> {
         String username = from.string();
@@ -377,7 +387,7 @@ public final class CommandCodec {
     }
   }
 
-  private static Command.Claim claim(ByteReader from) {
+  private static Command.Claim claim(ByteReader from, boolean separateCopies) {
     int flags = from.u1();
     return new Command.Claim(
         from.string(),
@@ -387,7 +397,8 @@ public final class CommandCodec {
         (flags & 2) != 0,
         from.variable(),
         from.variableInt(),
-        (flags & 4) != 0 ? Records.readWill(from) : null);
+        (flags & 4) != 0 ? Records.readWill(from) : null,
+        separateCopies);
   }
 
   private static void followed(ByteWriter to, Command.Followed c) {
@@ -452,7 +463,7 @@ public final class CommandCodec {
   /// @param first the first byte of the written command
   public static int formatOf(byte first) {
     int kind = Byte.toUnsignedInt(first);
-    return kind < OPEN_QUEUE ? 1 : kind < REPUBLISH ? 2 : 3;
+    return kind < OPEN_QUEUE ? 1 : kind < REPUBLISH ? 2 : kind < RENUMBER ? 3 : 4;
   }
 
   private static SubscriptionFilter filterOf(Kind kind, ByteReader from) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the caller that opened it, who must close it after the tables.
 public final class DataDirectory implements AutoCloseable {
   /// The version of the data on disk, see docs/store.md.
-  public static final int FORMAT = 6;
+  public static final int FORMAT = 7;
 
   /// The file `format` while migrated tables replace the old ones. Earlier versions refuse it.
   private static final String REPLACING = "relais store format 1, being replaced by format 5\n";
@@ -97,9 +97,15 @@ public final class DataDirectory implements AutoCloseable {
   /// Keeps earlier versions from opening a data directory. Call it before the directory can get
   /// records that they cannot read.
   public static void raiseFormat(Path path) throws IOException {
+    raiseFormat(path, ClusterFormats.OWN.newest());
+  }
+
+  /// The same for the records of a cluster format.
+  public static void raiseFormat(Path path, int clusterFormat) throws IOException {
+    int needed = StoreFormat.of(clusterFormat);
     Path file = path.resolve("format");
-    if (!Files.exists(file) || !Files.readString(file).equals(StoreFormat.line(FORMAT))) {
-      PrivateFiles.write(file, StoreFormat.line(FORMAT));
+    if (!Files.exists(file) || StoreFormat.parse(Files.readString(file)).orElse(0) < needed) {
+      PrivateFiles.write(file, StoreFormat.line(needed));
     }
   }
 

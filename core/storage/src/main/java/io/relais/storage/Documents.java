@@ -3,9 +3,11 @@ package io.relais.storage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.Tables;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -32,13 +34,34 @@ public final class Documents {
   }
 
   void restore(Restoration tables) {
+    read(tables, this::keep);
+  }
+
+  /// Reads a collection from tables that no state has opened.
+  public static NavigableMap<String, String> kept(Tables tables, String collection) {
+    NavigableMap<String, String> found = new TreeMap<>();
+    read(
+        new Restoration(tables, _ -> {}),
+        (name, id, content) -> {
+          if (name.equals(collection)) {
+            found.put(id, content);
+          }
+        });
+    return found;
+  }
+
+  private interface Reader {
+    void accept(String collection, String id, String content);
+  }
+
+  private static void read(Restoration tables, Reader reader) {
     tables.each(
         Keys.DOCUMENT,
         "",
         (key, value) -> {
           var at = new ByteReader(key, 1);
           String collection = at.string();
-          keep(collection, new String(at.rest(), UTF_8), new ByteReader(value).string());
+          reader.accept(collection, new String(at.rest(), UTF_8), new ByteReader(value).string());
         });
   }
 

@@ -12,7 +12,8 @@ public enum DropReason {
   NO_MEMBER("no-member"),
   NODE_BEHIND("node-behind"),
   NOT_RECORDED("not-recorded"),
-  SESSION_ENDED("session-ended");
+  SESSION_ENDED("session-ended"),
+  WILL_OUTDATED("will-outdated");
 
   private final String label;
 

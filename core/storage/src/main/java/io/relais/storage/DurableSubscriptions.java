@@ -6,6 +6,7 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.TopicTree;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,10 +66,11 @@ public final class DurableSubscriptions {
       this.clientId = clientId;
     }
 
-    void merge(StoredSubscription subscription) {
+    /// @param separate whether all its subscriptions have the same identifier
+    void merge(StoredSubscription subscription, boolean separate) {
       qos = Math.max(qos, subscription.qos());
       retainAsPublished |= subscription.retainAsPublished();
-      if (subscription.id() != 0) {
+      if (subscription.id() != 0 && !(separate && idCount > 0)) {
         ids = QueueEntry.withId(ids, idCount++, subscription.id());
       }
     }
@@ -300,9 +302,9 @@ public final class DurableSubscriptions {
     return leaves;
   }
 
-  /// The sessions that get a message, each once and in no particular order. Does not include
-  /// members of shared groups. [MQTT-3.3.4-2]
-  List<Match> match(Message message) {
+  /// The sessions that get a message, each once [MQTT-3.3.4-2], or once for each identifier if it
+  /// wants separate copies [MQTT-3.3.4-5]. Does not include members of shared groups.
+  List<Match> match(Message message, Sessions sessions) {
     List<Leaf> leaves = leaves(message.topic());
     if (leaves.isEmpty()) {
       return List.of();
@@ -315,18 +317,21 @@ public final class DurableSubscriptions {
               (clientId, subscription) -> {
                 if (!isEcho(message, clientId, subscription)) {
                   var match = new Match(clientId);
-                  match.merge(subscription);
+                  match.merge(subscription, false);
                   matches.add(match);
                 }
               });
       return matches;
     }
-    Map<String, Match> matches = new HashMap<>();
+    // The copies of a session have the order of the leaves, which is the same on every node.
+    Map<String, Match> matches = new LinkedHashMap<>();
     for (Leaf leaf : leaves) {
       leaf.forEach(
           (clientId, subscription) -> {
             if (!isEcho(message, clientId, subscription)) {
-              matches.computeIfAbsent(clientId, Match::new).merge(subscription);
+              boolean separate = subscription.id() != 0 && sessions.wantsSeparateCopies(clientId);
+              String copy = separate ? clientId + '\0' + subscription.id() : clientId;
+              matches.computeIfAbsent(copy, _ -> new Match(clientId)).merge(subscription, separate);
             }
           });
     }

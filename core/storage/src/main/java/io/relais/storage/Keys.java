@@ -16,10 +16,12 @@ public final class Keys {
   public static final char SESSION = 's'; // client id -> session
   public static final char SUBSCRIPTION = 'b'; // client id, filter -> options
   public static final char WILL = 'w'; // client id -> will
+  public static final char WILL_TOPIC = 'j'; // topic of a will -> when a client published there
   public static final char EXCLUSIVE = 'e'; // filter -> holder
   public static final char QUEUE = 'h'; // queue -> head, next, count, bytes
   public static final char ENTRY = 'q'; // queue, sequence -> entry
   public static final char RELEASED = 'x'; // queue, sequence: PUBREC came
+  public static final char PACKET_ID = 'f'; // queue, sequence -> another packet id than the usual
   public static final char GROUP = 'g'; // shared filter -> its queue
   public static final char ORIGIN =
       'o'; // queue, sequence -> shared filter that the entry came from

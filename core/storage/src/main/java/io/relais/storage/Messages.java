@@ -116,7 +116,7 @@ final class Messages {
 
   /// @param served shared groups with a chosen member do not get the message in their queue
   private Outcome keep(Message message, List<Command.Served> served, long arrivalMillis) {
-    List<Match> matches = subscriptions.match(message);
+    List<Match> matches = subscriptions.match(message, sessions);
     List<SharedQueue> groups =
         message.qos() == 0 ? List.of() : without(served, subscriptions.queues(message.topic()));
     if (!usage.hasRoomFor(message)) {
@@ -258,6 +258,13 @@ final class Messages {
     return session == null
         ? Sessions.moved(c.clientId())
         : new Outcome.Found(queues.release(session.queue, c.sequence()));
+  }
+
+  Outcome renumber(Command.Renumber c) {
+    StoredSession session = sessions.owned(c.clientId(), c.epoch());
+    return session == null
+        ? Sessions.moved(c.clientId())
+        : new Outcome.Found(queues.renumber(session.queue, c.sequence(), c.packetId()));
   }
 
   /// Removes entries that the client has acknowledged or will not get.

@@ -10,20 +10,29 @@ import java.util.Set;
 /// Owner: the applier.
 public final class Nodes {
   /// What is known of a node.
-  public record Last(long incarnation, long sequence) {
-    static final Last NONE = new Last(0, 0);
+  ///
+  /// @param aliveMillis the log time of the last batch of this incarnation; 0: unknown
+  /// @param endedMillis the same for the incarnation before
+  public record Last(long incarnation, long sequence, long aliveMillis, long endedMillis) {
+    static final Last NONE = new Last(0, 0, 0, 0);
 
-    /// A node that is alone sends no batches, and leaves out the second number.
+    /// A node that is alone sends no batches, and has only the first number.
     public static Last read(ByteReader record) {
-      return new Last(record.variable(), record.isAtEnd() ? 0 : record.variable());
+      return new Last(record.variable(), optional(record), optional(record), optional(record));
+    }
+
+    private static long optional(ByteReader record) {
+      return record.isAtEnd() ? 0 : record.variable();
     }
   }
 
   private final Batch batch;
+  private final Progress progress;
   private final Map<String, Last> byName = new HashMap<>();
 
-  Nodes(Batch batch) {
+  Nodes(Batch batch, Progress progress) {
     this.batch = batch;
+    this.progress = progress;
   }
 
   void restore(Restoration tables) {
@@ -33,9 +42,8 @@ public final class Nodes {
         (key, value) -> byName.put(Restoration.text(key), Last.read(new ByteReader(value))));
   }
 
-  /// @return 0 if the node is unknown
-  long incarnation(String node) {
-    return byName.getOrDefault(node, Last.NONE).incarnation;
+  Last last(String node) {
+    return byName.getOrDefault(node, Last.NONE);
   }
 
   Set<String> names() {
@@ -45,19 +53,22 @@ public final class Nodes {
   /// An older incarnation than the last one is nothing new: the others had given the node up, and
   /// it was back before that was in the log.
   void put(String node, long incarnation) {
-    if (incarnation > byName.getOrDefault(node, Last.NONE).incarnation) {
-      put(node, new Last(incarnation, 0));
+    Last last = last(node);
+    if (incarnation > last.incarnation) {
+      put(node, new Last(incarnation, 0, 0, last.aliveMillis));
     }
   }
 
   /// @return false: this batch was applied before, or comes from an earlier incarnation
   boolean begin(Command.BeginBatch c) {
-    Last last = byName.getOrDefault(c.node(), Last.NONE);
+    Last last = last(c.node());
     boolean isNext =
         c.incarnation() > last.incarnation
             || c.incarnation() == last.incarnation && c.sequence() > last.sequence;
     if (isNext) {
-      put(c.node(), new Last(c.incarnation(), c.sequence()));
+      long alive = progress.dropsLateWills() ? progress.nowMillis() : 0;
+      long ended = c.incarnation() > last.incarnation ? last.aliveMillis : last.endedMillis;
+      put(c.node(), new Last(c.incarnation(), c.sequence(), alive, ended));
     }
     return isNext;
   }
@@ -66,7 +77,9 @@ public final class Nodes {
     byName.put(node, last);
     Keys.text(batch.key, Keys.NODE, node);
     batch.value.clear().variable(last.incarnation);
-    if (last.sequence > 0) {
+    if (last.aliveMillis > 0 || last.endedMillis > 0) {
+      batch.value.variable(last.sequence).variable(last.aliveMillis).variable(last.endedMillis);
+    } else if (last.sequence > 0) {
       batch.value.variable(last.sequence);
     }
     batch.put();

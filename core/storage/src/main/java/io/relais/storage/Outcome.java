@@ -38,7 +38,28 @@ public sealed interface Outcome {
       Map<SubscriptionFilter, String> owed,
       BitSet receivedIds,
       boolean droppedWill)
-      implements Outcome {}
+      implements Outcome {
+    /// As in release 5b12257.
+    public Claimed(
+        long epoch,
+        boolean sessionPresent,
+        List<StoredSubscription> subscriptions,
+        long headSequence,
+        long nextSequence,
+        long sentBelow,
+        Map<SubscriptionFilter, String> owed) {
+      this(
+          epoch,
+          sessionPresent,
+          subscriptions,
+          headSequence,
+          nextSequence,
+          sentBelow,
+          owed,
+          new BitSet(),
+          false);
+    }
+  }
 
   /// @param reasons for each subscription the granted QoS or an error
   /// @param existed whether the session already had this subscription

@@ -8,11 +8,21 @@ final class Progress {
   private long position;
   private long nowMillis;
   private long lastNumber;
+  private int format = ClusterFormats.OWN.newest();
 
   void restore(Meta meta) {
     position = meta.position();
     nowMillis = meta.logTimeMillis();
     lastNumber = meta.lastNumber();
+  }
+
+  void useFormat(int clusterFormat) {
+    format = clusterFormat;
+  }
+
+  /// Nodes of earlier formats publish every will, and all nodes must do the same.
+  boolean dropsLateWills() {
+    return format >= ClusterFormats.FOURTH;
   }
 
   /// Starts the next command.

@@ -1,5 +1,6 @@
 package io.relais.storage;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +27,8 @@ public final class Queue {
   private long bytes;
   private @Nullable TreeMap<Long, Long> holes; // removed behind the head: first, and behind last
   private @Nullable Set<Long> released;
+  private @Nullable Map<Long, Integer> otherPacketIds; // by sequence
+
   boolean changed; // since the batch began
 
   // Entries from `writtenHead` to `writtenNext` are in the tables. The others are still in the
@@ -158,6 +161,9 @@ public final class Queue {
     if (released != null) {
       released.remove(sequence);
     }
+    if (otherPacketIds != null) {
+      otherPacketIds.remove(sequence);
+    }
     if (count == 0) {
       head = next;
       holes = null;
@@ -258,5 +264,21 @@ public final class Queue {
 
   Set<Long> released() {
     return released == null ? Set.of() : released;
+  }
+
+  void renumber(long sequence, int packetId) {
+    if (otherPacketIds == null) {
+      otherPacketIds = new HashMap<>(4);
+    }
+    otherPacketIds.put(sequence, packetId);
+  }
+
+  /// @return 0 if the entry has the usual one
+  int otherPacketId(long sequence) {
+    return otherPacketIds == null ? 0 : otherPacketIds.getOrDefault(sequence, 0);
+  }
+
+  Set<Long> renumbered() {
+    return otherPacketIds == null ? Set.of() : otherPacketIds.keySet();
   }
 }

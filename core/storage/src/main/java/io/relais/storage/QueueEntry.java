@@ -4,18 +4,32 @@ import java.util.Arrays;
 
 /// A message in the queue of a session or a shared group. Immutable: do not change its arrays.
 ///
-/// @param sequence its position in the queue. It also determines the packet ID
+/// @param sequence its position in the queue
 /// @param qos the lower one of the published and the granted QoS; 0 only with [#NOT_QUEUED]
 /// @param retain the RETAIN flag for the client
 /// @param subscriptionIds the identifiers of the matching subscriptions, may be empty
 /// @param released whether the client has sent PUBREC, so that it only gets PUBREL
+/// @param otherPacketId see [Command.Renumber]; 0: the packet ID follows from the sequence
 public record QueueEntry(
     long sequence,
     Message message,
     int qos,
     boolean retain,
     int[] subscriptionIds,
-    boolean released) {
+    boolean released,
+    int otherPacketId) {
+
+  /// With the usual packet ID.
+  public QueueEntry(
+      long sequence,
+      Message message,
+      int qos,
+      boolean retain,
+      int[] subscriptionIds,
+      boolean released) {
+    this(sequence, message, qos, retain, subscriptionIds, released, 0);
+  }
+
   public static final int[] NO_IDS = {};
 
   /// Adds a subscription identifier to an array. The array may have free space at the end, so not

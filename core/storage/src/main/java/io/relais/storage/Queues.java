@@ -52,6 +52,16 @@ public final class Queues {
             queue.release(parts.u8());
           }
         });
+    tables.each(
+        Keys.PACKET_ID,
+        "",
+        (key, value) -> {
+          var parts = new ByteReader(key, 1);
+          Queue queue = queues.get(parts.u8());
+          if (queue != null) {
+            queue.renumber(parts.u8(), new ByteReader(value).u2());
+          }
+        });
     tables.each(Keys.GARBAGE, "", (key, value) -> garbage.add(new ByteReader(key, 1).u8()));
     return queues;
   }
@@ -140,6 +150,10 @@ public final class Queues {
       Keys.pair(batch.key, Keys.RELEASED, queue.id, sequence);
       batch.deleteOnce();
     }
+    if (queue.otherPacketId(sequence) != 0) {
+      Keys.pair(batch.key, Keys.PACKET_ID, queue.id, sequence);
+      batch.delete();
+    }
     queue.removed(sequence, messageBytes + QueueEntry.OVERHEAD_BYTES);
     note(queue);
   }
@@ -197,6 +211,18 @@ public final class Queues {
       batch.value.clear();
       batch.put();
     }
+    return true;
+  }
+
+  /// @return false if the entry does not exist
+  boolean renumber(Queue queue, long sequence, int packetId) {
+    if (qos(queue, sequence) < 0) {
+      return false;
+    }
+    queue.renumber(sequence, packetId);
+    Keys.pair(batch.key, Keys.PACKET_ID, queue.id, sequence);
+    batch.value.clear().u2(packetId);
+    batch.put();
     return true;
   }
 
@@ -336,7 +362,13 @@ public final class Queues {
         head.pooledId() == 0 ? Records.readMessage(behindHead) : pool.read(head.pooledId());
     queue.noteNear(sequence, head.messageBytes() + QueueEntry.OVERHEAD_BYTES, head.pooledId());
     return new QueueEntry(
-        sequence, message, head.qos(), head.retain(), head.ids(), queue.isReleased(sequence));
+        sequence,
+        message,
+        head.qos(),
+        head.retain(),
+        head.ids(),
+        queue.isReleased(sequence),
+        queue.otherPacketId(sequence));
   }
 
   /// Ends a queue. Its entries are deleted later.
@@ -347,6 +379,10 @@ public final class Queues {
     for (long sequence : queue.released()) {
       Keys.pair(batch.key, Keys.RELEASED, queue.id, sequence);
       batch.deleteOnce();
+    }
+    for (long sequence : queue.renumbered()) {
+      Keys.pair(batch.key, Keys.PACKET_ID, queue.id, sequence);
+      batch.delete();
     }
     queue.gone = true;
     if (queue.count() > 0) {

@@ -80,6 +80,7 @@ final class SessionLifecycle {
     session.incarnation = c.incarnation();
     session.expirySeconds = c.expirySeconds();
     session.window = c.window();
+    session.separateCopies = c.separateCopies();
     wills.put(session, c.will());
     session.deferred = false;
     session.queue.read(true);
@@ -134,11 +135,12 @@ final class SessionLifecycle {
       session.expirySeconds = c.expirySeconds();
     }
     session.sentBelow = c.sentBelow();
-    leave(session, c.parting());
+    leave(session, c.parting(), progress.nowMillis());
     return Outcome.DONE;
   }
 
-  Outcome disown(Command.Disown c) {
+  /// @param aliveMillis when the node was last known to be alive; 0: unknown
+  Outcome disown(Command.Disown c, long aliveMillis) {
     for (String clientId : c.clientIds()) {
       StoredSession session = sessions.get(clientId);
       if (session != null
@@ -146,14 +148,16 @@ final class SessionLifecycle {
           && session.incarnation < c.incarnation()) {
         effects.taken(session.clientId, session.epoch); // the node may live after all
         session.sentBelow = queues.sentBelow(session);
-        leave(session, Parting.BY_SERVER);
+        leave(session, Parting.BY_SERVER, aliveMillis);
       }
     }
     return Outcome.DONE;
   }
 
   /// The connection has ended. Publishes the will and ends the session, now or later.
-  private void leave(StoredSession session, Parting parting) {
+  ///
+  /// @param endedMillis 0: at some time before this node started
+  private void leave(StoredSession session, Parting parting, long endedMillis) {
     session.owner = null;
     session.queue.read(false);
     session.queue.dropsFrom = Queue.UNKNOWN; // more may have been sent since it was filled
@@ -164,6 +168,11 @@ final class SessionLifecycle {
     session.deferred = parting == Parting.BY_SERVER && session.willBytes > 0;
     long graceMillis = session.deferred ? Command.GRACE_MILLIS : 0;
     long expiryMillis = session.persistent ? session.expirySeconds * 1000 : 0;
+    long ownDelayMillis = Math.min(session.willDelaySeconds * 1000, expiryMillis);
+    if (ownDelayMillis < graceMillis && session.willTopic != null && progress.dropsLateWills()) {
+      session.willDueMillis =
+          endedMillis == 0 ? progress.nowMillis() : endedMillis + ownDelayMillis;
+    }
     if (expiryMillis == 0) {
       if (!session.deferred) {
         end(session, true);
@@ -261,7 +270,10 @@ final class SessionLifecycle {
 
   private void publishWill(StoredSession session) {
     Command.StoredWill will = wills.get(session);
-    if (will != null) {
+    if (will != null && WillTopics.isOutdated(session)) {
+      effects.dropped("", will.message(), DropReason.WILL_OUTDATED);
+      wills.drop(session);
+    } else if (will != null) {
       wills.spend(session, () -> publish(will));
     }
   }

@@ -79,6 +79,11 @@ final class Sessions {
     return session != null && session.persistent;
   }
 
+  boolean wantsSeparateCopies(String clientId) {
+    StoredSession session = byClient.get(clientId);
+    return session != null && session.separateCopies;
+  }
+
   @Nullable String ownerOf(String clientId) {
     StoredSession session = byClient.get(clientId);
     return session == null ? null : session.owner;

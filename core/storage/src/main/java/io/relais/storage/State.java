@@ -31,6 +31,7 @@ public final class State implements KeptState, AutoCloseable {
   private final RetainedMessages retained;
   private final Nodes nodes;
   private final Sessions sessions;
+  private final WillTopics willTopics;
   private final Wills wills;
   private final DurableSubscriptions durable = new DurableSubscriptions();
   private final ExclusiveFilters exclusive;
@@ -58,9 +59,10 @@ public final class State implements KeptState, AutoCloseable {
     schedule = new Schedule(batch);
     queues = new Queues(batch, pool);
     retained = new RetainedMessages(batch, progress, usage, pool, schedule);
-    nodes = new Nodes(batch);
+    nodes = new Nodes(batch, progress);
     sessions = new Sessions(batch, usage);
-    wills = new Wills(batch, usage);
+    willTopics = new WillTopics(batch, progress);
+    wills = new Wills(batch, usage, willTopics);
     exclusive = new ExclusiveFilters(batch, usage);
     streams = new Streams(batch, progress, durable, false);
     replayStreams = new Streams(batch, progress, durable, true);
@@ -138,6 +140,7 @@ public final class State implements KeptState, AutoCloseable {
     replayStreams.restore(from);
     Map<Long, Queue> found = queues.restore(from, meta.queuedMessages());
     sessions.restore(from, found);
+    willTopics.restore(from, sessions);
     sharedQueues.restore(from, found);
     subscriptions.restore(from);
     sharedQueues.onRestored();
@@ -149,6 +152,11 @@ public final class State implements KeptState, AutoCloseable {
   public void beginBatch(long wallClockMillis) {
     streams.beginBatch(wallClockMillis);
     replayStreams.beginBatch(wallClockMillis);
+  }
+
+  /// The next commands have the results that they have in this cluster format.
+  public void useFormat(int clusterFormat) {
+    progress.useFormat(clusterFormat);
   }
 
   /// Applies one command.
@@ -169,7 +177,7 @@ public final class State implements KeptState, AutoCloseable {
         exclusive.freeBefore(c.node(), Long.MAX_VALUE);
         yield Outcome.DONE;
       }
-      case Command.Disown c -> lifecycle.disown(c);
+      case Command.Disown c -> lifecycle.disown(c, nodes.last(c.node()).endedMillis());
       case Command.SetLimits c -> {
         usage.limit(c.limits());
         documents.limit(c.limits().collectionBytes());
@@ -190,11 +198,12 @@ public final class State implements KeptState, AutoCloseable {
         c.filters().forEach(filter -> exclusive.free(c.clientId(), c.node(), filter));
         yield Outcome.DONE;
       }
-      case Command.Append c -> messages.append(c);
+      case Command.Append c -> append(c);
       case Command.Delay c -> delayed.delay(c);
       case Command.DropDelayed c -> delayed.drop(c);
       case Command.PubrelReceived c -> messages.onPubrel(c);
       case Command.PubrecReceived c -> messages.onPubrec(c);
+      case Command.Renumber c -> messages.renumber(c);
       case Command.Acknowledge c -> messages.acknowledge(c);
       case Command.AssignShared c -> sharedQueues.assign(c);
       case Command.RemoveShared c -> sharedQueues.remove(c);
@@ -230,6 +239,14 @@ public final class State implements KeptState, AutoCloseable {
         yield Outcome.DONE;
       }
     };
+  }
+
+  private Outcome append(Command.Append c) {
+    Outcome outcome = messages.append(c);
+    if (c.message().retain() && outcome instanceof Outcome.Appended stored && !stored.duplicate()) {
+      willTopics.onRetained(c.message(), sessions.owned(c.clientId(), c.epoch()));
+    }
+    return outcome;
   }
 
   /// Bounds the memory of a command that drops or moves any number of entries. It calls this after
@@ -401,7 +418,13 @@ public final class State implements KeptState, AutoCloseable {
 
   /// The last known incarnation of a node; 0: none.
   public long incarnation(String node) {
-    return nodes.incarnation(node);
+    return nodes.last(node).incarnation();
+  }
+
+  /// Whether a node should send a batch, even an empty one. If it dies, its wills count as due at
+  /// the time of its last batch, and a message since then would make them outdated.
+  public boolean awaitsBatchOf(String node) {
+    return willTopics.lastPublishedMillis() > nodes.last(node).aliveMillis();
   }
 
   /// The nodes that have an incarnation. Unlike [#nodes], this does not look at every session.

@@ -36,6 +36,25 @@ public record StoreLimits(
     }
   }
 
+  /// As in release 5b12257.
+  public StoreLimits(
+      int queueMessages,
+      long queueBytes,
+      boolean rejectWhenFull,
+      int retainedMessages,
+      int delayedMessages,
+      long totalBytes) {
+    this(
+        queueMessages,
+        queueBytes,
+        rejectWhenFull,
+        retainedMessages,
+        delayedMessages,
+        totalBytes,
+        1_000_000,
+        defaults().heapBytes);
+  }
+
   /// These limits, with the values that differ between two others taken from the second.
   public StoreLimits withChanges(StoreLimits from, StoreLimits to) {
     return of(i -> from.number(i) == to.number(i) ? number(i) : to.number(i));

@@ -21,6 +21,8 @@ public final class StoredSession {
   private static final int OWNED = 2;
   private static final int DEFERRED = 4;
   private static final int ENDED = 8;
+  private static final int SEPARATE_COPIES = 16;
+  private static final int WILL_DUE = 32;
 
   /// When something happens to a session. Both are 0 if it is not scheduled.
   public record At(long millis, long number) {
@@ -48,6 +50,14 @@ public final class StoredSession {
   /// Whether the server has ended the connection. The will then waits, and is deleted if the client
   /// returns in time.
   public boolean deferred;
+
+  /// When its retained will was due, if the server has put it off; otherwise 0.
+  public long willDueMillis;
+
+  WillTopics.@Nullable Topic willTopic; // null: it has no retained will
+
+  /// See [Command.Claim].
+  public boolean separateCopies;
 
   /// Whether the session has ended and only its will is left.
   public boolean ended;
@@ -166,7 +176,9 @@ public final class StoredSession {
         (persistent ? PERSISTENT : 0)
             | (owner != null ? OWNED : 0)
             | (deferred ? DEFERRED : 0)
-            | (ended ? ENDED : 0));
+            | (ended ? ENDED : 0)
+            | (separateCopies ? SEPARATE_COPIES : 0)
+            | (willDueMillis != 0 ? WILL_DUE : 0));
     to.u8(queue.id).u8(epoch);
     if (owner != null) {
       to.sized(owner);
@@ -174,6 +186,9 @@ public final class StoredSession {
     to.variable(incarnation).variable(expirySeconds).variable(window).variable(sentBelow);
     to.u8(willAt.millis).u8(willAt.number).u8(endAt.millis).u8(endAt.number);
     to.variable(willBytes).variable(willDelaySeconds);
+    if (willDueMillis != 0) {
+      to.variable(willDueMillis);
+    }
   }
 
   /// @param queues finds a queue by its id
@@ -193,6 +208,8 @@ public final class StoredSession {
     session.endAt = new At(from.u8(), from.u8());
     session.willBytes = from.variableInt();
     session.willDelaySeconds = from.variable();
+    session.willDueMillis = (flags & WILL_DUE) != 0 ? from.variable() : 0;
+    session.separateCopies = (flags & SEPARATE_COPIES) != 0;
     return session;
   }
 }

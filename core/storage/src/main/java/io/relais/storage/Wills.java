@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 final class Wills {
   private final Batch batch;
   private final Usage usage;
+  private final WillTopics topics;
   private final Map<String, StoredWill> unwritten = new HashMap<>(); // by client id
   private int spentBytes;
 
-  Wills(Batch batch, Usage usage) {
+  Wills(Batch batch, Usage usage, WillTopics topics) {
     this.batch = batch;
     this.usage = usage;
+    this.topics = topics;
   }
 
   /// Replaces the will of a session.
@@ -38,6 +40,8 @@ final class Wills {
     session.willBytes = will.message().bytes();
     usage.addMessage(session.willBytes);
     session.willDelaySeconds = will.delaySeconds();
+    session.willDueMillis = 0;
+    topics.add(session, will.message());
   }
 
   void drop(StoredSession session) {
@@ -45,6 +49,8 @@ final class Wills {
       usage.removeMessage(session.willBytes);
       session.willBytes = 0;
       session.willDelaySeconds = 0;
+      session.willDueMillis = 0;
+      topics.remove(session);
       unwritten.remove(session.clientId);
       Keys.text(batch.key, Keys.WILL, session.clientId);
       batch.delete();

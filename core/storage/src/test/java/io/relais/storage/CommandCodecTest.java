@@ -85,7 +85,9 @@ class CommandCodecTest {
         new Command.Republish(
             3, new Command.Followed(7, "a", 4, 3, 2, 1), List.of(MESSAGE, MESSAGE)),
         new Command.AddToStream(7, MESSAGE),
-        new Command.KeepBirth("spBv1.0/g/NBIRTH/e", "metrics", MESSAGE));
+        new Command.KeepBirth("spBv1.0/g/NBIRTH/e", "metrics", MESSAGE),
+        new Command.Renumber("c", 9, 70_000, 65_535),
+        new Command.Claim("c", "n1", 3, false, true, 0, 1, null, true));
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -152,6 +153,7 @@ class FanOutTest {
   }
 
   @Test
+  @Tag("slow")
   void a_message_that_pushes_out_a_million_entries_is_written_in_parts() {
     limit(100_000, 200_000);
     subscribeAndLeave(1_000);

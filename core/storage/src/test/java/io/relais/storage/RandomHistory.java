@@ -125,7 +125,10 @@ final class RandomHistory {
       case 5 -> new Command.Acknowledge(client, epoch, someSequences(random, state, client));
       case 6 -> {
         long[] some = someSequences(random, state, client);
-        yield new Command.PubrecReceived(client, epoch, some.length == 0 ? 0 : some[0]);
+        long first = some.length == 0 ? 0 : some[0];
+        yield some.length % 2 == 0
+            ? new Command.PubrecReceived(client, epoch, first)
+            : new Command.Renumber(client, epoch, first, some.length);
       }
       case 7 -> {
         List<DelayedMessage> waiting = state.readDelayed(random.nextInt(3), 2);
@@ -235,7 +238,11 @@ final class RandomHistory {
     Command.StoredWill will =
         random.nextBoolean()
             ? new Command.StoredWill(
-                Message.of("t/2", ("will of " + client).getBytes(StandardCharsets.UTF_8), 1, false),
+                Message.of(
+                    "t/2",
+                    ("will of " + client).getBytes(StandardCharsets.UTF_8),
+                    1,
+                    !client.equals("a")),
                 random.nextInt(8),
                 -1)
             : null;
@@ -247,7 +254,8 @@ final class RandomHistory {
         random.nextInt(6) > 0,
         random.nextInt(4) == 0 ? Command.NEVER : random.nextInt(30),
         1 + random.nextInt(4),
-        will);
+        will,
+        client.equals("b"));
   }
 
   private static Message message(Random random, long now) {

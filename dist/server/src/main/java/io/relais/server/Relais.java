@@ -46,7 +46,12 @@ public final class Relais implements AutoCloseable {
       ListenerConfiguration listener,
       SocketAddress address,
       int connections,
-      @Nullable Certificate certificate) {}
+      @Nullable Certificate certificate) {
+    /// As in release 5b12257.
+    public Serving(ListenerConfiguration listener, SocketAddress address, int connections) {
+      this(listener, address, connections, null);
+    }
+  }
 
   /// What a program can add when it embeds a node. The `relais` command uses [#NONE].
   ///

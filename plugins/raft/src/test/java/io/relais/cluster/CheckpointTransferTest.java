@@ -9,6 +9,7 @@ import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Roster;
 import io.relais.plugins.rocksdb.RocksEngine;
+import io.relais.runtime.Clock;
 import io.relais.storage.table.HeapTables;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -74,8 +75,8 @@ class CheckpointTransferTest {
     this.home = home;
     sent = new Checkpoints(home.resolve("n1/checkpoints"), new RocksEngine());
     received = new Checkpoints(home.resolve("n2/checkpoints"), new RocksEngine());
-    sender = new CheckpointTransfer(sent, n1.transfers());
-    receiver = new CheckpointTransfer(received, n2.transfers());
+    sender = new CheckpointTransfer(sent, n1.transfers(), Clock.SYSTEM);
+    receiver = new CheckpointTransfer(received, n2.transfers(), Clock.SYSTEM);
     new Random(1).nextBytes(contents);
     addCheckpoint(5);
     await().atMost(Duration.ofSeconds(60)).until(() -> n2.transfers().isKnownBy("n1"));
@@ -127,7 +128,8 @@ class CheckpointTransferTest {
 
   @Test
   void the_log_is_kept_for_a_node_that_downloads() throws IOException {
-    try (var keeper = new CheckpointKeeper(sent, sender, new HeapTables(), () -> {})) {
+    try (var keeper =
+        new CheckpointKeeper(sent, sender, new HeapTables(), () -> {}, Clock.SYSTEM)) {
       assertThat(keeper.begin(false)).isEqualTo(new Position(1, 5));
 
       receiver.download("n1");

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 ///
 /// Owner: one thread at a time. Limits: a few bits for each message, and [#KEPT_MAX] violations of
 /// each rule.
-final class Checker {
+public final class Checker {
   private static final int KEPT_MAX = 5;
 
   /// After a refusal, the cluster counts as refusing for this time.
@@ -64,7 +64,7 @@ final class Checker {
   private long refusesUntilMillis;
   private long millis;
 
-  void accept(Event event) {
+  public void accept(Event event) {
     millis = event.millis();
     statistics.accept(event);
     String who = event.who();
@@ -215,7 +215,7 @@ final class Checker {
   }
 
   /// Whether everything that is due has arrived, and all publishers are served again.
-  boolean isSettled() {
+  public boolean isSettled() {
     return backlog() == 0
         && topics.values().stream().noneMatch(topic -> topic.isAckAwaited || topic.isReadAwaited);
   }
@@ -258,7 +258,7 @@ final class Checker {
   }
 
   /// The first ones of each rule.
-  List<Violation> violations() {
+  public List<Violation> violations() {
     return List.copyOf(violations);
   }
 

@@ -57,6 +57,13 @@ final class Clients {
     return subscriber::visit;
   }
 
+  /// How many messages of the publishers, the writer and the keeper can await an acknowledgement.
+  static int inFlightMax(Options options) {
+    return PUBLISHERS * Publisher.window((double) options.rate / PUBLISHERS)
+        + Publisher.window(RETAINED_PER_SECOND)
+        + 1;
+  }
+
   boolean areSubscribed() {
     return subscribers.stream().allMatch(Subscriber::isSubscribed);
   }

@@ -6,9 +6,9 @@ import java.util.Locale;
 ///
 /// @param millis since the start of the run
 /// @param who a client, a node or `lab`
-record Event(long millis, String who, Kind kind, int number, String text) {
+public record Event(long millis, String who, Kind kind, int number, String text) {
   /// What has happened. The comments name the meanings of `number` and `text`.
-  enum Kind {
+  public enum Kind {
     /// A round begins: its number, its faults.
     ROUND,
     /// The faults of the round have ended.
@@ -75,7 +75,7 @@ record Event(long millis, String who, Kind kind, int number, String text) {
         words.length == 5 ? words[4] : "");
   }
 
-  String line() {
+  public String line() {
     String fraction = Long.toString(1_000 + millis % 1_000).substring(1);
     String what = kind.name().toLowerCase(Locale.ROOT);
     return (millis / 1_000 + "." + fraction + " " + who + " " + what + " " + number + " " + text)

@@ -25,6 +25,8 @@ final class Injector {
   // of all nodes, they do not end at all. A node that does not wait for them then loses much.
   private static final Duration SLOW_SYNC = Duration.ofMillis(250);
   private static final Duration ENDLESS_SYNC = Duration.ofMinutes(1);
+  private static final Duration STALL = Duration.ofSeconds(15);
+  private static final int ATTEMPTS_MAX = 10;
 
   private interface Effect {
     boolean isSeen() throws IOException, InterruptedException;
@@ -180,15 +182,53 @@ final class Injector {
 
   private String cutPower(List<Node> nodes, Duration lastSyncs)
       throws IOException, InterruptedException {
-    nodes.forEach(node -> node.disk().slowSyncs(lastSyncs));
-    Thread.sleep(random.nextInt(1_000, 2_000));
-    expectEnd(nodes);
-    Node.cutPower(nodes, random);
+    if (options.weakening == Weakening.NO_SYNC) {
+      awaitUnsyncedAcks(nodes);
+      expectEnd(nodes);
+      Node.cutPower(nodes, FaultyDisk.Remains.STRICT, random);
+    } else {
+      nodes.forEach(node -> node.disk().slowSyncs(lastSyncs));
+      Thread.sleep(random.nextInt(1_000, 2_000));
+      expectEnd(nodes);
+      Node.cutPower(nodes, random);
+    }
     for (Node node : nodes) {
       node.disk().slowSyncs(Duration.ZERO);
       repairs.push(node::start);
     }
     return "cuts the power of " + told(nodes);
+  }
+
+  /// Lets syncs hang until more messages are acknowledged than can have been on their way before.
+  /// Even weakened nodes wait for the sync of a vote or a new file, so a stall begins a new
+  /// attempt.
+  private void awaitUnsyncedAcks(List<Node> nodes) throws IOException, InterruptedException {
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      nodes.forEach(node -> node.disk().slowSyncs(ENDLESS_SYNC));
+      if (awaitAcksAbove(Clients.inFlightMax(options))) {
+        return;
+      }
+      nodes.forEach(node -> node.disk().slowSyncs(Duration.ZERO));
+      var _ = awaitAcksAbove(Clients.inFlightMax(options));
+    }
+    throw new IOException("The weakened nodes wait for their disks, so this run proves nothing");
+  }
+
+  /// @return false if these acknowledgements have not come within [#STALL]
+  private boolean awaitAcksAbove(int count) throws InterruptedException {
+    long before = acks();
+    long startNanos = System.nanoTime();
+    while (acks() - before <= count) {
+      if (System.nanoTime() - startNanos > STALL.toNanos()) {
+        return false;
+      }
+      Thread.sleep(50);
+    }
+    return true;
+  }
+
+  private long acks() {
+    return client.history().ask(checker -> checker.statistics().count(Event.Kind.ACKED));
   }
 
   private String loseData(Node node) throws IOException, InterruptedException {

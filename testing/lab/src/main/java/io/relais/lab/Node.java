@@ -240,10 +240,14 @@ final class Node {
 
   /// Their connections fall silent, and their disks lose what was not synced.
   static void cutPower(List<Node> nodes, Random random) throws IOException, InterruptedException {
+    cutPower(nodes, Remains.values()[random.nextInt(Remains.values().length)], random);
+  }
+
+  /// @param remains the same for all, because a single lucky disk would hide a missing sync
+  static void cutPower(List<Node> nodes, Remains remains, Random random)
+      throws IOException, InterruptedException {
     nodes.forEach(Node::unplug);
     kill(nodes);
-    // The same for all, because a single lucky disk would hide a missing sync.
-    Remains remains = Remains.values()[random.nextInt(Remains.values().length)];
     for (Node node : nodes) {
       node.loseUnsynced(remains, new Random(random.nextLong()));
     }

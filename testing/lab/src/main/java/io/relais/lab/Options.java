@@ -106,6 +106,7 @@ final class Options {
   @Option(
       names = "--weaken",
       paramLabel = "BUG",
+      completionCandidates = BugNames.class,
       description = "Build a bug into the nodes, to test the lab: ${COMPLETION-CANDIDATES}.")
   @Nullable Weakening weakening;
 
@@ -145,6 +146,16 @@ final class Options {
     }
   }
 
+  static final class BugNames implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Stream.of(Weakening.values())
+          .filter(bug -> bug.faults != null)
+          .map(Weakening::toString)
+          .iterator();
+    }
+  }
+
   /// @throws IllegalArgumentException if an option is wrong
   void check() {
     require(nodes >= 3 && nodes <= 9, "--nodes must be 3 to 9");
@@ -154,6 +165,9 @@ final class Options {
     require(patienceSeconds > 0, "--patience must be 1 or more");
     require(password == null || username != null, "--password needs --username");
     require(replay == null || faults.isEmpty(), "Use either --replay or --faults");
+    require(
+        weakening == null || weakening.faults != null,
+        "The lab finds " + weakening + " only by chance. Run ./relais test SimulationTest");
     Stream.concat(histories.stream(), Stream.of(configuration, replay, previous))
         .filter(Objects::nonNull)
         .forEach(file -> require(Files.isRegularFile(file), "There is no file " + file));
@@ -171,7 +185,9 @@ final class Options {
   /// @throws IllegalArgumentException if the file to replay is wrong
   Stream<Plan> plans() throws IOException {
     List<String> chosen =
-        faults.isEmpty() && weakening != null ? List.of(weakening.faults) : faults;
+        faults.isEmpty() && weakening != null
+            ? List.of(Objects.requireNonNull(weakening.faults))
+            : faults;
     Stream<Plan> plans =
         replay != null
             ? Plan.read(replay).stream()

@@ -43,7 +43,11 @@ final class Publisher {
     this.client = client;
     this.prefix = prefix;
     this.perSecond = perSecond;
-    this.window = Math.max(WINDOW_MIN, (int) (perSecond.getAsDouble() / 4));
+    this.window = window(perSecond.getAsDouble());
+  }
+
+  static int window(double perSecond) {
+    return Math.max(WINDOW_MIN, (int) (perSecond / 4));
   }
 
   void visit() throws IOException {

@@ -7,18 +7,18 @@ import java.util.SplittableRandom;
 
 /// The topics of the lab and their messages. Each topic has one publisher and one QoS, and its
 /// messages are numbered from 1.
-final class Topics {
+public final class Topics {
   /// Below it are `PUBLISHER/q1` and `PUBLISHER/q2`. All subscribers must get these, in order.
-  static final String DATA = "lab/data/";
+  public static final String DATA = "lab/data/";
 
   /// Below it are `q1` and `q2`.
-  static final String RETAINED = "lab/retained/";
+  public static final String RETAINED = "lab/retained/";
 
   /// Has a single retained message. So no later one can hide its loss.
   static final String KEPT = RETAINED + "kept";
 
   /// Each will has its own number. All subscribers must get it once, in any order.
-  static final String WILLS = "lab/wills/q2";
+  public static final String WILLS = "lab/wills/q2";
 
   /// Below it is a topic for each visit of the [Pair].
   static final String PAIRS = "lab/pairs/";
@@ -30,7 +30,7 @@ final class Topics {
 
   private Topics() {}
 
-  static int qos(String topic) {
+  public static int qos(String topic) {
     return topic.endsWith("/q2") ? 2 : 1;
   }
 

@@ -3,9 +3,9 @@ package io.relais.lab;
 /// Something that must not happen.
 ///
 /// @param millis the time in the history
-record Violation(long millis, Rule rule, String detail) {
+public record Violation(long millis, Rule rule, String detail) {
   /// What the checker looks for.
-  enum Rule {
+  public enum Rule {
     LOST("acknowledged messages lost"),
     TWICE("QoS 2 messages delivered twice"),
     ORDER("messages out of order"),

@@ -2,7 +2,6 @@ package io.relais.lab;
 
 import io.relais.lab.Violation.Rule;
 import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,9 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 
-/// Bugs that the lab must notice. The program has no switches for them. The lab edits copies of
-/// source files, and puts their classes first on the class path of the nodes.
+/// Bugs that the checker must notice. The program has no switches for them: they are edits of
+/// copies of source files. In the lab, a [WeakeningAgent] puts their classes into the nodes.
 @SuppressWarnings("ImmutableEnumChecker") // the lists are immutable
 public enum Weakening {
   /// Nodes confirm entries of the log without waiting for the disk.
@@ -35,7 +35,7 @@ public enum Weakening {
   /// A takeover relies on the direct link to the old node. The log does not enforce it.
   NO_FENCING(
       Rule.OWNERS,
-      "partial-partition",
+      null,
       new Edit("storage/Sessions", "session.epoch == epoch && ", ""),
       new Edit("storage/SessionLifecycle", "effects.taken(before.clientId, before.epoch);", "")),
 
@@ -45,8 +45,8 @@ public enum Weakening {
       "partition",
       new Edit(
           "cluster/Requests",
-          "read(state -> state.readRetained(",
-          "lookNow(state -> state.readRetained(")),
+          "read(state -> state.readRetained(filter, after, limit), page);",
+          "gathered.add(new Read<>(this, true, state -> state.readRetained(filter, after, limit), page));")),
 
   /// The clients of a dead node count as having said goodbye.
   NO_ORPHAN_WILLS(
@@ -54,8 +54,8 @@ public enum Weakening {
       "kill",
       new Edit(
           "storage/SessionLifecycle",
-          "leave(session, Parting.BY_SERVER);",
-          "leave(session, Parting.GOODBYE);"));
+          "leave(session, Parting.BY_SERVER,",
+          "leave(session, Parting.GOODBYE,"));
 
   /// @param type the path of a class below `io/relais`
   private record Edit(String type, String from, String to) {
@@ -67,14 +67,14 @@ public enum Weakening {
   }
 
   /// What the checker should report.
-  final Rule breaks;
+  public final Rule breaks;
 
-  /// The faults that bring it out.
-  final String faults;
+  /// The faults that bring it out in the lab; null: only the simulation finds it reliably.
+  final @Nullable String faults;
 
   private final List<Edit> edits;
 
-  Weakening(Rule breaks, String faults, Edit... edits) {
+  Weakening(Rule breaks, @Nullable String faults, Edit... edits) {
     this.breaks = breaks;
     this.faults = faults;
     this.edits = List.of(edits);
@@ -89,12 +89,17 @@ public enum Weakening {
   /// @param folder gets the changed sources and their classes
   /// @return the command with the bug
   List<String> apply(List<String> program, Path repository, Path folder) throws IOException {
+    compile(program.get(program.indexOf("-cp") + 1), repository, folder);
     List<String> weak = new ArrayList<>(program);
-    weak.removeIf(option -> option.startsWith("-XX:AOTCache=")); // it needs the same class path
-    int classPath = weak.indexOf("-cp") + 1;
+    weak.add(1, "-javaagent:" + WeakeningAgent.writeJar(folder) + "=" + folder);
+    return weak;
+  }
+
+  /// @param folder is created, and gets the changed sources and their classes
+  public void compile(String classPath, Path repository, Path folder) throws IOException {
     Files.createDirectory(folder);
     List<String> javac =
-        new ArrayList<>(List.of("-proc:none", "-cp", weak.get(classPath), "-d", folder.toString()));
+        new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-d", folder.toString()));
     for (Edit edit : edits) {
       Path file = repository.resolve(edit.file());
       String source = Files.readString(file);
@@ -110,8 +115,6 @@ public enum Weakening {
         != 0) {
       throw new IOException(this + " does not compile: " + output.toString(StandardCharsets.UTF_8));
     }
-    weak.set(classPath, folder + File.pathSeparator + weak.get(classPath));
-    return weak;
   }
 
   @Override

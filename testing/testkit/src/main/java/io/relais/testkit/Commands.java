@@ -62,4 +62,9 @@ public final class Commands {
   public static Path inRepository(String path) {
     return Path.of("../..", path).toAbsolutePath().normalize();
   }
+
+  /// Where this build has put the classes of each module, like `target` or `target/incremental`.
+  public static String buildFolder() {
+    return System.getProperty("relais.build.folder", "target");
+  }
 }

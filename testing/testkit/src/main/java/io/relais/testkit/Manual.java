@@ -10,6 +10,6 @@ public final class Manual {
   /// The first block of commands under a heading.
   public static String documented(String name, String heading) throws IOException {
     String page = Files.readString(Commands.inRepository("docs/" + name + ".md"));
-    return page.substring(page.indexOf("# " + heading + "\n")).split("```(sh)?\n", 3)[1];
+    return page.substring(page.indexOf("# " + heading + "\n")).split("```[a-z]*\n", 3)[1];
   }
 }

@@ -6,23 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// The packages of `./relais package`, built from the classes of this JVM. Each one is built when a
 /// test first asks for it.
 ///
 /// Owner: any thread.
 public final class Packages {
-  /// If a library of the tests is missing here, the packages of the tests only become larger.
-  private static final Pattern ONLY_FOR_TESTS =
-      Pattern.compile(
-          "/(junit|opentest4j|apiguardian|assertj|bytebuddy|archunit|awaitility|hamcrest|paho"
-              + "|marcnuri|jna|fabric8|fasterxml/jackson/core/jackson-(core|databind)"
-              + "|kafka_[\\d.]+|kafka-(?!clients)[a-z-]+|scala-lang|typesafe|log4j|caffeine"
-              + "|playwright|errorprone|surefire|(relais-)?testkit|system-tests)/|/lab/target/|/relais-lab/"
-              + "|/relais-junit/|spring-boot-starter/|-tests.jar");
 
   private static final String CPU = System.getProperty("os.arch").replace("aarch64", "arm64");
   private static final Path FOLDER = Commands.inRepository("target/test-packages");
@@ -100,12 +89,7 @@ public final class Packages {
 
   /// Builds one package. It reuses only the results of earlier builds in the same folder.
   public static Path build(Path folder, String options) {
-    String classPath =
-        Stream.of(RelaisProcess.classPath().split(":"))
-            .filter(entry -> entry.endsWith(".jar") || entry.endsWith("/classes"))
-            .filter(entry -> !ONLY_FOR_TESTS.matcher(entry).find() && Files.exists(Path.of(entry)))
-            .distinct()
-            .collect(Collectors.joining(":"));
+
     String output =
         Commands.run(
             "sh",
@@ -113,7 +97,7 @@ public final class Packages {
             "exec \"$0\" \"$@\" " + options,
             Commands.inRepository("dist/packaging/package").toString(),
             System.getProperty("java.home"),
-            classPath,
+            RelaisProcess.classPath(),
             folder.resolve("work").toString(),
             "--fast",
             "--output",

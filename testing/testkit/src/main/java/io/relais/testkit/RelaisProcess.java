@@ -11,10 +11,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Relais itself, as the program that users start, on free ports of the loopback and with `store:
-/// memory`. It runs in a JVM of its own with the class path of this one, so what was just compiled
+/// memory`. It runs in a JVM of its own with the classes of this build, so what was just compiled
 /// is what runs.
 ///
 /// Owner: any thread.
@@ -149,6 +150,9 @@ public final class RelaisProcess implements BrokerUnderTest {
                 // Most processes end before code that is compiled early would pay off.
                 "-XX:-AOTReplayTraining",
                 "-XX:CompileThresholdScaling=3",
+                // The agent of the fault lab needs it, and a cache is valid only for the same
+                // modules.
+                "--add-modules=java.instrument",
                 "-ea"));
     command.addAll(launcherOptions());
     command.addAll(NativeLibrary.options());
@@ -167,17 +171,24 @@ public final class RelaisProcess implements BrokerUnderTest {
     }
   }
 
-  /// The class path of this JVM; Surefire hides it behind a manifest, but tells it.
-  static String classPath() {
-    String told = System.getProperty("surefire.test.class.path");
-    String path = told != null ? told : System.getProperty("java.class.path");
-    // Test classes and their resources are no part of the program.
-    List<String> entries = new ArrayList<>(Arrays.asList(path.split(File.pathSeparator)));
-    entries.removeIf(
-        entry ->
-            entry.endsWith("test-classes")
-                || entry.endsWith("testing/system-tests/target/classes"));
-    return String.join(File.pathSeparator, entries);
+  /// The class path of the program, without the libraries of the tests. A JVM would open them all.
+  public static String classPath() {
+    String cli = "tools/cli/" + Commands.buildFolder();
+    String own =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> entry.contains(cli))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        cli + " is not on the class path; add -am to Maven's options"));
+    try {
+      return own
+          + File.pathSeparator
+          + Files.readString(Commands.inRepository(cli + "/dependencies"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static Path workingDirectory() {

@@ -11,25 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// One startup cache for all processes of [RelaisProcess], in all JVMs of the tests. Java caches
 /// only classes from jars, so `mvnw verify` has a cache and `mvnw test` has none.
 ///
-/// JUnit finds this extension as a service. It makes the cache before the first test, so that the
-/// work disturbs no test that measures time.
+/// The first test that starts a process makes it.
 ///
 /// Owner: any thread.
-public final class StartupCache implements BeforeAllCallback {
+final class StartupCache {
   private static final class Once {
     static final List<String> OPTIONS = train();
   }
 
-  @Override
-  public void beforeAll(ExtensionContext context) {
-    var _ = options();
-  }
+  private StartupCache() {}
 
   /// What a JVM needs to use it.
   static List<String> options() {
@@ -41,7 +35,7 @@ public final class StartupCache implements BeforeAllCallback {
     if (!Stream.of(classPath.split(File.pathSeparator)).allMatch(entry -> entry.endsWith(".jar"))) {
       return List.of();
     }
-    Path folder = Path.of("target", "startup-cache").toAbsolutePath();
+    Path folder = Path.of(Commands.buildFolder(), "startup-cache").toAbsolutePath();
     try (FileChannel lock =
         FileChannel.open(
             Path.of(folder + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -53,7 +47,7 @@ public final class StartupCache implements BeforeAllCallback {
             new ArrayList<>(
                 List.of(
                     Commands.inRepository("dist/packaging/train").toString(),
-                    "cluster",
+                    System.getProperty("relais.test.training", "cluster"),
                     cache.toString()));
         command.addAll(RelaisProcess.java());
         command.addAll(List.of("-cp", classPath));

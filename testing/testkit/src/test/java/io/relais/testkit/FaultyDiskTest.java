@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The disk is asked by a process of its own, [DiskWriter], whose steps are its arguments.
+@Tag("slow")
 class FaultyDiskTest {
   @TempDir private Path home;
   private FaultyDisk disk;

@@ -20,9 +20,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// Writes `docs/commands.md` from the model that also parses the command line.
 class CommandsPageTest {
   private static final Path PAGE = Path.of("../../docs/commands.md");
-  private static final String WRITE =
-      "./mvnw -pl tools/cli -am test -Dtest=CommandsPageTest -Dsurefire.failIfNoSpecifiedTests=false"
-          + " -Drelais.write=true";
+  private static final String WRITE = "./relais test CommandsPageTest -Drelais.write=true";
 
   /// A mixin with as many options stands once, at the end.
   private static final int SHARED_OPTIONS_MIN = 4;

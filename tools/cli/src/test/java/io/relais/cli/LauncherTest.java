@@ -294,7 +294,7 @@ class LauncherTest {
     assertThat(ran.code()).isEqualTo(5);
     assertThat(ran.out()).contains("FAILED (exit code 5)");
     assertThat(Files.readString(repository.resolve("built")))
-        .isEqualTo("built -B -T 2 verify -Dtest=ATest\n");
+        .isEqualTo("built -B -T 3 verify -Dtest=ATest\n");
   }
 
   @Test
@@ -305,7 +305,96 @@ class LauncherTest {
 
     String seed = ran.err().replaceAll("(?s).*--seed (\\d+).*", "$1");
     assertThat(Files.readString(repository.resolve("built")))
-        .endsWith(" verify -Pquick -Da=b c -Drelais.seed=" + seed + "\n");
+        .endsWith(" verify -Dunchecked -Pquick,format -Da=b c -Drelais.seed=" + seed + "\n");
+  }
+
+  @Test
+  void the_quick_tier_installs_nothing() throws IOException, InterruptedException {
+    jdk("new", "25.0.1");
+    packages("one command -v one");
+    apt("1000");
+
+    Ran ran = launch(repository, "./relais", "test", "--quick");
+
+    assertThat(ran.code()).as(ran.err()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          WindowTest                | a/WindowTest.java
+          WindowTest#it_opens       | a/WindowTest.java#it_opens
+          WindowTest#it_opens(Path, Clients) | a/WindowTest.java#it_opens
+          b.TwinTest                | b/TwinTest.java
+          TwinTest                  | a/TwinTest.java b/TwinTest.java
+          WindowTest#it_opens(int),a.TwinTest | a/WindowTest.java#it_opens a/TwinTest.java
+          WindowTest#inherited      | a/WindowTest.java#inherited
+          /a b/tools/cli/src/test/java/a/TwinTest.java | a/TwinTest.java
+          """)
+  void relais_test_finds_a_class_by_its_name(String name, String files)
+      throws IOException, InterruptedException {
+    testClasses();
+
+    Ran ran = launch(repository, "./relais", "test", name, "--seed", "7");
+
+    assertThat(ran.out().replace("tools/cli/src/test/java/", "").lines())
+        .containsExactlyInAnyOrder((files + " -Drelais.seed=7").split(" "));
+    assertThat(repository.resolve("built")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          WindoTest          | no module has a test class WindoTest; there are WindowTest
+          windowTest         | no module has a test class windowTest; there are WindowTest
+          WindowTest.it      | Write CLASS or CLASS#METHOD
+          WindowTest --quick | but not both
+          WindowTest -am     | and not -am
+          """)
+  void relais_test_runs_nothing_if_it_cannot_run_what_was_asked(String arguments, String reason)
+      throws IOException, InterruptedException {
+    testClasses();
+
+    Ran ran = launch(repository, ("./relais test " + arguments).split(" "));
+
+    assertThat(ran.code()).isEqualTo(1);
+    assertThat(ran.err()).contains(reason);
+    assertThat(ran.out()).isEmpty();
+  }
+
+  private void testClasses() throws IOException {
+    jdk("new", "25.0.1");
+    for (String name : List.of("a/WindowTest", "a/TwinTest", "b/TwinTest")) {
+      Path file = repository.resolve("tools/cli/src/test/java/" + name + ".java");
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, "void it_opens() {}");
+    }
+    script(
+        Files.createDirectories(repository.resolve("testing/runner")).resolve("run"),
+        "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+  }
+
+  @Test
+  void a_run_ends_with_its_ten_dearest_classes() throws IOException, InterruptedException {
+    jdk("new", "25.0.1");
+    Path reports = Files.createDirectories(repository.resolve("tools/cli/target/surefire-reports"));
+    for (int i = 1; i <= 12; i++) {
+      inTheFuture(
+          Files.writeString(
+              reports.resolve("TEST-" + i + ".xml"),
+              "<testsuite name=\"T%d\" time=\"%d.2\">\n".formatted(i, i)));
+    }
+
+    Ran ran = launch(repository, "./relais", "test");
+
+    assertThat(ran.out().lines().filter(line -> line.contains(" s  T")).map(String::strip))
+        .hasSize(10)
+        .startsWith("12 s  T12", "11 s  T11")
+        .endsWith("3 s  T3");
   }
 
   @Test

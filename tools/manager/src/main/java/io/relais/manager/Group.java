@@ -96,34 +96,6 @@ public record Group(
     BOTH
   }
 
-  /// Without TLS for devices.
-  public Group(
-      Provider provider,
-      @Nullable Terraform terraform,
-      Software software,
-      @Nullable String image,
-      @Nullable String packageId,
-      @Nullable String dockerVersion,
-      List<String> sshOptions,
-      @Nullable String listen,
-      @Nullable String jvmOptions,
-      @Nullable ObjectNode settings,
-      List<Instance> instances) {
-    this(
-        provider,
-        terraform,
-        software,
-        image,
-        packageId,
-        dockerVersion,
-        sshOptions,
-        listen,
-        null,
-        jvmOptions,
-        settings,
-        instances);
-  }
-
   public Group {
     require(provider != null, "provider is missing; it is local, ssh, scaleway or terraform");
     require(

@@ -7,10 +7,12 @@ import io.relais.api.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Groups whose machines Terraform creates.
+@Tag("slow")
 class CloudTest {
   @RegisterExtension final User user = new User();
 

@@ -5,11 +5,13 @@ import io.relais.broker.Administration;
 import io.relais.broker.access.FairBudget;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.control.ApiException;
-import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.DocumentCollection;
+import io.relais.rest.BearerTokens;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.NavigableSet;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /// The accounts of the API.
@@ -82,20 +84,18 @@ public final class Accounts {
     }
     Stored account = shelf.get(username);
     String hash = account == null ? null : account.passwordHash();
-    var right = new CompletableFuture<Boolean>();
+    var right = new FutureTask<>(() -> passwords.matches(username, password, hash));
     try {
-      boolean accepted =
-          passwords.execute(
-              address,
-              () -> {
-                if (!right.isDone()) { // else the caller has given up
-                  right.complete(passwords.matches(username, password, hash));
-                }
-              });
-      if (!accepted) {
+      if (!passwords.execute(address, right)) {
         throw ApiException.unavailable("The node is stopping");
       }
-      return BrokerAnswers.await(right) ? account : null;
+      // The queue limits this wait. With a time limit, guesses could keep a user out.
+      return right.get() ? account : null;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw ApiException.unavailable("The node is stopping");
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("The password cannot be checked", e.getCause());
     } finally {
       right.cancel(false);
       waiting.giveBack(address, 1);
@@ -133,7 +133,9 @@ public final class Accounts {
   }
 
   public static String randomPassword() {
-    return Tokens.random(PASSWORD_BYTES);
+    return Base64.getUrlEncoder()
+        .withoutPadding()
+        .encodeToString(BearerTokens.randomBytes(PASSWORD_BYTES));
   }
 
   public boolean drop(String username) {

@@ -3,10 +3,11 @@ package io.relais.admin.account;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.admin.rest.AuditLog;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.control.FieldCheck;
 import io.relais.cluster.Store;
+import io.relais.rest.AuditLog;
+import io.relais.runtime.Worker;
 import io.relais.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -49,8 +50,13 @@ public final class PasswordResets implements AutoCloseable {
   private final Accounts accounts;
   private final Tokens tokens;
   private final AuditLog audit;
-  private final Thread thread =
-      Thread.ofVirtual().name("relais-password-resets").unstarted(this::run);
+  private final Worker worker =
+      Worker.virtual(
+          "password-resets",
+          () -> {
+            apply();
+            return BETWEEN_LOOKS;
+          });
   private String logged = "";
 
   public PasswordResets(Path data, Store store, Accounts accounts, Tokens tokens, AuditLog audit) {
@@ -98,18 +104,7 @@ public final class PasswordResets implements AutoCloseable {
   }
 
   public void start() {
-    thread.start();
-  }
-
-  private void run() {
-    try {
-      while (true) {
-        Thread.sleep(BETWEEN_LOOKS);
-        apply();
-      }
-    } catch (InterruptedException _) {
-      LOG.debug("The node stops, and takes no more new passwords");
-    }
+    worker.startAfter(BETWEEN_LOOKS);
   }
 
   /// Applies the requests that wait, the oldest first.
@@ -175,6 +170,6 @@ public final class PasswordResets implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
+    worker.close();
   }
 }

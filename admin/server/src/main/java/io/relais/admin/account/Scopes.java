@@ -1,10 +1,10 @@
 package io.relais.admin.account;
 
-import io.relais.admin.rest.ApiRouter;
-import io.relais.admin.rest.Caller;
-import io.relais.admin.rest.Operation;
 import io.relais.api.Role;
 import io.relais.broker.control.FieldCheck;
+import io.relais.rest.ApiRouter;
+import io.relais.rest.Caller;
+import io.relais.rest.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.relais.admin.account;
 
-import io.relais.admin.rest.LimitException;
+import io.relais.rest.LimitException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,19 +1,18 @@
 package io.relais.admin.account;
 
-import io.relais.admin.rest.Caller;
-import io.relais.admin.rest.QuorumCheck;
 import io.relais.api.Role;
 import io.relais.broker.Administration;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.cluster.Store;
+import io.relais.node.feature.SessionProvider;
+import io.relais.rest.BearerTokens;
+import io.relais.rest.Caller;
+import io.relais.rest.QuorumCheck;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -21,9 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The tokens of sessions, and API keys. Each has 256 random bits. Only its hash is stored.
@@ -32,15 +34,13 @@ import org.jspecify.annotations.Nullable;
 /// reason must be able to sign in. Such a session works on that node only, until the node stops or
 /// the account has another password.
 ///
-/// Owner: any thread. The hashes are in the state. Limits: [#SESSIONS_MAX] sessions for each
-/// account, and as many that are not stored. A new one then ends the oldest.
+/// Owner: any thread. The hashes are in the state. Limits: [BearerTokens#SESSIONS_MAX] sessions for
+/// each account, and as many that are not stored. A new one then ends the oldest.
 public final class Tokens {
   public static final Duration LIFE = Duration.ofHours(24);
-  static final int SESSIONS_MAX = 50;
-  static final int SECRET_BYTES = 32;
+
   private static final int KEY_ID_BYTES = 8;
   private static final String KEY_PREFIX = "rk_";
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   /// A session. Its ID is the hash of its token.
   ///
@@ -70,45 +70,47 @@ public final class Tokens {
   private final DocumentCollection<StoredKey> keys;
   private final Accounts accounts;
   private final KeyUses uses;
-  private final SingleSignOn singleSignOn;
+  private final KeyCreators creators;
+  private final List<SessionProvider> providers;
   private final Store store;
   private final Map<String, Unkept> unkept = new ConcurrentHashMap<>();
 
-  public Tokens(Administration broker, Accounts accounts, SingleSignOn singleSignOn) {
-    this.singleSignOn = singleSignOn;
+  public Tokens(Administration broker, Accounts accounts, List<SessionProvider> providers) {
+    this.providers = providers;
     this.uses = new KeyUses(broker);
     this.store = broker.store();
     this.sessions = new DocumentCollection<>(broker, "sessions", StoredSession.class);
     this.keys = new DocumentCollection<>(broker, "keys", StoredKey.class);
+    this.creators = new KeyCreators(broker, id -> key(id) != null);
     this.accounts = accounts;
-  }
-
-  static String random(int bytes) {
-    byte[] bits = new byte[bytes];
-    RANDOM.nextBytes(bits);
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bits);
-  }
-
-  static String hash(String secret) {
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
   }
 
   /// @return null if the token is invalid or has expired
   public @Nullable Caller caller(String token, Instant now) {
-    if (token.startsWith(SingleSignOn.PREFIX)) {
-      return singleSignOn.caller(token, now);
+    SessionProvider provider = providerOf(token);
+    if (provider != null) {
+      return provider.caller(token);
     }
     return token.startsWith(KEY_PREFIX) ? ofKey(token, now) : ofSession(token, now);
   }
 
+  /// @param token or its ID
+  /// @return null if it is of an account or a key
+  public @Nullable SessionProvider providerOf(String token) {
+    return providers.stream().filter(provider -> provider.owns(token)).findFirst().orElse(null);
+  }
+
+  /// What people without an account can sign in with; null: nothing.
+  public @Nullable String providerName() {
+    return providers.stream()
+        .map(SessionProvider::name)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
   private @Nullable Caller ofSession(String token, Instant now) {
-    String id = hash(token);
+    String id = BearerTokens.hash(token);
     StoredSession kept = sessions.get(id);
     StoredSession session = kept == null ? unkept(id) : kept;
     if (session == null || !now.isBefore(session.expiresAt())) {
@@ -116,13 +118,14 @@ public final class Tokens {
     }
     if (session.first()) {
       return accounts.isFresh()
-          ? new Caller(session.account(), Role.ADMINISTRATOR, id, true, session.expiresAt(), null)
+          ? new Caller(
+              session.account(), Role.ADMINISTRATOR, id, true, session.expiresAt(), null, null)
           : null;
     }
     Accounts.Stored account = accounts.get(session.account());
     return account == null
         ? null
-        : new Caller(session.account(), account.role(), id, false, session.expiresAt(), null);
+        : new Caller(session.account(), account.role(), id, false, session.expiresAt(), null, null);
   }
 
   private @Nullable StoredSession unkept(String id) {
@@ -144,20 +147,20 @@ public final class Tokens {
             && (key.expiresAt() == null || now.isBefore(key.expiresAt()))
             && MessageDigest.isEqual(
                 key.hash().getBytes(StandardCharsets.US_ASCII),
-                hash(token).getBytes(StandardCharsets.US_ASCII));
+                BearerTokens.hash(token).getBytes(StandardCharsets.US_ASCII));
     if (key == null || !holds) {
       return null;
     }
     uses.note(id, now);
     Set<String> scopes = key.scopes() == null ? null : Set.copyOf(key.scopes());
-    return new Caller(Caller.KEY + key.name(), key.role(), "", false, key.expiresAt(), scopes);
+    return new Caller(Caller.KEY + key.name(), key.role(), "", false, key.expiresAt(), scopes, id);
   }
 
   /// @param passwordHash what the password was compared with
   /// @return the token
   public String open(String account, boolean first, String passwordHash, Instant now) {
-    String token = random(SECRET_BYTES);
-    String id = hash(token);
+    String token = BearerTokens.random();
+    String id = BearerTokens.hash(token);
     var session = new StoredSession(account, first, now.plus(LIFE));
     if (!store.hasQuorum()) {
       holdHere(id, new Unkept(session, passwordHash));
@@ -174,7 +177,7 @@ public final class Tokens {
   }
 
   private synchronized void holdHere(String id, Unkept session) {
-    if (unkept.size() >= SESSIONS_MAX) {
+    if (unkept.size() >= BearerTokens.SESSIONS_MAX) {
       unkept.remove(
           Collections.min(
                   unkept.entrySet(),
@@ -195,7 +198,7 @@ public final class Tokens {
         own.put(session.expiresAt(), id);
       }
     }
-    while (own.size() >= SESSIONS_MAX) {
+    while (own.size() >= BearerTokens.SESSIONS_MAX) {
       sessions.drop(own.pollFirstEntry().getValue());
     }
   }
@@ -207,9 +210,10 @@ public final class Tokens {
   }
 
   public void close(String tokenId) throws InterruptedException {
-    if (tokenId.startsWith(SingleSignOn.PREFIX)) {
+    SessionProvider provider = providerOf(tokenId);
+    if (provider != null) {
       QuorumCheck.require(store);
-      singleSignOn.end(tokenId);
+      provider.signOut(tokenId);
     } else if (unkept.remove(tokenId) == null) {
       QuorumCheck.require(store);
       sessions.drop(tokenId);
@@ -240,18 +244,19 @@ public final class Tokens {
       Role role,
       @Nullable Instant expiresAt,
       @Nullable List<String> scopes,
+      Caller by,
       Instant now) {
-    String id = HexFormat.of().formatHex(randomBytes(KEY_ID_BYTES));
-    String key = KEY_PREFIX + id + "_" + random(SECRET_BYTES);
-    var stored = new StoredKey(name, role, hash(key), now, expiresAt, scopes);
+    String id = HexFormat.of().formatHex(BearerTokens.randomBytes(KEY_ID_BYTES));
+    String key = KEY_PREFIX + id + "_" + BearerTokens.random();
+    var stored = new StoredKey(name, role, BearerTokens.hash(key), now, expiresAt, scopes);
+    creators.note(id, by);
     keys.put(id, stored);
+    // Its creator may have been revoked with the keys that were stored until then.
+    if (by.keyId() != null && key(by.keyId()) == null) {
+      dropKey(id);
+      throw ApiException.unauthorized("Your key has just been removed");
+    }
     return new Made(id, key, stored);
-  }
-
-  private static byte[] randomBytes(int count) {
-    byte[] bytes = new byte[count];
-    RANDOM.nextBytes(bytes);
-    return bytes;
   }
 
   public NavigableSet<String> keyIds() {
@@ -262,6 +267,18 @@ public final class Tokens {
     return keys.get(id);
   }
 
+  /// See [KeyCreators#of].
+  public List<String> creatorsOf(String id) {
+    return creators.of(id);
+  }
+
+  /// The keys that go back to a key or an account.
+  public NavigableSet<String> keysOf(String creator) {
+    return keys.ids().stream()
+        .filter(id -> creators.of(id).contains(creator))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
   /// @return null if no use of this key is known
   public @Nullable Instant lastUse(String id) {
     return uses.last(id);
@@ -270,6 +287,7 @@ public final class Tokens {
   public boolean dropKey(String id) {
     boolean existed = keys.drop(id);
     uses.keepOnly(keys.ids());
+    creators.forget(id);
     return existed;
   }
 }

@@ -1,14 +1,10 @@
 package io.relais.admin.calls;
 
 import io.relais.admin.account.Accounts;
+import io.relais.admin.account.KeyCreators;
 import io.relais.admin.account.Scopes;
 import io.relais.admin.account.Tokens;
 import io.relais.admin.monitor.Sums;
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
-import io.relais.admin.rest.Pages;
 import io.relais.api.Account;
 import io.relais.api.AuditEntry;
 import io.relais.api.Key;
@@ -20,14 +16,25 @@ import io.relais.broker.access.Rules;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// API calls for accounts, keys, access rules and the audit log.
 public final class AccessCalls {
+  private static final int NAMED_KEYS_MAX = 100;
+  private static final String REVOKE = "revokeKeys";
+  private static final String REVOKE_IS =
+      "Also remove the API keys that it has created, and those that they have created";
+
   private final Semaphore oneTrial = new Semaphore(1);
   private final Administration broker;
   private final Accounts accounts;
@@ -73,10 +80,15 @@ public final class AccessCalls {
         .by(this::changeAccount);
     operations
         .delete("/api/v1/accounts/{username}", Role.ADMINISTRATOR, "Remove an account")
+        .query(REVOKE, boolean.class, REVOKE_IS)
         .unbounded()
         .by(this::dropAccount);
     operations
         .get("/api/v1/keys", Role.ADMINISTRATOR, "List API keys")
+        .query(
+            "createdBy",
+            String.class,
+            "Only keys that go back to key:ID or account:NAME, also through other keys")
         .givesPageOf(Key.class)
         .by(this::keys);
     operations
@@ -87,6 +99,7 @@ public final class AccessCalls {
         .by(this::makeKey);
     operations
         .delete("/api/v1/keys/{id}", Role.ADMINISTRATOR, "Remove an API key")
+        .query(REVOKE, boolean.class, REVOKE_IS)
         .by(this::dropKey);
     operations
         .get(
@@ -193,9 +206,11 @@ public final class AccessCalls {
       throw ApiException.conflict("This is the last administrator");
     }
     Account before = account(username);
+    boolean revokes = call.flag(REVOKE);
     accounts.drop(username);
     tokens.closeOthers(username, "");
     audit.note(call, before, null);
+    settleKeysOf(KeyCreators.ACCOUNT + username, revokes, call);
     return null;
   }
 
@@ -213,11 +228,42 @@ public final class AccessCalls {
             stored.createdAt(),
             stored.expiresAt(),
             stored.scopes(),
-            tokens.lastUse(id));
+            tokens.lastUse(id),
+            creator(id));
   }
 
   private Object keys(Call call) {
-    return Pages.of(tokens.keyIds(), call, this::key);
+    String creator = call.query("createdBy");
+    if (creator != null
+        && !creator.startsWith(KeyCreators.KEY)
+        && !creator.startsWith(KeyCreators.ACCOUNT)) {
+      throw ApiException.invalid("createdBy", "must be key:ID or account:NAME");
+    }
+    return Pages.of(creator == null ? tokens.keyIds() : tokens.keysOf(creator), call, this::key);
+  }
+
+  private @Nullable String creator(String id) {
+    return tokens.creatorsOf(id).stream().findFirst().orElse(null);
+  }
+
+  /// Revokes the keys of a removed creator, or names them in a header.
+  private void settleKeysOf(String creator, boolean revokes, Call call) {
+    Set<String> left = tokens.keysOf(creator);
+    while (revokes && !left.isEmpty()) {
+      for (String id : left) {
+        Key before = key(id);
+        tokens.dropKey(id);
+        audit.note(call, before, null);
+      }
+      left = tokens.keysOf(creator); // they may just be creating more
+    }
+    if (!left.isEmpty()) {
+      call.exchange()
+          .getResponseHeaders()
+          .set(
+              "Relais-Remaining-Keys",
+              String.join(", ", left.stream().limit(NAMED_KEYS_MAX).toList()));
+    }
   }
 
   private Object makeKey(Call call) {
@@ -237,18 +283,29 @@ public final class AccessCalls {
         "must not be later than %s, when your own key expires".formatted(end));
     List<String> bounds = scopes.checked(given.scopes(), role, call.caller(), check);
     check.throwIfAny();
-    Tokens.Made made = tokens.makeKey(name, role, given.expiresAt(), bounds, now);
+    Tokens.Made made = tokens.makeKey(name, role, given.expiresAt(), bounds, call.caller(), now);
     audit.note(call, null, key(made.id()));
-    return new Key(made.id(), name, role, made.key(), now, given.expiresAt(), bounds);
+    return new Key(
+        made.id(),
+        name,
+        role,
+        made.key(),
+        now,
+        given.expiresAt(),
+        bounds,
+        null,
+        creator(made.id()));
   }
 
   private @Nullable Object dropKey(Call call) {
     String id = call.path("id");
     Key before = key(id);
+    boolean revokes = call.flag(REVOKE);
     if (!tokens.dropKey(id)) {
       throw ApiException.notFound("There is no key '" + id + "'");
     }
     audit.note(call, before, null);
+    settleKeysOf(KeyCreators.KEY + id, revokes, call);
     return null;
   }
 

@@ -1,9 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.Operations;
-import io.relais.admin.rest.Pages;
 import io.relais.api.Ban;
 import io.relais.api.BanKind;
 import io.relais.api.Role;
@@ -11,6 +7,10 @@ import io.relais.broker.Administration;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.Bans;
 import io.relais.broker.control.FieldCheck;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.ListOrder;
-import io.relais.admin.rest.NodeAnswers;
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
-import io.relais.admin.rest.Payloads;
 import io.relais.api.Client;
 import io.relais.api.Items;
 import io.relais.api.QueuedMessage;
@@ -23,6 +16,13 @@ import io.relais.broker.view.Page;
 import io.relais.broker.view.SubscriptionState;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.ListOrder;
+import io.relais.rest.NodeAnswers;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Payloads;
 import io.relais.storage.Command;
 import io.relais.storage.QueueEntry;
 import io.relais.storage.StoredSubscription;

@@ -1,10 +1,13 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.NodeAnswers;
-import io.relais.admin.rest.NodeRpc;
+import io.relais.api.Explanation;
 import io.relais.broker.Administration;
 import io.relais.broker.control.Audience;
+import io.relais.broker.control.NearMisses;
+import io.relais.rest.NodeAnswers;
+import io.relais.rest.NodeRpc;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Finds out who would get a message, on all nodes.
 ///
@@ -12,8 +15,12 @@ import java.util.List;
 /// node. The others are only counted.
 public final class ClusterAudience {
 
+  /// A topic or a filter that may have a mistake.
+  record Typed(String text, boolean isFilter) {}
+
   private final Administration broker;
   private final NodeRpc.Question<String, Audience> connected;
+  private final NodeRpc.Question<Typed, String[]> nearMisses;
 
   public ClusterAudience(Administration broker, NodeRpc questions) {
     this.broker = broker;
@@ -23,6 +30,8 @@ public final class ClusterAudience {
             String.class,
             Audience.class,
             topic -> Audience.onThisNode(broker, topic, id -> false));
+    this.nearMisses =
+        questions.define("near-misses", Typed.class, String[].class, this::nearMissesHere);
   }
 
   /// Asks only nodes with subscribers. This node adds the stored sessions that they do not cover.
@@ -43,5 +52,24 @@ public final class ClusterAudience {
         all.stream().mapToInt(Audience::sessionCount).sum(),
         all.stream().flatMap(one -> one.groups().stream()).distinct().sorted().toList(),
         others.missing());
+  }
+
+  List<Explanation.Step> nearMisses(Typed typed) {
+    return nearMisses
+        .askOthers(typed, NodeRpc.BRIEFLY)
+        .with(broker.store().node(), nearMissesHere(typed))
+        .answers()
+        .stream()
+        .flatMap(Stream::of)
+        .distinct()
+        .limit(NearMisses.TOLD_MAX)
+        .map(one -> new Explanation.Step("match", "near-miss", one))
+        .toList();
+  }
+
+  private String[] nearMissesHere(Typed typed) {
+    var search = new NearMisses(broker);
+    return (typed.isFilter ? search.ofFilter(typed.text) : search.ofTopic(typed.text))
+        .toArray(String[]::new);
   }
 }

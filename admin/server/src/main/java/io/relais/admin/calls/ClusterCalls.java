@@ -1,9 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.Operation;
-import io.relais.admin.rest.Operations;
 import io.relais.api.Leader;
 import io.relais.api.NewNode;
 import io.relais.api.Role;
@@ -13,6 +9,10 @@ import io.relais.cluster.ClusterControl.Refused;
 import io.relais.cluster.ClusterSettings;
 import io.relais.cluster.Store;
 import io.relais.cluster.peer.Roster;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.Operation;
+import io.relais.rest.Operations;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;

@@ -1,12 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.Caller;
-import io.relais.admin.rest.NodeAnswers;
-import io.relais.admin.rest.NodeRpc;
-import io.relais.admin.rest.Operations;
-import io.relais.admin.rest.Payloads;
 import io.relais.api.Device;
 import io.relais.api.Items;
 import io.relais.api.Role;
@@ -14,6 +7,13 @@ import io.relais.broker.Administration;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.device.DeviceFacts;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.Caller;
+import io.relais.rest.NodeAnswers;
+import io.relais.rest.NodeRpc;
+import io.relais.rest.Operations;
+import io.relais.rest.Payloads;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

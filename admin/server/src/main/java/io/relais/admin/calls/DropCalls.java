@@ -1,10 +1,6 @@
 package io.relais.admin.calls;
 
 import io.relais.admin.monitor.Sums;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.ListOrder;
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
 import io.relais.api.Drop;
 import io.relais.api.DropReason;
 import io.relais.api.Items;
@@ -14,6 +10,10 @@ import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
 import io.relais.broker.count.Counter;
 import io.relais.protocol.Topics;
+import io.relais.rest.Call;
+import io.relais.rest.ListOrder;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;

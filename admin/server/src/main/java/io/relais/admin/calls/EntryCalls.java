@@ -1,8 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
 import io.relais.api.ConfigurationEntry;
 import io.relais.api.ConfigurationSection;
 import io.relais.api.Json;
@@ -11,11 +8,11 @@ import io.relais.api.Role;
 import io.relais.api.SinkCheck;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.Revisions;
-import io.relais.broker.webhook.Webhook;
-import io.relais.cluster.Store;
-import io.relais.connectors.Connector;
 import io.relais.node.EntryTrial;
 import io.relais.node.Node;
+import io.relais.node.feature.Probe;
+import io.relais.rest.Call;
+import io.relais.rest.Operations;
 import io.relais.server.config.EntrySchema;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.ListenerConfiguration;
@@ -34,12 +31,12 @@ public final class EntryCalls {
       List.of("bridges", "queues", "streams", "webhooks", "listeners");
 
   private final Node node;
-  private final Store store;
+
   private final Revisions revisions;
 
   public EntryCalls(Node node) {
     this.node = node;
-    this.store = node.broker().administration().store();
+
     this.revisions = new Revisions(node.broker().administration());
   }
 
@@ -63,24 +60,6 @@ public final class EntryCalls {
         .takes(ConfigurationEntry.class)
         .gives(SinkCheck.class)
         .by(this::testDraft);
-    operations
-        .post(
-            "/api/v1/bridges/{name}/test",
-            Role.OPERATOR,
-            "Check the address and credentials of a bridge, unless it is connected")
-        .looks()
-        .gives(SinkCheck.class)
-        .of(NodeScope.leader(store))
-        .by(this::testBridge);
-    operations
-        .post(
-            "/api/v1/webhooks/{name}/test",
-            Role.OPERATOR,
-            "Send an empty list of events to the service of a webhook")
-        .looks()
-        .gives(SinkCheck.class)
-        .of(NodeScope.CHOSEN)
-        .by(this::testWebhook);
   }
 
   private Object show(Call call) {
@@ -161,6 +140,7 @@ public final class EntryCalls {
     try {
       Object entry = schema.read(Objects.requireNonNullElse(draft.name(), ""), draft.value());
       return Probe.timed(
+          node.clock(),
           () -> call.flag("dryRun") ? EntryTrial.VALID : new EntryTrial(node).run(entry));
     } catch (InvalidConfiguration e) {
       throw ApiException.invalid(
@@ -168,27 +148,5 @@ public final class EntryCalls {
               .map(one -> new FieldError(call.path("section"), one.message()))
               .toList());
     }
-  }
-
-  private Object testBridge(Call call) {
-    Connector.Settings bridge = node.configuration().bridges().get(call.path("name"));
-    if (bridge == null) {
-      throw ApiException.notFound("There is no bridge '" + call.path("name") + "'");
-    }
-    // Some brokers allow a user only one connection, so a second one would end that of the bridge.
-    var id = new Connector.Id(Connector.Kind.BRIDGE, call.path("name"));
-    boolean isConnected =
-        node.connectors().all().stream().anyMatch(one -> one.id().equals(id) && one.connected());
-    return Probe.timed(() -> isConnected ? "The bridge is connected" : bridge.test());
-  }
-
-  private Object testWebhook(Call call) {
-    String name = call.path("name");
-    Webhook webhook =
-        node.webhooks().stream()
-            .filter(one -> one.settings().name().equals(name))
-            .findFirst()
-            .orElseThrow(() -> ApiException.notFound("There is no webhook '" + name + "'"));
-    return Probe.timed(webhook::test);
   }
 }

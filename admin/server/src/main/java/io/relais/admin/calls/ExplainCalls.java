@@ -1,23 +1,26 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
 import io.relais.api.ExplainConnect;
 import io.relais.api.ExplainPublish;
 import io.relais.api.ExplainSubscribe;
 import io.relais.api.Explanation;
 import io.relais.api.Role;
 import io.relais.broker.control.Explainer;
-import io.relais.telemetry.Telemetry;
+import io.relais.node.feature.MessageInspector;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// API calls that explain what would happen to a PUBLISH, SUBSCRIBE or CONNECT.
 public final class ExplainCalls {
   private final Explainer explainer;
   private final ClusterAudience audience;
-  private final Telemetry telemetry;
+  private final List<MessageInspector> inspectors;
 
-  public ExplainCalls(Explainer explainer, ClusterAudience audience, Telemetry telemetry) {
-    this.telemetry = telemetry;
+  public ExplainCalls(
+      Explainer explainer, ClusterAudience audience, List<MessageInspector> inspectors) {
+    this.inspectors = inspectors;
     this.explainer = explainer;
     this.audience = audience;
   }
@@ -35,9 +38,7 @@ public final class ExplainCalls {
         .by(
             call ->
                 explainer.publish(
-                    call.body(ExplainPublish.class),
-                    audience::of,
-                    topic -> RuleSteps.of(telemetry.settings().rules(), topic)));
+                    call.body(ExplainPublish.class), audience::of, this::furtherSteps));
     operations
         .post(
             "/api/v1/explain/subscribe", Role.OPERATOR, "Explain whether a client could subscribe")
@@ -45,7 +46,11 @@ public final class ExplainCalls {
         .looks()
         .gives(Explanation.class)
         .of(new NodeScope.OfClient(call -> call.body(ExplainSubscribe.class).clientId()))
-        .by(call -> explainer.subscribe(call.body(ExplainSubscribe.class)));
+        .by(
+            call ->
+                explainer.subscribe(
+                    call.body(ExplainSubscribe.class),
+                    filter -> audience.nearMisses(new ClusterAudience.Typed(filter, true))));
     operations
         .post("/api/v1/explain/connect", Role.OPERATOR, "Explain whether a client could connect")
         .takes(ExplainConnect.class)
@@ -53,5 +58,12 @@ public final class ExplainCalls {
         .gives(Explanation.class)
         .of(NodeScope.CHOSEN)
         .by(call -> explainer.connect(call.body(ExplainConnect.class)));
+  }
+
+  private List<Explanation.Step> furtherSteps(String topic) {
+    return Stream.concat(
+            audience.nearMisses(new ClusterAudience.Typed(topic, false)).stream(),
+            inspectors.stream().flatMap(feature -> feature.explain(topic).stream()))
+        .toList();
   }
 }

@@ -2,14 +2,6 @@ package io.relais.admin.calls;
 
 import io.relais.admin.monitor.Sums;
 import io.relais.admin.monitor.TopicWatch;
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.ListOrder;
-import io.relais.admin.rest.NodeRpc;
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
-import io.relais.admin.rest.Pages;
-import io.relais.admin.rest.Payloads;
 import io.relais.api.DelayedMessage;
 import io.relais.api.InFlightMessage;
 import io.relais.api.Items;
@@ -29,6 +21,14 @@ import io.relais.broker.view.InFlight;
 import io.relais.broker.view.Page;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.ListOrder;
+import io.relais.rest.NodeRpc;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
+import io.relais.rest.Payloads;
 import io.relais.storage.Command;
 import io.relais.storage.QueueEntry;
 import java.time.Instant;
@@ -325,6 +325,8 @@ public final class InsightCalls {
         one.packetId(),
         one.qos(),
         one.released() ? "released" : "sent",
-        entry == null ? null : entry.message().topic());
+        one.topic() != null || entry == null ? one.topic() : entry.message().topic(),
+        one.payloadBytes(),
+        one.stuck());
   }
 }

@@ -2,13 +2,6 @@ package io.relais.admin.calls;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.EventStream;
-import io.relais.admin.rest.Operation;
-import io.relais.admin.rest.Operations;
-import io.relais.admin.rest.Payloads;
-import io.relais.admin.rest.QuorumCheck;
 import io.relais.api.Encoding;
 import io.relais.api.Items;
 import io.relais.api.Json;
@@ -23,22 +16,28 @@ import io.relais.broker.control.ApiException;
 import io.relais.broker.control.Audience;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.FieldCheck;
+import io.relais.node.feature.MessageInspector;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.Topics;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.EventStream;
+import io.relais.rest.Operation;
+import io.relais.rest.Operations;
+import io.relais.rest.Payloads;
+import io.relais.rest.QuorumCheck;
 import io.relais.storage.Message;
 import io.relais.storage.State.RetainedPage;
-import io.relais.telemetry.Telemetry;
-import io.relais.telemetry.rule.Decoded;
-import io.relais.telemetry.rule.Trees;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -60,12 +59,15 @@ public final class MessageCalls {
   private final Administration broker;
   private final AuditLog audit;
   private final ClusterAudience audience;
-  private final Telemetry telemetry;
+  private final List<MessageInspector> inspectors;
   private final EventStream.Slots places = new EventStream.Slots(100, "streams are already open");
 
   public MessageCalls(
-      Administration broker, AuditLog audit, ClusterAudience audience, Telemetry telemetry) {
-    this.telemetry = telemetry;
+      Administration broker,
+      AuditLog audit,
+      ClusterAudience audience,
+      List<MessageInspector> inspectors) {
+    this.inspectors = inspectors;
     this.audience = audience;
     this.broker = broker;
     this.audit = audit;
@@ -262,8 +264,10 @@ public final class MessageCalls {
 
   private void send(Call call, String filter, int qosMax, Stream stream)
       throws IOException, InterruptedException {
-    PayloadViewer viewer =
-        call.flag("decode") ? new PayloadViewer(telemetry, broker.store().births()) : null;
+    List<MessageInspector.Viewer> viewers =
+        call.flag("decode")
+            ? inspectors.stream().map(MessageInspector::newViewer).toList()
+            : List.of();
     try (EventStream events = EventStream.begin(call, "listening to " + filter)) {
       String after = null;
       int left = RETAINED_AT_ONCE;
@@ -277,7 +281,7 @@ public final class MessageCalls {
                   retained.messages().get(i),
                   Instant.ofEpochMilli(retained.storedAtMillis()[i]),
                   qosMax,
-                  viewer));
+                  viewers));
         }
         left -= retained.messages().size();
         after = retained.next();
@@ -285,7 +289,7 @@ public final class MessageCalls {
       events.flush();
       for (Message message = stream.next(); events.goesOn(); message = stream.next()) {
         if (message != null) {
-          events.send("message", told(message, null, qosMax, viewer));
+          events.send("message", told(message, null, qosMax, viewers));
         }
         events.tellDropped(stream.dropped.get());
         if (stream.waiting.isEmpty()) {
@@ -297,8 +301,16 @@ public final class MessageCalls {
 
   /// @param retainedAt null: it has just arrived
   private io.relais.api.Message told(
-      Message message, @Nullable Instant retainedAt, int qosMax, @Nullable PayloadViewer viewer) {
-    Decoded decoded = viewer == null ? null : viewer.decode(message);
+      Message message,
+      @Nullable Instant retainedAt,
+      int qosMax,
+      List<MessageInspector.Viewer> viewers) {
+    MessageInspector.View decoded =
+        viewers.stream()
+            .map(viewer -> viewer.view(message))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
     Payloads.Told payload = Payloads.tell(message.payload());
     return new io.relais.api.Message(
         message.topic(),
@@ -308,8 +320,8 @@ public final class MessageCalls {
         retainedAt != null,
         retainedAt == null ? Instant.now() : retainedAt,
         message.publisher(),
-        decoded == null ? null : Trees.json(decoded.tree()),
-        decoded == null ? null : decoded.format().word(),
+        decoded == null ? null : decoded.json(),
+        decoded == null ? null : decoded.format(),
         Payloads.properties(message, broker.store().logTimeMillis()));
   }
 

@@ -1,12 +1,12 @@
 package io.relais.admin.calls;
 
 import io.relais.admin.monitor.Members;
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
 import io.relais.api.Items;
 import io.relais.api.Listener;
 import io.relais.api.Node;
 import io.relais.api.Role;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -1,11 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.ListOrder;
-import io.relais.admin.rest.NodeRpc;
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
-import io.relais.admin.rest.Pages;
 import io.relais.admin.trace.WaitingEntries;
 import io.relais.api.PastMessage;
 import io.relais.api.Role;
@@ -15,6 +9,12 @@ import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.FieldCheck;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.protocol.Topics;
+import io.relais.rest.Call;
+import io.relais.rest.ListOrder;
+import io.relais.rest.NodeRpc;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

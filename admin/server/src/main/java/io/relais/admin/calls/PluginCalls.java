@@ -1,7 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
 import io.relais.api.Items;
 import io.relais.api.Plugin;
 import io.relais.api.PluginExtension;
@@ -10,6 +8,8 @@ import io.relais.node.Node;
 import io.relais.node.extension.ExtensionKind;
 import io.relais.node.extension.InstalledPlugin;
 import io.relais.node.extension.PluginGuard;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
 import io.relais.server.config.Configuration;
 import io.relais.spi.Extension;
 import io.relais.telemetry.LastError;

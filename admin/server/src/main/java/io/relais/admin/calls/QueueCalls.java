@@ -2,11 +2,6 @@ package io.relais.admin.calls;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
-import io.relais.admin.rest.Pages;
 import io.relais.api.Items;
 import io.relais.api.NamedQueue;
 import io.relais.api.ReplayStream;
@@ -16,6 +11,11 @@ import io.relais.broker.ReplayStreams;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
 import io.relais.storage.KeptQueue;
 import io.relais.storage.StreamState;
 import java.util.List;

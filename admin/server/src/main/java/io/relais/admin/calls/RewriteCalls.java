@@ -1,11 +1,11 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.Operations;
 import io.relais.api.RewriteRule;
 import io.relais.api.Role;
 import io.relais.broker.control.RewriteRules;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.Operations;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.NodeRpc;
 import io.relais.api.RulesTried;
 import io.relais.api.RulesTried.AccessChange;
 import io.relais.broker.Administration;
@@ -13,6 +12,7 @@ import io.relais.broker.trace.MessageTrace;
 import io.relais.broker.view.ClientSubscriptions;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.Topics;
+import io.relais.rest.NodeRpc;
 import io.relais.storage.StoredSubscription;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;

@@ -2,24 +2,21 @@ package io.relais.admin.calls;
 
 import io.relais.admin.account.Accounts;
 import io.relais.admin.account.SignInLimits;
-import io.relais.admin.account.SingleSignOn;
 import io.relais.admin.account.Tokens;
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.Caller;
-import io.relais.admin.rest.Locality;
-import io.relais.admin.rest.Operation;
-import io.relais.admin.rest.Operations;
 import io.relais.api.Credentials;
 import io.relais.api.FirstPassword;
 import io.relais.api.PasswordChange;
 import io.relais.api.Role;
 import io.relais.api.Session;
 import io.relais.api.SignedIn;
-import io.relais.api.SingleSignOnCode;
-import io.relais.api.SingleSignOnStart;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.Caller;
+import io.relais.rest.Locality;
+import io.relais.rest.Operation;
+import io.relais.rest.Operations;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +30,7 @@ public final class SessionCalls {
 
   private final Accounts accounts;
   private final Tokens tokens;
-  private final SingleSignOn singleSignOn;
+
   private final SignInLimits limits =
       new SignInLimits(() -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()));
   private final AuditLog audit;
@@ -42,15 +39,11 @@ public final class SessionCalls {
 
   /// @param knownPassword whether a new node accepts `admin` with the password `public` from this
   ///   machine
-  public SessionCalls(
-      Accounts accounts,
-      Tokens tokens,
-      SingleSignOn singleSignOn,
-      AuditLog audit,
-      boolean knownPassword) {
+  public SessionCalls(Accounts accounts, Tokens tokens, AuditLog audit, boolean knownPassword) {
+
     this.accounts = accounts;
     this.tokens = tokens;
-    this.singleSignOn = singleSignOn;
+
     this.audit = audit;
     this.knownPassword = knownPassword;
   }
@@ -73,19 +66,8 @@ public final class SessionCalls {
                 new FirstPassword(
                     isKnownPassword(call),
                     hasExpired(call) ? Boolean.TRUE : null,
-                    singleSignOn.name()));
-    operations
-        .open("POST", "/api/v1/session/sso/start", "Begin to sign in with OpenID Connect")
-        .query("again", boolean.class, "Let the provider ask who you are, even if it knows")
-        .gives(SingleSignOnStart.class)
-        .changes(Operation.Change.NONE)
-        .by(call -> singleSignOn.start(call.exchange().addressBlock(), call.flag("again")));
-    operations
-        .open("POST", "/api/v1/session/sso", "Sign in with the code of the provider")
-        .takes(SingleSignOnCode.class)
-        .gives(Session.class)
-        .changes(Operation.Change.SHARED)
-        .by(this::signInWithCode);
+                    tokens.providerName()));
+
     operations
         .get("/api/v1/session", Role.VIEWER, "Show your account, and when your session expires")
         .gives(SignedIn.class)
@@ -138,15 +120,6 @@ public final class SessionCalls {
     return username + '\n' + accounts.passwordHash(username);
   }
 
-  private Session signInWithCode(Call call) throws InterruptedException {
-    SingleSignOnCode given = call.body(SingleSignOnCode.class);
-    var check = new FieldCheck();
-    String code = check.present("code", given.code(), "");
-    String verifier = check.present("verifier", given.verifier(), "");
-    check.throwIfAny();
-    return singleSignOn.finish(call.exchange().addressBlock(), code, verifier);
-  }
-
   /// Whether this caller may use the password `public`.
   private boolean isKnownPassword(Call call) {
     return isFirstVisitor(call) && System.nanoTime() - startNanos < KNOWN_NANOS;
@@ -170,7 +143,7 @@ public final class SessionCalls {
     if (caller.tokenId().isEmpty()) {
       throw ApiException.forbidden("API keys have no password");
     }
-    if (SingleSignOn.hasSignedIn(caller)) {
+    if (tokens.providerOf(caller.tokenId()) != null) {
       throw ApiException.forbidden(
           "You use single sign-on, so change your password at its provider");
     }

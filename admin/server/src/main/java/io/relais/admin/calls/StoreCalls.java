@@ -1,12 +1,12 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.http.Exchange;
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.Operations;
 import io.relais.api.Role;
 import io.relais.broker.control.ApiException;
 import io.relais.cluster.Store;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.Operations;
+import io.relais.rest.http.Exchange;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
 import java.io.IOException;

@@ -1,12 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.EventStream;
-import io.relais.admin.rest.ListOrder;
-import io.relais.admin.rest.NodeAnswers;
-import io.relais.admin.rest.NodeRpc;
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
 import io.relais.admin.trace.RemoteWatches;
 import io.relais.admin.trace.WaitingEntries;
 import io.relais.api.Role;
@@ -14,6 +7,13 @@ import io.relais.api.TimelineEntry;
 import io.relais.broker.History;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.trace.Watch;
+import io.relais.rest.Call;
+import io.relais.rest.EventStream;
+import io.relais.rest.ListOrder;
+import io.relais.rest.NodeAnswers;
+import io.relais.rest.NodeRpc;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,11 +1,5 @@
 package io.relais.admin.calls;
 
-import io.relais.admin.http.Exchange;
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.ListOrder;
-import io.relais.admin.rest.NodeRpc;
-import io.relais.admin.rest.Operations;
 import io.relais.admin.trace.ClusterTraces;
 import io.relais.admin.trace.Traces;
 import io.relais.api.Items;
@@ -17,6 +11,12 @@ import io.relais.api.TraceRequest;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
 import io.relais.protocol.Topics;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.ListOrder;
+import io.relais.rest.NodeRpc;
+import io.relais.rest.Operations;
+import io.relais.rest.http.Exchange;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.time.Instant;

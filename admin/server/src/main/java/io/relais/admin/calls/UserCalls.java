@@ -1,11 +1,6 @@
 package io.relais.admin.calls;
 
 import io.relais.admin.monitor.Sums;
-import io.relais.admin.rest.AuditLog;
-import io.relais.admin.rest.Call;
-import io.relais.admin.rest.NodeScope;
-import io.relais.admin.rest.Operations;
-import io.relais.admin.rest.Pages;
 import io.relais.api.AuthenticationSource;
 import io.relais.api.GeneratedUsers;
 import io.relais.api.GeneratedUsers.GeneratedUser;
@@ -28,6 +23,11 @@ import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.FieldCheck;
 import io.relais.cluster.Store;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;

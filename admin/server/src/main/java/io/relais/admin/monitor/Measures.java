@@ -2,11 +2,9 @@ package io.relais.admin.monitor;
 
 import io.relais.broker.Administration;
 import io.relais.broker.count.Counter;
+import io.relais.node.feature.ProcessLoad;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
-import java.lang.management.MemoryUsage;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,10 +35,6 @@ public final class Measures {
 
   private final Map<String, LongSupplier> counters = new LinkedHashMap<>();
   private final Map<String, DoubleSupplier> gauges = new LinkedHashMap<>();
-  private final List<MemoryPoolMXBean> heapPools =
-      ManagementFactory.getMemoryPoolMXBeans().stream()
-          .filter(pool -> pool.getType() == MemoryType.HEAP)
-          .toList();
 
   public Measures(Administration broker) {
     counter("messagesReceived", broker, Counter.PUBLISH_RECEIVED);
@@ -81,7 +75,7 @@ public final class Measures {
     }
     Runtime runtime = Runtime.getRuntime();
     gauges.put("heapUsedBytes", () -> runtime.totalMemory() - runtime.freeMemory());
-    gauges.put("heapLiveBytes", this::heapLiveBytes);
+    gauges.put("heapLiveBytes", ProcessLoad::heapLiveBytes);
     gauges.put("heapMaxBytes", runtime::maxMemory);
     gauges.put("directBytes", Measures::directBytes);
     gauges.put("cpuPercent", Measures::cpuPercent);
@@ -95,16 +89,6 @@ public final class Measures {
 
   private void counter(String name, Administration broker, Counter counter) {
     counters.put(name, () -> broker.measurements().count(counter));
-  }
-
-  /// The heap in use after the last garbage collection. Later garbage does not count.
-  private double heapLiveBytes() {
-    long live = 0;
-    for (MemoryPoolMXBean pool : heapPools) {
-      MemoryUsage after = pool.getCollectionUsage();
-      live += after == null ? 0 : after.getUsed();
-    }
-    return live;
   }
 
   private static double directBytes() {

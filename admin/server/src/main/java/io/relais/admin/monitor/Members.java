@@ -1,12 +1,12 @@
 package io.relais.admin.monitor;
 
-import io.relais.admin.rest.NodeRpc;
 import io.relais.api.Json;
 import io.relais.api.Node;
 import io.relais.api.Overview;
 import io.relais.broker.Administration;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.ClusterView;
+import io.relais.rest.NodeRpc;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

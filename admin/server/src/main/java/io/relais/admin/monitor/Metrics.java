@@ -2,23 +2,24 @@ package io.relais.admin.monitor;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.relais.admin.http.Refusals;
 import io.relais.broker.Administration;
 import io.relais.broker.count.Counter;
 import io.relais.broker.view.HeldBytes;
-import io.relais.broker.webhook.Webhook;
-import io.relais.broker.webhook.WebhookState;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.Replication;
 import io.relais.cluster.Store;
+import io.relais.node.feature.Meters;
+import io.relais.rest.http.Refusals;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 
 /// The counters and gauges of a node for Prometheus. Their names begin with `relais_`.
@@ -27,9 +28,11 @@ import java.util.function.ToDoubleFunction;
 public final class Metrics {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private List<Webhook> webhooks = List.of();
+  private final ReportedMeters reported;
 
-  public Metrics(Administration broker, Alarms alarms, String version) {
+  /// @param features reports their metrics
+  public Metrics(Administration broker, Consumer<Meters> features, String version) {
+    reported = new ReportedMeters(registry, features);
     for (Counter counter : Counter.values()) {
       count(registry, broker, counter);
     }
@@ -89,12 +92,7 @@ public final class Metrics {
             "relais.store.sync.seconds", broker.store().syncs(), syncs -> syncs.nanos() / 1e9)
         .description("Time that the store took to write and sync")
         .register(registry);
-    for (AlarmName name : AlarmName.values()) {
-      Gauge.builder("relais.alarm.active", alarms, all -> all.active(name))
-          .description("Active alarms")
-          .tags("name", name.label())
-          .register(registry);
-    }
+
     if (broker.store().isShared()) {
       cluster(broker.store());
     }
@@ -174,40 +172,6 @@ public final class Metrics {
     }
   }
 
-  /// Registers the metrics of new webhooks, and removes those of the others.
-  public synchronized void follow(List<Webhook> running) {
-    for (Webhook one : webhooks) {
-      if (!running.contains(one)) {
-        registry.getMeters().stream()
-            .filter(meter -> one.settings().name().equals(meter.getId().getTag("webhook")))
-            .forEach(registry::remove);
-      }
-    }
-    running.stream().filter(one -> !webhooks.contains(one)).forEach(this::add);
-    webhooks = running;
-  }
-
-  private void add(Webhook webhook) {
-    webhook(webhook, "sent", "", state -> state.sent());
-    webhook(webhook, "dropped", "queue-full", state -> state.droppedQueueFull());
-    webhook(webhook, "dropped", "failed", state -> state.droppedFailed());
-    webhook(webhook, "dropped", "refused", state -> state.droppedRefused());
-    Gauge.builder("relais.webhook.events.queued", webhook, one -> one.state().queued())
-        .description("Events that wait for a webhook")
-        .tags("webhook", webhook.settings().name())
-        .register(registry);
-  }
-
-  private void webhook(
-      Webhook webhook, String what, String reason, ToDoubleFunction<WebhookState> count) {
-    Tags tags = Tags.of("webhook", webhook.settings().name());
-    FunctionCounter.builder(
-            "relais.webhook.events." + what, webhook, one -> count.applyAsDouble(one.state()))
-        .description("Events that a webhook has " + what)
-        .tags(reason.isEmpty() ? tags : tags.and("reason", reason))
-        .register(registry);
-  }
-
   private void held(String by, Administration broker, ToDoubleFunction<HeldBytes> bytes) {
     Gauge.builder(
             "relais.held.bytes", broker, b -> bytes.applyAsDouble(b.measurements().heldBytes()))
@@ -221,12 +185,14 @@ public final class Metrics {
     Gauge.builder("relais." + name, of, value).description(description).register(registry);
   }
 
-  public MeterRegistry registry() {
-    return registry;
+  List<Meter> current() {
+    reported.refresh();
+    return registry.getMeters();
   }
 
   /// In Prometheus' text format.
   public String scrape() {
+    reported.refresh();
     return registry.scrape();
   }
 }

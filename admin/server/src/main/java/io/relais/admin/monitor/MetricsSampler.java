@@ -2,6 +2,9 @@ package io.relais.admin.monitor;
 
 import io.relais.api.Overview;
 import io.relais.broker.Administration;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Worker;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,16 +13,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Measures the node every second, and stores past values.
 ///
 /// Owner: its thread measures, any thread may read. Limits: an hour with a value every 5 s, and a
 /// day with a value every minute.
 public final class MetricsSampler implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(MetricsSampler.class);
-  private static final long SECOND_MILLIS = 1_000;
+
+  private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final int FINE_SECONDS = 5;
   private static final int COARSE_SECONDS = 60;
   static final int FINE_HOURS = 1;
@@ -43,14 +44,17 @@ public final class MetricsSampler implements AutoCloseable {
   private final RingBuffer fine;
   private final RingBuffer coarse;
   private final Look[] looks = new Look[COARSE_SECONDS + 1]; // the newest first
-  private final long startNanos = System.nanoTime();
-  private final Thread thread =
-      Thread.ofPlatform().daemon().name("relais-pulse").unstarted(this::run);
-  private boolean failing; // the thread's
+  private final long startNanos;
+  private final Clock clock;
+  private final Worker worker = Worker.platform("pulse", this::sample);
+  private long dueNanos;
   private long seconds;
   private Overview latest;
 
-  public MetricsSampler(Administration broker, Measures measures, List<Watcher> watchers) {
+  public MetricsSampler(
+      Administration broker, Measures measures, List<Watcher> watchers, Clock clock) {
+    this.clock = clock;
+    startNanos = clock.nanos();
     this.broker = broker;
     this.measures = measures;
     this.watchers = List.copyOf(watchers);
@@ -64,35 +68,23 @@ public final class MetricsSampler implements AutoCloseable {
   }
 
   public void start() {
-    thread.start();
+    dueNanos = clock.nanos() + PERIOD.toNanos();
+    worker.startAfter(PERIOD);
   }
 
-  private void run() {
-    try {
-      long dueNanos = System.nanoTime();
-      while (true) {
-        dueNanos += TimeUnit.MILLISECONDS.toNanos(SECOND_MILLIS);
-        TimeUnit.NANOSECONDS.sleep(Math.max(1, dueNanos - System.nanoTime()));
-        dueNanos = Math.max(dueNanos, System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
-        try {
-          Overview now = beat();
-          watchers.forEach(watcher -> watcher.look(now));
-          failing = false;
-        } catch (RuntimeException e) {
-          if (!failing) {
-            LOG.warn("Cannot measure the node; trying again: {}", e.toString());
-          }
-          failing = true;
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // the node ends
-    }
+  /// Keeps a fixed rate, but makes up for one missed measurement at most.
+  private Duration sample() {
+    Overview now = beat();
+    watchers.forEach(watcher -> watcher.look(now));
+    long nanos = clock.nanos();
+    long pause = Math.max(0, dueNanos + PERIOD.toNanos() - nanos);
+    dueNanos = nanos + pause;
+    return Duration.ofNanos(pause);
   }
 
   private Look count() {
     return new Look(
-        System.nanoTime(),
+        clock.nanos(),
         measures.counters().values().stream().mapToLong(LongSupplier::getAsLong).toArray());
   }
 
@@ -147,9 +139,9 @@ public final class MetricsSampler implements AutoCloseable {
       gauges.put(gauge.getKey(), gauge.getValue().getAsDouble());
     }
     return new Overview(
-        Instant.ofEpochMilli(System.currentTimeMillis()),
+        Instant.ofEpochMilli(clock.millis()),
         broker.store().node(),
-        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
+        TimeUnit.NANOSECONDS.toSeconds(clock.nanos() - startNanos),
         counters,
         gauges,
         rates,
@@ -187,11 +179,6 @@ public final class MetricsSampler implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
-    try {
-      thread.join(TimeUnit.SECONDS.toMillis(5));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    worker.closeAndWait(Duration.ofSeconds(5));
   }
 }

@@ -2,12 +2,13 @@ package io.relais.admin.monitor;
 
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Statistic;
 import io.micrometer.core.instrument.Tag;
 import io.relais.api.Json;
-import io.relais.broker.access.WebService;
 import io.relais.formats.Urls;
+import io.relais.runtime.Clock;
+import io.relais.runtime.WebService;
+import io.relais.runtime.Worker;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,50 +29,38 @@ import tools.jackson.databind.node.ObjectNode;
 /// Sends all metrics to an OpenTelemetry collector, as JSON over HTTP. A failed request is not
 /// repeated, because the next one contains the new totals.
 ///
-/// Owner: its thread. Limits: one request at a time, for up to [#PATIENCE].
+/// Owner: its thread. Limits: one request at a time, for up to [#TIMEOUT].
 public final class OtlpExporter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OtlpExporter.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int CUMULATIVE = 2; // AGGREGATION_TEMPORALITY_CUMULATIVE
 
   private final OtlpSettings settings;
-  private final MeterRegistry registry;
+  private final Metrics source;
   private final String node;
   private final String version;
-  private final Instant start = Instant.now();
-  private final HttpClient http =
-      HttpClient.newBuilder()
-          .connectTimeout(PATIENCE)
-          .followRedirects(HttpClient.Redirect.NEVER)
-          .build();
-  private final Thread thread =
-      Thread.ofPlatform().daemon().name("relais-otlp").unstarted(this::run);
+  private final Instant start;
+  private final Clock clock;
+  private final HttpClient http = WebService.client(TIMEOUT, null).build();
+  private final Worker worker = Worker.platform("otlp", this::post);
   private boolean failing;
 
-  public OtlpExporter(OtlpSettings settings, MeterRegistry registry, String node, String version) {
+  public OtlpExporter(
+      OtlpSettings settings, Metrics source, String node, String version, Clock clock) {
     this.settings = settings;
-    this.registry = registry;
+    this.source = source;
+    this.clock = clock;
+    start = clock.instant();
     this.node = node;
     this.version = version;
-    thread.start();
+    worker.startAfter(settings.interval());
   }
 
-  private void run() {
-    try {
-      while (true) {
-        TimeUnit.NANOSECONDS.sleep(settings.interval().toNanos());
-        post();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // the node ends
-    }
-  }
-
-  private void post() throws InterruptedException {
+  private Duration post() throws InterruptedException {
     try {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(Urls.forHttpClient(settings.url()))
-              .timeout(PATIENCE)
+              .timeout(TIMEOUT)
               .header("Content-Type", "application/json")
               .POST(BodyPublishers.ofByteArray(Json.MAPPER.writeValueAsBytes(content())));
       settings.headers().forEach(request::header);
@@ -80,6 +69,7 @@ public final class OtlpExporter implements AutoCloseable {
     } catch (IOException e) {
       tell(false, () -> WebService.problem(e));
     }
+    return settings.interval();
   }
 
   /// Logs one line when sending starts to fail, and one when it works again.
@@ -107,9 +97,9 @@ public final class OtlpExporter implements AutoCloseable {
     ObjectNode scope = all.putArray("scopeMetrics").addObject();
     scope.putObject("scope").put("name", "io.relais").put("version", version);
     ArrayNode metrics = scope.putArray("metrics");
-    String now = nanos(Instant.now());
+    String now = nanos(clock.instant());
     Map<String, ArrayNode> points = new LinkedHashMap<>(); // of a metric, one for each of its tags
-    for (Meter meter : registry.getMeters()) {
+    for (Meter meter : source.current()) {
       for (Measurement measurement : meter.measure()) {
         point(meter, measurement, now, metrics, points);
       }
@@ -158,7 +148,7 @@ public final class OtlpExporter implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
+    worker.close();
     http.shutdownNow();
   }
 }

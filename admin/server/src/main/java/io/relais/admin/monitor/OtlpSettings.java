@@ -1,8 +1,10 @@
 package io.relais.admin.monitor;
 
-import io.relais.broker.access.WebService;
+import io.relais.runtime.WebService;
+import io.relais.server.config.OtlpConfiguration;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 
 /// Where metrics are sent.
@@ -16,5 +18,15 @@ public record OtlpSettings(URI url, Duration interval, Map<String, String> heade
   @Override
   public String toString() {
     return "OtlpSettings[" + WebService.shown(url) + "]"; // headers may hold a token
+  }
+
+  public static OtlpSettings of(OtlpConfiguration otlp) {
+
+    Map<String, String> headers = new HashMap<>();
+    for (String header : otlp.headers()) {
+      int colon = header.indexOf(':');
+      headers.put(header.substring(0, colon), header.substring(colon + 1).strip());
+    }
+    return new OtlpSettings(URI.create(otlp.url()), otlp.interval(), headers);
   }
 }

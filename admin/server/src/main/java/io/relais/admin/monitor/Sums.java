@@ -1,8 +1,6 @@
 package io.relais.admin.monitor;
 
-import io.relais.admin.rest.NodeAnswers;
 import io.relais.api.AuthenticationSource;
-import io.relais.api.ConfigurationResult;
 import io.relais.api.DropReason;
 import io.relais.api.History;
 import io.relais.api.Json;
@@ -10,6 +8,7 @@ import io.relais.api.Overview;
 import io.relais.api.RulesTried;
 import io.relais.api.Topic;
 import io.relais.api.TopicMetrics;
+import io.relais.rest.NodeAnswers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -77,14 +76,6 @@ public final class Sums {
         all.stream().mapToInt(RulesTried::checkedPublishes).sum(),
         parts.missing() != null || all.stream().anyMatch(RulesTried::truncated),
         union(all, RulesTried::changes),
-        parts.missing());
-  }
-
-  public static ConfigurationResult ofReloads(NodeAnswers<ConfigurationResult> parts) {
-    return new ConfigurationResult(
-        null,
-        union(parts.answers(), ConfigurationResult::changes),
-        union(parts.answers(), ConfigurationResult::restart),
         parts.missing());
   }
 

@@ -2,13 +2,13 @@ package io.relais.admin.trace;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.relais.admin.rest.NodeAnswers;
-import io.relais.admin.rest.NodeRpc;
 import io.relais.api.Direction;
 import io.relais.api.Items;
 import io.relais.api.TimelineEntry;
 import io.relais.api.Trace;
 import io.relais.broker.control.ApiException;
+import io.relais.rest.NodeAnswers;
+import io.relais.rest.NodeRpc;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

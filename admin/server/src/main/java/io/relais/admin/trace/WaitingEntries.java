@@ -1,9 +1,9 @@
 package io.relais.admin.trace;
 
-import io.relais.admin.rest.Payloads;
 import io.relais.api.Direction;
 import io.relais.api.Encoding;
 import io.relais.broker.trace.TimelineEntry;
+import io.relais.rest.Payloads;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;

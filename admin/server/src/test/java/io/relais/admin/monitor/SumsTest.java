@@ -2,9 +2,9 @@ package io.relais.admin.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.admin.rest.NodeAnswers;
 import io.relais.api.History;
 import io.relais.api.Json;
+import io.relais.rest.NodeAnswers;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

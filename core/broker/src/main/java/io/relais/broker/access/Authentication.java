@@ -1,5 +1,6 @@
 package io.relais.broker.access;
 
+import io.relais.broker.released.Conversion;
 import io.relais.protocol.ReasonCode;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,9 @@ public final class Authentication {
   public record SourceCounts(
       String name, boolean configured, long accepted, long refused, @Nullable String problem) {}
 
+  /// [SourceCounts], as in release 5b12257.
+  public record Standing(String name, boolean configured, long accepted, long refused) {}
+
   /// @param byListener empty: every listener asks all
   private record Sources(List<Link> all, Map<String, List<Link>> byListener) {
     /// @return null if the listener is newer than the sources
@@ -86,6 +91,11 @@ public final class Authentication {
     sources = new Sources(linked.apply(all), ofListeners);
   }
 
+  /// The same, if every listener asks all.
+  public void change(List<AuthenticationSource> all) {
+    change(all, Map.of());
+  }
+
   /// The sources that a listener asks, in their order.
   public List<AuthenticationSource> sourcesOf(String listener) {
     return links(listener).stream().map(Link::source).toList();
@@ -109,6 +119,11 @@ public final class Authentication {
         .toList();
   }
 
+  /// The [#counts], as in release 5b12257.
+  public List<Standing> standing() {
+    return Conversion.each(Standing.class, counts());
+  }
+
   /// Checks a client. `reply` gets the result from any thread. It is never [Answer.Abstain].
   public void authenticate(
       Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
@@ -119,7 +134,7 @@ public final class Authentication {
     }
     if (asked.stream().noneMatch(one -> one.source.isConfigured())) {
       // Without any source, credentials are ignored, and all clients are anonymous.
-      Answer refusal = username == null ? anonymousRefused() : NO_USERS;
+      Answer refusal = username == null ? anonymousRefused(client) : NO_USERS;
       reply.accept(client.anonymousAllowed() ? new Answer.Accept(null) : refusal);
       return;
     }
@@ -141,6 +156,16 @@ public final class Authentication {
               waiting.giveBack(address, bytes);
               reply.accept(answer);
             }));
+  }
+
+  /// As in release 5b12257.
+  public void authenticate(
+      Client client,
+      @Nullable String username,
+      byte @Nullable [] password,
+      Consumer<Answer> answer) {
+    Reply reply = answer::accept;
+    authenticate(client, username, password, reply);
   }
 
   private static int length(byte @Nullable [] data) {
@@ -195,13 +220,15 @@ public final class Authentication {
       return new Answer.Refuse(
           ReasonCode.BAD_USER_NAME_OR_PASSWORD, "no authentication source knows this user");
     }
-    return client.anonymousAllowed() ? new Answer.Accept(null) : anonymousRefused();
+    return client.anonymousAllowed() ? new Answer.Accept(null) : anonymousRefused(client);
   }
 
-  private static Answer anonymousRefused() {
+  private static Answer anonymousRefused(Client client) {
     return new Answer.Refuse(
         ReasonCode.NOT_AUTHORIZED,
-        "anonymous clients are not allowed on this listener (allow-anonymous: false)");
+        client.forwarded()
+            ? "it has no user name and shows a sign of a proxy, so it needs allow-anonymous: true on this listener"
+            : "anonymous clients are not allowed on this listener (allow-anonymous: false)");
   }
 
   /// Whether the source that accepted this client no longer knows its user. Any thread.

@@ -19,9 +19,26 @@ public interface AuthenticationSource {
     return null;
   }
 
+  /// Every source implements this method, or else the next one.
+  ///
   /// @param password null: none
-  void authenticate(
-      Client client, @Nullable String username, byte @Nullable [] password, Reply reply);
+  default void authenticate(
+      Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
+    Consumer<Answer> answer = reply;
+    authenticate(client, username, password, answer);
+  }
+
+  /// What sources implement that were written for release 5b12257. Callers use the method above.
+  default void authenticate(
+      Client client,
+      @Nullable String username,
+      byte @Nullable [] password,
+      Consumer<Answer> answer) {
+    answer.accept(
+        new Answer.Refuse(
+            io.relais.protocol.ReasonCode.SERVER_UNAVAILABLE,
+            "the source '" + name() + "' does not implement authenticate"));
+  }
 
   /// This source did not know the client, and the others have refused it. If the refusal is too
   /// fast, attackers can find out which users exist. So a source can wait here as long as a real

@@ -1,5 +1,7 @@
 package io.relais.broker.access;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.protocol.ProtocolVersion;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param listener the name of the listener
 /// @param anonymousAllowed whether the listener accepts clients without credentials
 /// @param grant what the source of authentication has said, in addition to the name
+/// @param forwarded whether it shows a sign of a proxy
 public record Client(
     String clientId,
     @Nullable String username,
@@ -28,8 +31,31 @@ public record Client(
     @Nullable X509Certificate certificate,
     String listener,
     boolean anonymousAllowed,
-    Grant grant) {
+    Grant grant,
+    boolean forwarded) {
   private static final int NETWORK_BYTES = 8;
+
+  /// A client that shows no sign of a proxy.
+  public Client(
+      String clientId,
+      @Nullable String username,
+      ProtocolVersion version,
+      SocketAddress address,
+      @Nullable X509Certificate certificate,
+      String listener,
+      boolean anonymousAllowed,
+      Grant grant) {
+    this(
+        clientId,
+        username,
+        version,
+        address,
+        certificate,
+        listener,
+        anonymousAllowed,
+        grant,
+        false);
+  }
 
   /// A client without further details.
   public Client(
@@ -41,6 +67,23 @@ public record Client(
       String listener,
       boolean anonymousAllowed) {
     this(clientId, username, version, address, certificate, listener, anonymousAllowed, Grant.NONE);
+  }
+
+  /// A client that has not got as far as a valid CONNECT.
+  public static Client unknown(@Nullable String clientId, SocketAddress address) {
+    return new Client(
+        requireNonNullElse(clientId, ""),
+        null,
+        ProtocolVersion.MQTT_3_1_1,
+        address,
+        null,
+        "",
+        false);
+  }
+
+  /// Whether it is on this machine. That includes Unix sockets, which have no address.
+  boolean isLocal() {
+    return !forwarded && (!(address instanceof InetSocketAddress) || Loopback.isAddress(address));
   }
 
   /// The common name of the certificate; null if there is none.
@@ -87,6 +130,14 @@ public record Client(
 
   public Client with(@Nullable String name, Grant granted) {
     return new Client(
-        clientId, name, version, address, certificate, listener, anonymousAllowed, granted);
+        clientId,
+        name,
+        version,
+        address,
+        certificate,
+        listener,
+        anonymousAllowed,
+        granted,
+        forwarded);
   }
 }

@@ -47,6 +47,12 @@ public record Grant(
     groups = Set.copyOf(groups);
   }
 
+  /// As in release 5b12257.
+  public Grant(
+      long expiresAtMillis, @Nullable Rules rules, Set<String> groups, boolean ofStoredUser) {
+    this(expiresAtMillis, rules, groups, ofStoredUser ? Origin.STORED_USER : Origin.ELSEWHERE);
+  }
+
   Grant(long expiresAtMillis, @Nullable Rules rules) {
     this(expiresAtMillis, rules, Set.of(), Origin.ELSEWHERE);
   }

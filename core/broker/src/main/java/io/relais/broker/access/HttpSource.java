@@ -3,6 +3,9 @@ package io.relais.broker.access;
 import io.netty.util.NetUtil;
 import io.relais.formats.Urls;
 import io.relais.protocol.ReasonCode;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.runtime.WebService;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -22,7 +25,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +44,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpSource.class);
   private static final int ANSWER_BYTES_MAX = 64 * 1024;
   private static final int THREADS = 2;
-  private static final long WARN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
@@ -52,13 +54,9 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
   private final ExecutorService threads;
   private final HttpClient http;
   private final FairBudget questions = new FairBudget(ASKED_MAX);
-  private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_AGAIN_NANOS);
+  private final Interval warnings = new Interval(Clock.SYSTEM, Duration.ofSeconds(10));
 
   /// @param timeout the time for a whole answer
-  public HttpSource(URI url, Duration timeout) {
-    this(url, timeout, null, Map.of());
-  }
-
   /// @param tls null: trusts the authorities of the JDK
   public HttpSource(
       URI url, Duration timeout, @Nullable SSLContext tls, Map<String, String> headers) {
@@ -212,9 +210,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
   }
 
   private Answer unclear(String why) {
-    long now = System.nanoTime();
-    long before = warnedNanos.get();
-    if (now - before >= WARN_AGAIN_NANOS && warnedNanos.compareAndSet(before, now)) {
+    if (warnings.tryStart()) {
       LOG.warn(
           "The HTTP service for logins at {} gives no clear answer, so Relais refuses clients: {}",
           WebService.shown(url),

@@ -14,6 +14,9 @@ public interface Interception {
   /// @param why for operators and the client
   record Refused(ReasonCode reason, String why) implements Result {}
 
+  /// Nothing was decided, so the client must send the message again.
+  record Failed(String why) implements Result {}
+
   /// Whether messages to this topic must go through [#intercept].
   boolean wants(String topic);
 

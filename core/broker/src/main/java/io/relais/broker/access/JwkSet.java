@@ -14,6 +14,7 @@ import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.relais.formats.Urls;
 import io.relais.protocol.ReasonCode;
+import io.relais.runtime.WebService;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -90,11 +90,6 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
   /// For tokens that are signed with a key from a set.
   ///
   /// @param refresh how often to fetch the set
-  public static JwtSource withKeysAt(
-      URI url, Duration refresh, Checks checks, InstantSource clock) {
-    return new JwtSource(JwkSet.at(url, refresh, JwkSet.UNKNOWN_KEY_PAUSE), checks, clock);
-  }
-
   /// @param tls null: trusts the authorities of the JDK
   public static JwtSource withKeysAt(
       URI url, @Nullable SSLContext tls, Duration refresh, Checks checks, InstantSource clock) {

@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
 public final class LivePolicy implements Policy {
   /// @param rules what the rules of a login replace
   /// @param rest all of `others` in one
-  private record Now(Policy rules, List<NamedPolicy> others, Policy rest) {}
+  private record Now(Policy rules, List<NamedPolicy> others, Policy rest) {
+    Policy rulesFor(Client client) {
+      return Objects.requireNonNullElse(client.grant().rules(), rules);
+    }
+  }
 
   private Policy rules = OPEN;
   private Policy ofHost;
@@ -49,7 +53,7 @@ public final class LivePolicy implements Policy {
     Policy general = hasRules || ofHost == OPEN ? rules : ofHost instanceof Rules ? ofHost : OPEN;
     List<NamedPolicy> others = new ArrayList<>(ofPlugins);
     if (ofHost != OPEN && ofHost != general) {
-      others.addFirst(new NamedPolicy("the policy of the application", ofHost));
+      others.addFirst(new NamedPolicy("the policy of the application", new GuardedPolicy(ofHost)));
     }
     return new Now(
         general,
@@ -59,19 +63,29 @@ public final class LivePolicy implements Policy {
 
   private Policy of(Client client) {
     Now all = now;
-    return BothPolicies.of(Objects.requireNonNullElse(client.grant().rules(), all.rules), all.rest);
+    return BothPolicies.of(all.rulesFor(client), all.rest);
   }
 
   /// The rules for a client; null if no decision comes from rules.
   public @Nullable Rules rules(Client client) {
-    return Objects.requireNonNullElse(client.grant().rules(), now.rules) instanceof Rules some
-        ? some
-        : null;
+    return now.rulesFor(client) instanceof Rules some ? some : null;
   }
 
   /// The policies besides the rules, in the order in which they are asked.
   public List<NamedPolicy> others() {
     return now.others;
+  }
+
+  /// [#forClient] in its two parts, which can be asked apart.
+  public record Parts(Policy rules, Policy others) {
+    public Policy both() {
+      return BothPolicies.of(rules, others);
+    }
+  }
+
+  public Parts partsFor(Client client) {
+    Now all = now;
+    return new Parts(all.rulesFor(client).forClient(client), all.rest.forClient(client));
   }
 
   private Policy general() {
@@ -81,7 +95,7 @@ public final class LivePolicy implements Policy {
 
   @Override
   public Policy forClient(Client client) {
-    return of(client).forClient(client);
+    return partsFor(client).both();
   }
 
   @Override

@@ -49,8 +49,7 @@ final class PasswordChecks {
             // It counts from now on, because the delay alone tells a guesser that it was wrong.
             guess.postpone();
             Supplier<Answer> check = () -> checkSlowly(name, given, hash, ifRight);
-            slowStep(
-                address, () -> reply.isWanted() ? guess.judge(check) : Answer.LEFT, reply::accept);
+            slowStep(address, () -> reply.isWanted() ? guess.judge(check) : Answer.LEFT, reply);
           }
         };
     if (!passwords.executeQuick(address, quickStep)) {

@@ -9,7 +9,10 @@ public interface Policy {
   enum Verdict {
     ALLOW,
     DENY,
-    LATER
+    LATER,
+    /// The policy cannot decide now. The client gets no answer and is disconnected, so that it
+    /// tries again.
+    FAILED
   }
 
   /// Called after the login, before the session is claimed.

@@ -5,7 +5,8 @@ import java.util.function.Consumer;
 /// Receives the [Answer] of a source. It must be called exactly once, even if nobody needs the
 /// answer any more, because it releases the memory of the login.
 @FunctionalInterface
-public interface Reply {
+public interface Reply extends Consumer<Answer> {
+  @Override
   void accept(Answer answer);
 
   /// Whether the client is still connected. If not, a source can skip its work and return

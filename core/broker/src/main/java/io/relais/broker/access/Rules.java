@@ -3,7 +3,6 @@ package io.relais.broker.access;
 import io.relais.broker.access.Rule.Effect;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.SubscriptionFilter;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -99,7 +98,10 @@ public final class Rules implements Policy {
       }
     }
     return new OfClient(
-        this, applied.toArray(Applied[]::new), !rulesTopics && !closed, isLocal(client) && !closed);
+        this,
+        applied.toArray(Applied[]::new),
+        !rulesTopics && !closed,
+        client.isLocal() && !closed);
   }
 
   public List<Rule> rules() {
@@ -173,11 +175,6 @@ public final class Rules implements Policy {
       }
     }
     return -1;
-  }
-
-  /// Includes Unix sockets, which have no address.
-  private static boolean isLocal(Client client) {
-    return !(client.address() instanceof InetSocketAddress) || Loopback.isAddress(client.address());
   }
 
   /// A rule that applies to a client, with the client's names in its filter.

@@ -23,8 +23,9 @@ public record Audience(
   public record Match(String filter, int qos, boolean noLocal) {}
 
   /// @param heldBack whether a rule does not allow the client to receive the topic
+  /// @param stalled whether stuck messages fill its window
   public record Subscriber(
-      String clientId, List<Match> matches, boolean connected, boolean heldBack) {}
+      String clientId, List<Match> matches, boolean connected, boolean heldBack, boolean stalled) {}
 
   /// @param withStored which sessions that are not connected to this node count
   public static Audience onThisNode(
@@ -33,6 +34,7 @@ public record Audience(
     List<String> ids = found.sessions().stream().map(Recipients.Recipient::clientId).toList();
     Set<String> heldBack =
         BrokerAnswers.await(broker.subscriptions().withoutPermission(ids, topic));
+    Set<String> stalled = BrokerAnswers.await(broker.subscriptions().stalled(ids));
     List<Subscriber> sessions = new ArrayList<>();
     for (Recipients.Recipient one : found.sessions()) {
       List<Match> matches =
@@ -41,7 +43,11 @@ public record Audience(
               .toList();
       sessions.add(
           new Subscriber(
-              one.clientId(), matches, one.connected(), heldBack.contains(one.clientId())));
+              one.clientId(),
+              matches,
+              one.connected(),
+              heldBack.contains(one.clientId()),
+              stalled.contains(one.clientId())));
     }
     return new Audience(
         sessions,

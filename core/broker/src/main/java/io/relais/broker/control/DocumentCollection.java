@@ -19,22 +19,26 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread.
 public final class DocumentCollection<T> {
-  private final Administration broker;
+  private final DocumentStore store;
   private final String collection;
   private final Class<T> type;
 
   public DocumentCollection(Administration broker, String collection, Class<T> type) {
-    this.broker = broker;
+    this(DocumentStore.of(broker), collection, type);
+  }
+
+  public DocumentCollection(DocumentStore store, String collection, Class<T> type) {
+    this.store = store;
     this.collection = collection;
     this.type = type;
   }
 
   private NavigableMap<String, String> texts() {
-    return broker.store().documents().all(collection);
+    return store.texts(collection);
   }
 
   public @Nullable T get(String id) {
-    String text = broker.store().documents().get(collection, id);
+    String text = texts().get(id);
     return text == null ? null : read(text);
   }
 
@@ -64,22 +68,22 @@ public final class DocumentCollection<T> {
   /// @return false if it already exists. Then nothing changes
   public boolean create(String id, T content) {
     return !BrokerAnswers.found(
-        broker.submit(new Command.PutDocument(collection, id, true, write(content))));
+        store.submit(new Command.PutDocument(collection, id, true, write(content))));
   }
 
   public void put(String id, T content) {
     BrokerAnswers.found(
-        broker.submit(new Command.PutDocument(collection, id, false, write(content))));
+        store.submit(new Command.PutDocument(collection, id, false, write(content))));
   }
 
   /// Does not wait, and does not report failures.
   public void putLater(String id, T content) {
-    var _ = broker.submit(new Command.PutDocument(collection, id, false, write(content)));
+    var _ = store.submit(new Command.PutDocument(collection, id, false, write(content)));
   }
 
   /// Does not wait, and does not report failures.
   public void dropLater(String id) {
-    var _ = broker.submit(new Command.DropDocument(collection, id));
+    var _ = store.submit(new Command.DropDocument(collection, id));
   }
 
   /// Stores all documents together, so they need only one sync.
@@ -88,20 +92,20 @@ public final class DocumentCollection<T> {
     contents.forEach(
         (id, content) ->
             answers.add(
-                broker.submit(new Command.PutDocument(collection, id, false, write(content)))));
+                store.submit(new Command.PutDocument(collection, id, false, write(content)))));
     answers.forEach(BrokerAnswers::found);
   }
 
   public void dropAll(List<String> ids) {
     List<CompletableFuture<Outcome>> answers = new ArrayList<>();
-    ids.forEach(id -> answers.add(broker.submit(new Command.DropDocument(collection, id))));
+    ids.forEach(id -> answers.add(store.submit(new Command.DropDocument(collection, id))));
     answers.forEach(BrokerAnswers::found);
   }
 
   /// Removes the oldest documents, by their IDs, if there are too many, or if they need more than
   /// half of the collection's limit.
   public void dropOldest(int keptMax) {
-    dropAll(oldest(texts(), keptMax, broker.store().documents().collectionBytesMax() / 2));
+    dropAll(oldest(texts(), keptMax, store.collectionBytesMax() / 2));
   }
 
   /// Returns the documents that must be removed to stay within the limits. Never includes the last
@@ -125,6 +129,6 @@ public final class DocumentCollection<T> {
 
   /// @return whether it existed
   public boolean drop(String id) {
-    return BrokerAnswers.found(broker.submit(new Command.DropDocument(collection, id)));
+    return BrokerAnswers.found(store.submit(new Command.DropDocument(collection, id)));
   }
 }

@@ -176,14 +176,16 @@ public final class Explainer {
     for (NamedPolicy one : broker.access().policies()) {
       var later = new CompletableFuture<Policy.Verdict>();
       Policy.Verdict verdict = question.apply(one.policy(), later::complete);
-      boolean isAllowed =
-          (verdict == Policy.Verdict.LATER ? BrokerAnswers.await(later) : verdict)
-              == Policy.Verdict.ALLOW;
-      steps.add(
-          new Step(
-              "policy",
-              isAllowed ? "allowed" : "denied",
-              one.name() + (isAllowed ? " allows this" : " does not allow this")));
+      Policy.Verdict answer =
+          verdict == Policy.Verdict.LATER ? BrokerAnswers.await(later) : verdict;
+      boolean isAllowed = answer == Policy.Verdict.ALLOW;
+      String said =
+          switch (answer) {
+            case ALLOW -> " allows this";
+            case DENY, LATER -> " does not allow this";
+            case FAILED -> " fails, so the client would have to try again";
+          };
+      steps.add(new Step("policy", isAllowed ? "allowed" : "denied", one.name() + said));
       if (!isAllowed) {
         return false;
       }
@@ -358,7 +360,7 @@ public final class Explainer {
                 "denied",
                 "not sent to '%s', subscription %s: a rule does not allow the client to receive this topic"
                     .formatted(one.clientId(), by)));
-      } else if (one.connected()) {
+      } else if (one.connected() && !(one.stalled() && given > 0)) {
         delivered = true;
         steps.add(
             new Step(
@@ -371,8 +373,14 @@ public final class Explainer {
             new Step(
                 "deliver",
                 "queued",
-                "queued for '%s', subscription %s, with QoS %d: the client is offline"
-                    .formatted(one.clientId(), by, given)));
+                "queued for '%s', subscription %s, with QoS %d: the client %s"
+                    .formatted(
+                        one.clientId(),
+                        by,
+                        given,
+                        one.connected()
+                            ? "acknowledges none of its messages in flight"
+                            : "is offline")));
       } else {
         steps.add(
             new Step(
@@ -399,7 +407,8 @@ public final class Explainer {
 
   // ---- SUBSCRIBE
 
-  public Explanation subscribe(ExplainSubscribe asked) {
+  /// @param further what else there is to say about an allowed filter
+  public Explanation subscribe(ExplainSubscribe asked, Function<String, List<Step>> further) {
     var check = new FieldCheck();
     String text = check.present("filter", asked.filter(), "");
     int qos = check.qos("qos", asked.qos(), 0);
@@ -461,6 +470,7 @@ public final class Explainer {
                   + " message"));
     }
     steps.add(new Step("subscribe", "allowed", "allowed up to QoS " + qos));
+    steps.addAll(further.apply(plain));
     return new Explanation("allowed", steps);
   }
 
@@ -495,6 +505,18 @@ public final class Explainer {
     }
     String username = hasUsers(listener) && !"".equals(asked.username()) ? asked.username() : null;
     boolean isLocal = asked.address() != null && Loopback.isAddress(address(asked.address()));
+    if (username == null
+        && asked.address() != null
+        && !isLocal
+        && listener.allowAnonymous()
+        && !listener.allowRemoteAnonymous()) {
+      steps.add(
+          new Step(
+              "authentication",
+              "denied",
+              "the listener accepts anonymous clients only from this machine, unless you write allow-anonymous: true"));
+      return new Explanation("denied", steps);
+    }
     if (!isLetIn(listener, username, isLocal, steps)) {
       return new Explanation("denied", steps);
     }

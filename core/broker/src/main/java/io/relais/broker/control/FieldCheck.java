@@ -87,10 +87,6 @@ public final class FieldCheck {
     return qos;
   }
 
-  boolean isClean() {
-    return errors.isEmpty();
-  }
-
   /// The first error as a sentence, or null.
   public @Nullable String first() {
     return errors.isEmpty() ? null : errors.getFirst().field() + " " + errors.getFirst().message();

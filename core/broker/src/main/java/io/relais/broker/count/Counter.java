@@ -57,7 +57,8 @@ public enum Counter {
   DROPPED_NOT_RECORDED,
   DROPPED_QUEUE_DELETED,
   DROPPED_REPLAY_BEHIND,
-  DROPPED_EVENTS;
+  DROPPED_EVENTS,
+  DROPPED_WILL_OUTDATED;
 
   public static final Counter[] ALL = values();
 
@@ -90,6 +91,7 @@ public enum Counter {
       case NOT_RECORDED -> DROPPED_NOT_RECORDED;
       case NODE_BEHIND -> DROPPED_NODE_BEHIND;
       case SESSION_ENDED -> DROPPED_SESSION_ENDED;
+      case WILL_OUTDATED -> DROPPED_WILL_OUTDATED;
     };
   }
 

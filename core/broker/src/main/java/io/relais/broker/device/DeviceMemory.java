@@ -2,6 +2,7 @@ package io.relais.broker.device;
 
 import io.relais.broker.access.Client;
 import io.relais.broker.trace.Timeline;
+import io.relais.protocol.PacketText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +20,7 @@ public final class DeviceMemory {
 
   static final int PAYLOAD_BYTES_MAX = 512;
   static final int VALUES_EACH_SECOND = 250;
+  private static final int DETAIL_CHARS_MAX = 512;
   private static final int REFUSALS_EACH_SECOND = 50;
   private static final long TABLE_BYTES_OF_NODE_MAX = 8 << 20;
 
@@ -103,7 +105,7 @@ public final class DeviceMemory {
         Client.written(client.address()),
         topic,
         reason,
-        why == null ? null : Timeline.shortened(why));
+        why == null ? null : PacketText.cut(why, DETAIL_CHARS_MAX));
   }
 
   public void onLeft(Client client, DeviceFacts.Visit visit) {

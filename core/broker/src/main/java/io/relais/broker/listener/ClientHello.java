@@ -34,7 +34,7 @@ final class ClientHello extends ChannelInboundHandlerAdapter {
     ByteBuf come = (ByteBuf) message;
     if (come.readableBytes() > bytes.maxWritableBytes()) {
       come.release();
-      handshake.refuse(Refusal.TLS, "it sent more than a ClientHello");
+      handshake.refuse(Refusal.TLS, TlsCauses.OTHER);
       return;
     }
     bytes.writeBytes(come);
@@ -43,6 +43,9 @@ final class ClientHello extends ChannelInboundHandlerAdapter {
       return;
     }
     if (turn == null && bytes.readableBytes() >= HelloRecord.length(bytes)) {
+      if (handshake.refuseUnless(Cause.Protocol.TLS, bytes, Refusal.TLS)) {
+        return;
+      }
       handshake.awaitTls();
       turn = () -> onTurn(ctx);
       queue.add(turn);
@@ -68,9 +71,10 @@ final class ClientHello extends ChannelInboundHandlerAdapter {
     }
     SslHandler tls = answer == null ? identity.context().newHandler(ctx.alloc()) : answer.tls();
     tls.setHandshakeTimeoutMillis(0); // the deadline holds for all steps
-    ctx.pipeline().addLast(tls, new TlsGate(handshake, identity));
+    ctx.pipeline().addLast(new PlainAlert(handshake), tls, new TlsGate(handshake, identity));
     if (answer != null) {
       bytes.skipBytes(HelloRecord.length(bytes));
+      handshake.onServerHello();
       var _ = ctx.writeAndFlush(answer.records());
     }
     if (bytes.isReadable()) {

@@ -5,13 +5,16 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AttributeKey;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.runtime.TokenBucket;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,31 +35,30 @@ final class Entrance extends ChannelInboundHandlerAdapter {
   static final int WAITING_MAX = 1_024;
   static final long PAUSE_MILLIS = 500;
   private static final int FAREWELLS_MAX = 256;
-  private static final long BETWEEN_LOGS_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /// The current limits. Only the acceptor uses the bucket.
   private record Terms(ListenerSettings settings, @Nullable TokenBucket rate) {}
 
   private volatile Terms terms;
   private final ListenerCounters counters;
-  private final LongSupplier nanoTime;
+  private final Clock clock;
+  private final Interval errorLog;
   private final AtomicInteger open = new AtomicInteger();
   private final AtomicInteger farewells = new AtomicInteger();
   private final AtomicInteger waiting = new AtomicInteger();
   private final List<ChannelHandlerContext> sockets = new CopyOnWriteArrayList<>();
   private final Set<ChannelHandlerContext> pausing = new HashSet<>();
-  private boolean everLogged;
-  private long loggedNanos;
 
-  Entrance(ListenerSettings settings, ListenerCounters counters, LongSupplier nanoTime) {
+  Entrance(ListenerSettings settings, ListenerCounters counters, Clock clock) {
     this.counters = counters;
-    this.nanoTime = nanoTime;
+    this.clock = clock;
+    errorLog = new Interval(clock, Duration.ofMinutes(1));
     this.terms = terms(settings);
   }
 
   private Terms terms(ListenerSettings settings) {
     int perSecond = settings.connectionsPerSecond();
-    return new Terms(settings, perSecond == 0 ? null : new TokenBucket(perSecond, nanoTime));
+    return new Terms(settings, perSecond == 0 ? null : TokenBucket.perSecond(clock, perSecond));
   }
 
   /// Changes the limits for new connections. Any thread.
@@ -127,10 +129,7 @@ final class Entrance extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     counters.count(Refusal.ACCEPT);
-    long now = nanoTime.getAsLong();
-    if (!everLogged || now - loggedNanos >= BETWEEN_LOGS_NANOS) {
-      everLogged = true;
-      loggedNanos = now;
+    if (errorLog.tryStart()) {
       String message = String.valueOf(cause.getMessage());
       if (message.contains("Too many open files")) {
         LOG.error(

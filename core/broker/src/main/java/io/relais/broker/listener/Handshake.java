@@ -1,5 +1,6 @@
 package io.relais.broker.listener;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.util.concurrent.Future;
@@ -7,6 +8,7 @@ import io.relais.broker.access.HeldMemory;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +20,20 @@ import org.slf4j.LoggerFactory;
 /// it. At the end, the connection handler is added.
 ///
 /// Owner: the channel's loop. Limits: the connect timeout of the listener applies to all steps
-/// together. It starts again when a client has waited in the [TlsQueue]. The memory counts as that
-/// of clients before login.
+/// together. The handshake timeout replaces it when a client has had its turn in the [TlsQueue].
+/// The memory counts as that of clients before login.
 final class Handshake implements HeldMemory.Holder {
   private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
+
+  static final String FAILED = "listener {}: the handshake of {} failed: {}";
+  private static final Cause SLOW =
+      new Cause(
+          "it did not begin its handshake in time",
+          "Check that it uses the transport of this listener. If it is slow, raise connect-timeout.");
+  private static final Cause UNTRUSTED =
+      new Cause(
+          "its address is not in trusted-proxies",
+          "Let it connect through the proxy. If it is the proxy, add it to trusted-proxies of the listener.");
 
   private final Listener listener;
   private final HeldMemory memory;
@@ -30,6 +42,9 @@ final class Handshake implements HeldMemory.Holder {
   private SocketAddress address;
   private @Nullable X509Certificate certificate;
   private boolean secure;
+  private boolean forwarded;
+  private @Nullable String reportedName;
+  private boolean hasOurCertificate;
 
   /// Whether the connection was passed on or refused.
   private boolean ended;
@@ -39,26 +54,17 @@ final class Handshake implements HeldMemory.Holder {
     this.channel = channel;
     this.memory = listener.strangers(channel.eventLoop());
     this.address = channel.remoteAddress();
-    this.deadline = startDeadline();
+    this.deadline = startDeadline(listener.settings().connectTimeout(), SLOW);
     // As a task, because a decoder may close the channel before it reports the reason.
-    channel
-        .closeFuture()
-        .addListener(
-            _ ->
-                channel
-                    .eventLoop()
-                    .execute(() -> refuse(Refusal.ABANDONED, "the client closed the connection")));
+    channel.closeFuture().addListener(_ -> channel.eventLoop().execute(this::onLeft));
   }
 
-  private Future<?> startDeadline() {
-    long nanos = listener.settings().connectTimeout().toNanos();
+  private Future<?> startDeadline(Duration timeout, Cause cause) {
+    long nanos = timeout.toNanos();
     channel.attr(Peer.CONNECT_DEADLINE_NANOS).set(System.nanoTime() + nanos);
     return channel
         .eventLoop()
-        .schedule(
-            () -> refuse(Refusal.TIMEOUT, "the handshake took too long"),
-            nanos,
-            TimeUnit.NANOSECONDS);
+        .schedule(() -> refuse(Refusal.TIMEOUT, cause), nanos, TimeUnit.NANOSECONDS);
   }
 
   ListenerSettings settings() {
@@ -87,16 +93,19 @@ final class Handshake implements HeldMemory.Holder {
       return;
     }
     if (!settings().proxyProtocol()) {
-      proxied(address, false);
+      proxied(address, false, null);
     } else if (settings().transport() == Transport.UNIX || isTrustedProxy(address)) {
       ProxyHeader.addTo(channel.pipeline(), this);
     } else {
-      refuse(Refusal.PROXY, "its address is not in trusted-proxies");
+      refuse(Refusal.PROXY, UNTRUSTED);
     }
   }
 
   /// @param encrypted whether the client uses TLS to the proxy
-  void proxied(SocketAddress client, boolean encrypted) {
+  /// @param username from the certificate that the proxy has verified
+  void proxied(SocketAddress client, boolean encrypted, @Nullable String username) {
+    forwarded = settings().proxyProtocol();
+    reportedName = username;
     address = client;
     secure = encrypted;
     TlsIdentity identity = listener.tls();
@@ -126,9 +135,13 @@ final class Handshake implements HeldMemory.Holder {
     if (ended) {
       return false;
     }
-    deadline = startDeadline();
+    deadline = startDeadline(settings().handshakeTimeout(), TlsCauses.SLOW);
     memory.beginAnew(this);
     return hold(settings().transport().strangerBytes());
+  }
+
+  void onServerHello() {
+    hasOurCertificate = true;
   }
 
   void secured(@Nullable X509Certificate shown) {
@@ -141,7 +154,8 @@ final class Handshake implements HeldMemory.Holder {
   }
 
   /// @param encrypted whether the client uses TLS to the proxy
-  void upgraded(SocketAddress client, boolean encrypted) {
+  void upgraded(SocketAddress client, boolean encrypted, boolean showsProxy) {
+    forwarded |= showsProxy;
     address = client;
     secure |= encrypted;
     handOver();
@@ -153,7 +167,11 @@ final class Handshake implements HeldMemory.Holder {
     }
     end();
     SocketAddress socketAddress = channel.remoteAddress();
-    channel.attr(Peer.KEY).set(new Peer(address, socketAddress, certificate, settings(), secure));
+    channel
+        .attr(Peer.KEY)
+        .set(
+            new Peer(
+                address, socketAddress, certificate, settings(), secure, forwarded, reportedName));
     ChannelPipeline pipeline = channel.pipeline();
     pipeline.addLast(listener.connectionHandler(channel));
   }
@@ -166,32 +184,66 @@ final class Handshake implements HeldMemory.Holder {
 
   @Override
   public void onCrowdedOut() {
-    refuse(Refusal.MEMORY, "other connections need the memory");
+    refuse(Refusal.MEMORY, Cause.CROWDED_OUT);
   }
 
   /// Closes the connection at once. Only the first reason is counted, and none after the handshake.
-  void refuse(Refusal refusal, String why) {
-    if (count(refusal, why)) {
+  void refuse(Refusal refusal, @Nullable Cause cause) {
+    if (count(refusal, cause)) {
       var _ = channel.close();
     }
   }
 
   /// Handles an exception in a handler. If the connection is broken, the client has left.
-  void fail(Refusal refusal, Throwable cause) {
-    boolean left = cause instanceof IOException && !(cause instanceof SSLException);
-    refuse(left ? Refusal.ABANDONED : refusal, "the handshake failed: " + cause);
+  void fail(Refusal refusal, Throwable failure) {
+    if (!ended) {
+      LOG.debug(FAILED, settings().name(), address, failure.toString());
+    }
+    if (failure instanceof IOException && !(failure instanceof SSLException)) {
+      onLeft();
+    } else {
+      refuse(
+          refusal,
+          switch (refusal) {
+            case PROXY -> ProxyHeader.MALFORMED;
+            case HTTP -> WebSocketUpgrade.MALFORMED;
+            default -> TlsCauses.of(failure);
+          });
+    }
+  }
+
+  /// Health checks leave before they send anything, so that has no cause.
+  private void onLeft() {
+    refuse(Refusal.ABANDONED, hasOurCertificate ? TlsCauses.LEFT : null);
+  }
+
+  /// @return whether the client speaks another protocol, and was refused
+  boolean refuseUnless(Cause.Protocol expected, ByteBuf first, Refusal refusal) {
+    Cause other = Cause.ofOtherProtocol(expected, first);
+    if (other != null) {
+      refuse(refusal, other);
+    }
+    return other != null;
   }
 
   /// Counts a refusal. The caller must close the connection. Returns false if it was already
   /// refused or passed on.
-  boolean count(Refusal refusal, String why) {
+  ///
+  /// @param cause null: nothing to tell an operator
+  boolean count(Refusal refusal, @Nullable Cause cause) {
     if (ended) {
       return false;
     }
     end();
     listener.counters().count(refusal);
-    listener.refusals().onHandshake(address, settings(), refusal);
-    LOG.debug("listener {}: {} refused: {}", settings().name(), address, why);
+    if (cause != null) {
+      listener.refusals().onHandshake(address, settings(), cause);
+    }
+    LOG.debug(
+        "listener {}: {} refused: {}",
+        settings().name(),
+        address,
+        cause == null ? "it has left" : cause.why());
     return true;
   }
 }

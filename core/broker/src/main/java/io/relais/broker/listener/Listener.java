@@ -15,6 +15,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.NetUtil;
 import io.relais.broker.access.HeldMemory;
 import io.relais.broker.access.Workers;
+import io.relais.runtime.Clock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -122,7 +123,7 @@ public final class Listener implements AutoCloseable {
     this.strangers = strangers;
     this.trustedProxies = AddressRanges.parse(settings.trustedProxies());
     this.origins = OriginRule.of(settings.allowedOrigins());
-    this.entrance = new Entrance(settings, counters, System::nanoTime);
+    this.entrance = new Entrance(settings, counters, Clock.SYSTEM);
     boolean unix = settings.transport() == Transport.UNIX;
     this.unixPath = unix ? new UnixPath(Path.of(settings.bind())) : null;
     this.tls = identity(settings);
@@ -145,8 +146,7 @@ public final class Listener implements AutoCloseable {
     if (!unix) {
       bootstrap
           .option(ChannelOption.SO_REUSEADDR, true)
-          .childOption(ChannelOption.TCP_NODELAY, true)
-          .childOption(ChannelOption.SO_KEEPALIVE, true);
+          .childOption(ChannelOption.TCP_NODELAY, true);
     }
     this.channel = bound(bootstrap, acceptor);
     this.address = channel.localAddress();
@@ -232,7 +232,9 @@ public final class Listener implements AutoCloseable {
     protected void initChannel(Channel accepted) {
       if (accepted.hasAttr(Entrance.REFUSED)) {
         refusals.onHandshake(
-            accepted.remoteAddress(), settings, accepted.attr(Entrance.REFUSED).get());
+            accepted.remoteAddress(),
+            settings,
+            accepted.attr(Entrance.REFUSED).get() == Refusal.RATE ? Cause.TOO_FAST : Cause.FULL);
         accepted.pipeline().addLast(new Farewell());
         return;
       }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///   that the WebSocket connects to. `*` allows all websites
 /// @param tls null for transports without TLS
 /// @param anyPath whether WebSocket is accepted on all paths
+/// @param handshakeTimeout replaces the connect timeout from the answer to a ClientHello on
 public record ListenerSettings(
     String name,
     Transport transport,
@@ -43,7 +44,9 @@ public record ListenerSettings(
     List<String> allowedOrigins,
     @Nullable TlsSettings tls,
     boolean anyPath,
-    Reach reach) {
+    Reach reach,
+    Duration handshakeTimeout,
+    ProxyTls proxyTls) {
 
   /// The name of the listener that the bridges of this node connect to.
   public static final String OF_BRIDGES = "(bridges)";
@@ -106,6 +109,45 @@ public record ListenerSettings(
     valid(name, allowedOrigins, OriginRule::of);
   }
 
+  /// As in release 1.0.0.
+  public ListenerSettings(
+      String name,
+      Transport transport,
+      String bind,
+      boolean allowAnonymous,
+      boolean allowLocalAnonymous,
+      String path,
+      int maximumConnections,
+      int connectionsPerSecond,
+      int maximumPacketBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsSettings tls,
+      boolean anyPath,
+      Reach reach) {
+    this(
+        name,
+        transport,
+        bind,
+        allowAnonymous,
+        allowLocalAnonymous,
+        path,
+        maximumConnections,
+        connectionsPerSecond,
+        maximumPacketBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        anyPath,
+        reach,
+        connectTimeout,
+        ProxyTls.OPTIONAL);
+  }
+
   /// With one path, on all interfaces.
   public ListenerSettings(
       String name,
@@ -128,6 +170,40 @@ public record ListenerSettings(
         bind,
         allowAnonymous,
         allowLocalAnonymous,
+        path,
+        maximumConnections,
+        connectionsPerSecond,
+        maximumPacketBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        false,
+        Reach.ANY);
+  }
+
+  /// As in release 5b12257.
+  public ListenerSettings(
+      String name,
+      Transport transport,
+      String bind,
+      boolean allowAnonymous,
+      String path,
+      int maximumConnections,
+      int connectionsPerSecond,
+      int maximumPacketBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsSettings tls) {
+    this(
+        name,
+        transport,
+        bind,
+        allowAnonymous,
+        false,
         path,
         maximumConnections,
         connectionsPerSecond,
@@ -180,7 +256,9 @@ public record ListenerSettings(
             before.allowedOrigins,
             before.tls,
             before.anyPath,
-            before.reach));
+            before.reach,
+            handshakeTimeout,
+            before.proxyTls));
   }
 
   private static void check(boolean right, String name, String sentence) {

@@ -14,12 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// @param certificate the client certificate, checked with the listener's `ca`
 /// @param listener the listener that accepted the connection
 /// @param secure whether the client uses TLS, here or to a trusted proxy
+/// @param forwarded whether it shows a sign of a proxy, trusted or not
+/// @param reportedName the user name that a trusted proxy has taken from its certificate
 public record Peer(
     SocketAddress address,
     SocketAddress socketAddress,
     @Nullable X509Certificate certificate,
     ListenerSettings listener,
-    boolean secure) {
+    boolean secure,
+    boolean forwarded,
+    @Nullable String reportedName) {
 
   /// Set before the connection handler is added.
   public static final AttributeKey<Peer> KEY = AttributeKey.valueOf(Peer.class, "peer");
@@ -28,6 +32,22 @@ public record Peer(
   /// part of the connect timeout. Otherwise, the whole time starts with the connection handler.
   public static final AttributeKey<Long> CONNECT_DEADLINE_NANOS =
       AttributeKey.valueOf(Peer.class, "connectDeadlineNanos");
+
+  /// A client that shows no sign of a proxy.
+  public Peer(
+      SocketAddress address,
+      SocketAddress socketAddress,
+      @Nullable X509Certificate certificate,
+      ListenerSettings listener,
+      boolean secure) {
+    this(address, socketAddress, certificate, listener, secure, false, null);
+  }
+
+  /// The user that a certificate proves; null: the client must log in.
+  public @Nullable String certifiedName() {
+    TlsSettings tls = listener.tls();
+    return reportedName != null || tls == null ? reportedName : tls.usernameFrom().of(certificate);
+  }
 
   /// The common name of the certificate; null if there is none.
   public @Nullable String commonName() {
@@ -38,6 +58,7 @@ public record Peer(
   public boolean mayBeAnonymous() {
     return listener.allowAnonymous()
         || (listener.allowLocalAnonymous()
+            && !forwarded
             && Loopback.isAddress(address)
             && Loopback.isAddress(socketAddress));
   }

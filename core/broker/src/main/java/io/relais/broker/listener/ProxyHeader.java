@@ -1,6 +1,10 @@
 package io.relais.broker.listener;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -18,10 +22,15 @@ import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the PROXY header (version 1 or 2), which Netty has decoded. Of the extensions in version
-/// 2, it only uses whether the client has TLS.
+/// 2, it only uses those about TLS.
 ///
 /// Owner: the channel's loop. It releases the [HAProxyMessage].
 final class ProxyHeader extends ChannelInboundHandlerAdapter {
+  private static final String ADVICE =
+      "Let the proxy send version 1 or 2 of the PROXY protocol, for TCP.";
+  static final Cause MALFORMED = new Cause("its PROXY header is malformed", ADVICE);
+  private static final Cause MISSING = new Cause("it sent no PROXY header", ADVICE);
+
   private final Handshake handshake;
 
   private ProxyHeader(Handshake handshake) {
@@ -43,10 +52,23 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
       SocketAddress client = client(header);
       if (client == null) {
         handshake.refuse(
-            Refusal.PROXY, "its PROXY header is for " + header.proxiedProtocol() + ", not TCP");
+            Refusal.PROXY,
+            new Cause("its PROXY header is for " + header.proxiedProtocol() + ", not TCP", ADVICE));
         return;
       }
-      handshake.proxied(client, header.command() == HAProxyCommand.PROXY && encrypted(header));
+      HAProxySSLTLV tls = tls(header);
+      ProxyTls wanted = handshake.settings().proxyTls();
+      Cause lack = lack(wanted, tls);
+      if (lack != null) {
+        boolean isHealthCheck = header.command() == HAProxyCommand.LOCAL;
+        handshake.refuse(
+            isHealthCheck ? Refusal.ABANDONED : Refusal.PROXY, isHealthCheck ? null : lack);
+        return;
+      }
+      handshake.proxied(
+          client,
+          tls != null,
+          tls != null && wanted == ProxyTls.USERNAME_FROM_CN ? commonName(tls) : null);
     } finally {
       header.release();
     }
@@ -69,19 +91,59 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     };
   }
 
-  private static boolean encrypted(HAProxyMessage header) {
+  /// @return null unless the client uses TLS to the proxy
+  private static @Nullable HAProxySSLTLV tls(HAProxyMessage header) {
     for (HAProxyTLV tlv : header.tlvs()) {
-      if (tlv instanceof HAProxySSLTLV tls) {
-        return tls.isPP2ClientSSL();
+      if (tlv instanceof HAProxySSLTLV tls
+          && tls.isPP2ClientSSL()
+          && header.command() == HAProxyCommand.PROXY) {
+        return tls;
       }
     }
-    return false;
+    return null;
+  }
+
+  /// @return null if the proxy reports all that is wanted
+  private static @Nullable Cause lack(ProxyTls wanted, @Nullable HAProxySSLTLV tls) {
+    if (wanted == ProxyTls.OPTIONAL) {
+      return null;
+    }
+    if (tls == null) {
+      return new Cause(
+          "the proxy reports no TLS (proxy-tls)",
+          "Let the client use TLS, and HAProxy send-proxy-v2-ssl-cn.");
+    }
+    // A resumed TLS session has its certificate from an earlier connection.
+    boolean isVerified =
+        tls.verify() == 0 && (tls.isPP2ClientCertConn() || tls.isPP2ClientCertSess());
+    if (wanted != ProxyTls.REQUIRED && !isVerified) {
+      return new Cause(
+          "the proxy reports no verified client certificate (proxy-tls)",
+          "Give the client a certificate, and let the proxy verify it.");
+    }
+    if (wanted == ProxyTls.USERNAME_FROM_CN && commonName(tls) == null) {
+      return new Cause(
+          "the proxy reports no common name (proxy-tls)",
+          "The certificate needs one in UTF-8, and HAProxy needs send-proxy-v2-ssl-cn.");
+    }
+    return null;
+  }
+
+  private static @Nullable String commonName(HAProxySSLTLV tls) {
+    return tls.encapsulatedTLVs().stream()
+        .filter(one -> one.type() == HAProxyTLV.Type.PP2_TYPE_SSL_CN)
+        .map(HAProxyTLV::content)
+        .filter(bytes -> ByteBufUtil.isText(bytes, UTF_8))
+        .map(bytes -> bytes.toString(UTF_8))
+        .filter(name -> !name.isEmpty() && name.indexOf(0) < 0)
+        .findFirst()
+        .orElse(null);
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof DecoderException) {
-      handshake.refuse(Refusal.PROXY, "its PROXY header is malformed: " + cause.getMessage());
+      handshake.refuse(Refusal.PROXY, MALFORMED);
     } else {
       handshake.fail(Refusal.PROXY, cause);
     }
@@ -101,8 +163,10 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
       if (message instanceof ByteBuf bytes && bytes.isReadable()) {
         byte first = bytes.getByte(bytes.readerIndex());
         if (first != 'P' && first != '\r') {
+          Cause cause =
+              requireNonNullElse(Cause.ofOtherProtocol(Cause.Protocol.PROXY, bytes), MISSING);
           bytes.release();
-          handshake.refuse(Refusal.PROXY, "it did not send a PROXY header");
+          handshake.refuse(Refusal.PROXY, cause);
           return;
         }
         ctx.pipeline().remove(this);

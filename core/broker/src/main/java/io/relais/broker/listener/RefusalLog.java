@@ -5,12 +5,13 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.HashSet;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /// which can quote a password.
 ///
 /// Owner: any thread. `relais-refusals` writes the lines, because a terminal can block. Limits:
-/// [#LINES_MAX] refusals a minute, one for each address and reason. If the log is stuck, further
-/// lines are dropped.
+/// [#LINES_MAX] lines a minute for each kind of failure, so that a frequent kind hides no other.
+/// Each address and reason gets one. If the log is stuck, further lines are dropped.
 public final class RefusalLog {
   static final int LINES_MAX = 20;
 
@@ -37,14 +38,16 @@ public final class RefusalLog {
 
   private final LongSupplier nanoTime;
   private final Consumer<String> lines;
-  private final AtomicReference<Minute> minute;
+  private final Map<String, Minute> minutes =
+      new ConcurrentHashMap<>(); // by advice, of which there are few
+  private volatile BiConsumer<SocketAddress, Cause> handshakes = (_, _) -> {};
   private final ThreadPoolExecutor writer =
       new ThreadPoolExecutor(
           0,
           1,
           10,
           TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(2 * LINES_MAX),
+          new ArrayBlockingQueue<>(20 * LINES_MAX),
           Thread.ofPlatform().daemon().name("relais-refusals").factory(),
           new ThreadPoolExecutor.DiscardPolicy());
   private volatile boolean on;
@@ -57,73 +60,35 @@ public final class RefusalLog {
     this.on = on;
     this.nanoTime = nanoTime;
     this.lines = lines;
-    this.minute = new AtomicReference<>(new Minute(nanoTime.getAsLong(), Set.of()));
   }
 
   public void turn(boolean wanted) {
     on = wanted;
   }
 
-  void onHandshake(@Nullable SocketAddress from, ListenerSettings listener, Refusal refusal) {
-    if (!on) {
-      return;
+  /// @param listener gets each failed handshake on its loop, also while the log is off
+  public void tell(BiConsumer<SocketAddress, Cause> listener) {
+    handshakes = listener;
+  }
+
+  void onHandshake(@Nullable SocketAddress from, ListenerSettings listener, Cause cause) {
+    if (from != null) {
+      handshakes.accept(from, cause);
     }
-    String name = listener.name();
-    switch (refusal) {
-      case TLS ->
-          log(
-              from,
-              name,
-              null,
-              "the TLS handshake failed",
-              "Check that it uses TLS 1.2 or 1.3 and a cipher suite of this listener, and check the certificates on both sides.");
-      case HTTP ->
-          log(
-              from,
-              name,
-              null,
-              "it did not ask for a WebSocket with MQTT",
-              "Check its port and path. Plain MQTT and the dashboard have other ports.");
-      case ORIGIN ->
-          log(
-              from,
-              name,
-              null,
-              "its website is not allowed",
-              "If you trust the website, add it to allowed-origins of the listener.");
-      case PROXY ->
-          log(
-              from,
-              name,
-              null,
-              "it sent no PROXY header from a trusted proxy",
-              "Check the proxy, and trusted-proxies of the listener.");
-      case TIMEOUT ->
-          log(
-              from,
-              name,
-              null,
-              "the handshake took too long",
-              "Check that it uses the transport of this listener. If it is slow, raise connect-timeout.");
-      case LIMIT -> log(from, name, null, "the listener is full", "Raise its max-connections.");
-      case RATE ->
-          log(
-              from,
-              name,
-              null,
-              "too many clients connect at once",
-              "It can try again later, or raise connection-rate of the listener.");
-      case ABANDONED, MEMORY, ACCEPT -> {} // not a mistake in the client's settings
+    onRefused(from, listener, cause);
+  }
+
+  public void onRefused(@Nullable SocketAddress from, ListenerSettings listener, Cause cause) {
+    if (on) {
+      log(from, listener.name(), cause.clientId(), cause.why(), cause.advice());
     }
   }
 
-  /// @param clientId null: not known yet
+  /// With the usual advice for a reason code.
+  ///
   /// @param why null: the reason code says it all
-  public void onConnect(
-      Peer peer, @Nullable String clientId, ReasonCode reason, @Nullable String why) {
-    if (on && reason != ReasonCode.USE_ANOTHER_SERVER && reason != ReasonCode.SERVER_MOVED) {
-      log(peer.address(), peer.listener().name(), clientId, text(reason, why), advice(reason));
-    }
+  public static Cause cause(ReasonCode reason, @Nullable String why, @Nullable String clientId) {
+    return new Cause(text(reason, why), advice(reason), clientId);
   }
 
   /// Relais ends the connection of a client that was connected.
@@ -167,12 +132,16 @@ public final class RefusalLog {
       case BAD_AUTHENTICATION_METHOD ->
           "Let it send a plain password. Only users in the store or the password file can use SCRAM-SHA-256.";
       case BANNED -> "`relais ctl bans` lists the bans.";
-      case MALFORMED_PACKET, PROTOCOL_ERROR, UNSUPPORTED_PROTOCOL_VERSION ->
-          "Check that it uses MQTT 3.1, 3.1.1 or 5.0, and that its TLS and WebSocket settings match this listener.";
-      case MAXIMUM_CONNECT_TIME -> "Check that it uses the transport of this listener.";
+      case MALFORMED_PACKET, PROTOCOL_ERROR ->
+          "Correct that in its settings, or update its MQTT library.";
+      case UNSUPPORTED_PROTOCOL_VERSION -> "Let it use MQTT 3.1, 3.1.1 or 5.0.";
+      case PACKET_TOO_LARGE -> "Shorten its will, password or properties.";
+      case TOPIC_NAME_INVALID -> "Give its will a topic without +, # and control characters.";
+      case QOS_NOT_SUPPORTED -> "Lower the QoS of its will, or raise mqtt.max-qos.";
+      case USE_ANOTHER_SERVER, SERVER_MOVED -> "Give it the addresses of the other servers.";
+      case SERVER_UNAVAILABLE -> "It can try again later. `relais ctl alarms` shows what fails.";
       case CLIENT_IDENTIFIER_NOT_VALID -> "Give it another client ID.";
-      case SERVER_BUSY, SERVER_UNAVAILABLE, SERVER_SHUTTING_DOWN, CONNECTION_RATE_EXCEEDED ->
-          "It can try again later.";
+      case SERVER_BUSY, SERVER_SHUTTING_DOWN, CONNECTION_RATE_EXCEEDED -> "It can try again later.";
       default -> "Compare its settings with the limits of this node.";
     };
   }
@@ -196,9 +165,11 @@ public final class RefusalLog {
     String host =
         from instanceof InetSocketAddress internet ? internet.getHostString() : "this machine";
     String reason = printable(why, REASON_CHARS_MAX);
-    int count = count(host + " " + reason);
+    int count = count(advice, host + " " + reason);
     if (count > LINES_MAX) {
-      write("More clients were refused. The log shows only " + LINES_MAX + " a minute.");
+      write(
+          "More clients were %s: %s. The log shows only %d of this kind a minute."
+              .formatted(what.toLowerCase(Locale.ROOT), reason, LINES_MAX));
     } else if (count > 0) {
       String who =
           clientId == null ? "a client" : "'" + printable(clientId, CLIENT_ID_CHARS_MAX) + "'";
@@ -207,17 +178,17 @@ public final class RefusalLog {
   }
 
   /// @return the number of this line in the current minute; 0: do not log it
-  private int count(String key) {
+  private int count(String kind, String key) {
     while (true) {
-      Minute before = Objects.requireNonNull(minute.get());
       long now = nanoTime.getAsLong();
+      Minute before = minutes.computeIfAbsent(kind, _ -> new Minute(now, Set.of()));
       Minute current = now - before.startNanos < MINUTE_NANOS ? before : new Minute(now, Set.of());
       if (current.logged.size() > LINES_MAX || current.logged.contains(key)) {
         return 0;
       }
       Set<String> logged = new HashSet<>(current.logged);
       logged.add(key);
-      if (minute.compareAndSet(before, new Minute(current.startNanos, logged))) {
+      if (minutes.replace(kind, before, new Minute(current.startNanos, logged))) {
         return logged.size();
       }
     }

@@ -14,10 +14,15 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 final class RequestHead extends ChannelInboundHandlerAdapter {
   static final int BYTES_MAX = 20 * 1024;
 
+  private final Handshake handshake;
   private final ByteBuf kept = Unpooled.buffer(0);
 
   /// How many bytes before the request are known to be blank.
   private int start;
+
+  RequestHead(Handshake handshake) {
+    this.handshake = handshake;
+  }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -25,6 +30,9 @@ final class RequestHead extends ChannelInboundHandlerAdapter {
     int before = kept.readableBytes();
     kept.writeBytes(in);
     in.release();
+    if (before == 0 && handshake.refuseUnless(Cause.Protocol.HTTP, kept, Refusal.HTTP)) {
+      return;
+    }
     if (hasEnd(Math.max(0, before - 2)) || kept.readableBytes() > BYTES_MAX) {
       ByteBuf all = kept.retain();
       ctx.pipeline().remove(this);

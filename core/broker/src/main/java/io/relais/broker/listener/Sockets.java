@@ -102,6 +102,15 @@ public final class Sockets {
     return Math.max(state.lastDataSent(), state.lastAckRecv());
   }
 
+  /// Whether the other side has no room for more bytes, or does not answer; false if this channel
+  /// cannot tell.
+  public static boolean hasUntaken(Channel channel) {
+    if (!(channel instanceof EpollSocketChannel tcp) || !tcp.isActive()) {
+      return false;
+    }
+    return tcp.tcpInfo().backoff() > 0;
+  }
+
   static SocketAddress unixAddress(EventLoopGroup acceptor, String path) {
     return isEpoll(acceptor) ? new DomainSocketAddress(path) : UnixDomainSocketAddress.of(path);
   }

@@ -5,7 +5,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
-import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import javax.net.ssl.SSLSession;
 
@@ -28,10 +27,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
       return;
     }
     if (!completion.isSuccess()) {
-      boolean left = completion.cause() instanceof ClosedChannelException;
-      handshake.refuse(
-          left ? Refusal.ABANDONED : Refusal.TLS,
-          "the TLS handshake failed: " + completion.cause());
+      handshake.fail(Refusal.TLS, completion.cause());
       return;
     }
     SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();

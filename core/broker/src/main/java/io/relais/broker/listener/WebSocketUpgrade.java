@@ -21,6 +21,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
+import io.relais.broker.access.Forwarding;
 import io.relais.broker.access.Loopback;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,7 +42,9 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
   private static final int LINE_BYTES_MAX = 4 * 1024;
   private static final int HEADER_BYTES_MAX = 16 * 1024;
   private static final int CHUNK_BYTES_MAX = 8 * 1024;
-  private static final int FORWARDED_MAX = 32;
+  private static final String ADVICE =
+      "Check its port, path and subprotocol. A proxy must pass on Upgrade and Connection. The dashboard has another port.";
+  static final Cause MALFORMED = new Cause("its HTTP request is malformed", ADVICE);
 
   /// Both sides append this text to the key, see RFC 6455 section 1.3.
   private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -49,7 +52,18 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
   /// The second name is from before 3.1.1. [MQTT-6.0.0-3]
   private static final List<String> SUBPROTOCOLS = List.of("mqtt", "mqttv3.1");
 
-  private record Answer(Refusal refusal, HttpResponseStatus status, String sentence) {}
+  private record Answer(Refusal refusal, HttpResponseStatus status, String sentence) {
+    Cause cause() {
+      return refusal == Refusal.ORIGIN
+          ? new Cause(
+              "its website is not allowed",
+              "If you trust the website, add it to allowed-origins of the listener.")
+          : new Cause(
+              "it did not ask for a WebSocket with MQTT, and got %d \"%s\""
+                  .formatted(status.code(), sentence),
+              ADVICE);
+    }
+  }
 
   private final Handshake handshake;
   private @Nullable HttpRequest accepted;
@@ -66,7 +80,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
             .setMaxHeaderSize(HEADER_BYTES_MAX)
             .setMaxChunkSize(CHUNK_BYTES_MAX);
     pipeline.addLast(
-        new RequestHead(), new HttpServerCodec(limits), new WebSocketUpgrade(handshake));
+        new RequestHead(handshake), new HttpServerCodec(limits), new WebSocketUpgrade(handshake));
   }
 
   @Override
@@ -202,7 +216,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
           .set(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET)
           .set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, "13");
     }
-    if (handshake.count(answer.refusal, answer.status + ": " + answer.sentence)) {
+    if (handshake.count(answer.refusal, answer.cause())) {
       Farewell.say(ctx.channel(), ctx.writeAndFlush(response));
     } else {
       response.release();
@@ -229,7 +243,11 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     boolean believed = handshake.isTrustedProxy(handshake.address());
     handshake.upgraded(
         believed ? forwarded(headers) : handshake.address(),
-        believed && "https".equalsIgnoreCase(headers.get("X-Forwarded-Proto")));
+        believed && "https".equalsIgnoreCase(headers.get("X-Forwarded-Proto")),
+        Forwarding.isShown(
+            request.protocolVersion().equals(HttpVersion.HTTP_1_1),
+            headers.names(),
+            headers.get(HttpHeaderNames.HOST)));
     pipeline.remove(this);
     pipeline.remove(HttpServerCodec.class); // hands what came after the request to the frames
   }
@@ -245,22 +263,11 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// The last address in X-Forwarded-For that is not a trusted proxy. The client can invent the
-  /// addresses before it.
   private SocketAddress forwarded(HttpHeaders headers) {
-    SocketAddress client = handshake.address();
-    List<String> chain = values(headers, "X-Forwarded-For").reversed();
-    for (String hop : chain.subList(0, Math.min(FORWARDED_MAX, chain.size()))) {
-      InetAddress address = Loopback.literal(hop);
-      if (address == null) {
-        break;
-      }
-      client = new InetSocketAddress(address, 0);
-      if (!handshake.isTrustedProxy(client)) {
-        break;
-      }
-    }
-    return client;
+    InetAddress client =
+        Forwarding.client(
+            headers::getAll, hop -> handshake.isTrustedProxy(new InetSocketAddress(hop, 0)));
+    return client == null ? handshake.address() : new InetSocketAddress(client, 0);
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -64,7 +65,10 @@ class HttpSourceTest {
 
   private HttpSource source(Duration timeout) {
     return new HttpSource(
-        URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/login"), timeout);
+        URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/login"),
+        timeout,
+        null,
+        Map.of());
   }
 
   @AfterEach

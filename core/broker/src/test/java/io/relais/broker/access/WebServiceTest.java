@@ -3,12 +3,14 @@ package io.relais.broker.access;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.runtime.WebService;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +37,7 @@ class WebServiceTest {
   @Test
   void what_another_server_says_is_in_no_error() throws Exception {
     try (var server = new OneAnswer("SSH-2.0-secret\r\n\r\n");
-        var source = new HttpSource(server.url(), Duration.ofSeconds(10))) {
+        var source = new HttpSource(server.url(), Duration.ofSeconds(10), null, Map.of())) {
 
       Answer answer = Tokens.ask(source, "ann", "x");
 
@@ -53,7 +55,7 @@ class WebServiceTest {
             new OneAnswer(
                 "HTTP/1.1 307 Elsewhere\r\nContent-Length: 0\r\nLocation: %s\r\n\r\n"
                     .formatted(elsewhere.url()));
-        var source = new HttpSource(server.url(), Duration.ofSeconds(10))) {
+        var source = new HttpSource(server.url(), Duration.ofSeconds(10), null, Map.of())) {
 
       Answer answer = Tokens.ask(source, "ann", "x");
 

@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
 /// Owner: one thread.
 final class FuzzListener {
   private static final AttributeKey<StringBuilder> MQTT = AttributeKey.valueOf("fuzz-mqtt");
-  private static final String FAILED = "the handshake failed: ";
 
   private final Listener listener;
 
@@ -75,9 +74,8 @@ final class FuzzListener {
     try {
       Outcome outcome = send(pieces);
       for (ILoggingEvent event : lines.list) {
-        String line = event.getFormattedMessage();
-        if (line.split(" refused: ", 2)[1].startsWith(FAILED)) {
-          throw new AssertionError(line);
+        if (event.getMessage().equals(Handshake.FAILED)) {
+          throw new AssertionError(event.getFormattedMessage());
         }
       }
       return outcome;

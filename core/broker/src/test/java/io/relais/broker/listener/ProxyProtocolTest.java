@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProxyProtocolTest {
@@ -231,6 +233,52 @@ class ProxyProtocolTest {
       assertThat(proxy.readHttpHead()).startsWith("HTTP/1.1 101 ");
       assertThat(proxy.read(9)).isEqualTo(Trial.bytes("\u0082\u00070\u0005hello"));
       assertThat(trial.begun().peer().address()).isEqualTo(address("203.0.113.7", 54321));
+    }
+  }
+
+  private static byte[] withTls(String command, String flags, int verify, String name) {
+    String inner = flags + "%08x".formatted(verify) + "22%04x".formatted(name.length() / 2) + name;
+    String rest = V2_TCP4_ADDRESSES + "20%04x".formatted(inner.length() / 2) + inner;
+    return hex(V2_SIGNATURE + command + "11" + "%04x".formatted(rest.length() / 2) + rest);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "USERNAME_FROM_CN, 07, zoé",
+    "USERNAME_FROM_CN, 05, zoé",
+    "CLIENT_CERTIFICATE, 07,",
+    "REQUIRED, 01,",
+    "OPTIONAL, 07,"
+  })
+  void a_reported_name_counts_only_where_it_is_wanted(
+      ProxyTls wanted, String flags, @Nullable String name) throws IOException {
+    try (Trial trial = new Trial(TRUSTING, Duration.ofSeconds(30), wanted);
+        Wire proxy = trial.connect()) {
+      proxy.send(withTls("21", flags, 0, "7a6fc3a9")).send("a").read(1);
+
+      assertThat(trial.begun().peer())
+          .extracting(Peer::certifiedName, Peer::forwarded)
+          .containsExactly(name, true);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "USERNAME_FROM_CN, 21, 07, 20, 61",
+    "USERNAME_FROM_CN, 21, 01, 0, 61",
+    "USERNAME_FROM_CN, 21, 07, 0, ''",
+    "USERNAME_FROM_CN, 21, 07, 0, ff",
+    "USERNAME_FROM_CN, 21, 07, 0, 610062",
+    "USERNAME_FROM_CN, 20, 07, 0, 61",
+    "CLIENT_CERTIFICATE, 21, 07, 1, 61",
+    "REQUIRED, 21, 00, 0, 61"
+  })
+  void a_client_is_refused_if_the_proxy_reports_too_little(
+      ProxyTls wanted, String command, String flags, int verify, String name) throws IOException {
+    try (Trial trial = new Trial(TRUSTING, Duration.ofSeconds(30), wanted);
+        Wire proxy = trial.connect()) {
+      assertThat(proxy.send(withTls(command, flags, verify, name)).readToEnd()).isEmpty();
+      assertThat(trial.noneBegan()).isTrue();
     }
   }
 }

@@ -2,6 +2,7 @@ package io.relais.broker.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.protocol.ReasonCode;
 import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,24 @@ class RefusalLogTest {
     }
     unstuck.complete("");
 
+    assertThat(lines.take()).contains("'lamp'");
+  }
+
+  @Test
+  void phones_that_time_out_do_not_hide_a_refusal() throws InterruptedException {
+    for (int i = 0; i < 25; i++) {
+      var phone = new InetSocketAddress("10.0.1." + i, 1);
+      log.onDisconnect(
+          new Peer(phone, phone, null, ListenerSettings.ofBridges(1), false),
+          "phone",
+          ReasonCode.KEEP_ALIVE_TIMEOUT,
+          null);
+    }
+    refuse(1, "lamp");
+
+    for (int i = 0; i <= RefusalLog.LINES_MAX; i++) {
+      assertThat(lines.take()).contains("keep alive timeout");
+    }
     assertThat(lines.take()).contains("'lamp'");
   }
 }

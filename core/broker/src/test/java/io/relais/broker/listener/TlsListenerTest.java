@@ -395,4 +395,24 @@ class TlsListenerTest {
     assertThatThrownBy(() -> serve(ClientCertificate.NONE))
         .hasMessageContaining(key() + ": the key does not match the certificate, which is for EC");
   }
+
+  @Test
+  void a_client_that_has_begun_tls_has_more_time_than_a_silent_one() throws IOException {
+    authority.issue("localhost", "EC").write(certificate(), key());
+    byte[] hello = clientHello();
+    Options options =
+        Options.of(Transport.TLS)
+            .withTls(tls(ClientCertificate.NONE))
+            .withLimits(10, 0, Duration.ofSeconds(2));
+    try (Trial trial = new Trial(options, Duration.ofMinutes(1), ProxyTls.OPTIONAL);
+        Wire modem = trial.connect()) {
+      assertThat(modem.send(hello).read(1)).containsExactly(0x16);
+
+      try (Wire silent = trial.connect()) {
+        assertThat(silent.readToEnd()).isEmpty();
+      }
+
+      assertThat(trial.counters().get(Refusal.TIMEOUT)).isEqualTo(1);
+    }
+  }
 }

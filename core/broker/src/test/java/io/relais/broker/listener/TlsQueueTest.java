@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.access.HeldMemory;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.runtime.ManualClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class TlsQueueTest {
   private final Entrance entrance =
-      new Entrance(Options.of(Transport.TCP).settings(), new ListenerCounters(), () -> 0);
+      new Entrance(Options.of(Transport.TCP).settings(), new ListenerCounters(), new ManualClock());
   private final EmbeddedChannel socket = new EmbeddedChannel(entrance);
   private final HeldMemory memory = new HeldMemory(100, () -> 0);
   private final List<Runnable> computing = new ArrayList<>();

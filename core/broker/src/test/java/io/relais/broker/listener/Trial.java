@@ -117,6 +117,10 @@ final class Trial implements AutoCloseable {
     }
 
     ListenerSettings settings() {
+      return settings(connectTimeout, ProxyTls.OPTIONAL);
+    }
+
+    ListenerSettings settings(Duration handshakeTimeout, ProxyTls proxyTls) {
       return new ListenerSettings(
           "trial",
           transport,
@@ -131,7 +135,11 @@ final class Trial implements AutoCloseable {
           proxyProtocol,
           trustedProxies,
           allowedOrigins,
-          tls);
+          tls,
+          false,
+          Reach.ANY,
+          handshakeTimeout,
+          proxyTls);
     }
   }
 
@@ -149,11 +157,19 @@ final class Trial implements AutoCloseable {
   }
 
   Trial(Options options, IoHandlerFactory io) throws IOException {
+    this(options.settings(), io);
+  }
+
+  Trial(Options options, Duration handshakeTimeout, ProxyTls proxyTls) throws IOException {
+    this(options.settings(handshakeTimeout, proxyTls), Sockets.ioHandlers());
+  }
+
+  private Trial(ListenerSettings settings, IoHandlerFactory io) throws IOException {
     loops = new MultiThreadIoEventLoopGroup(1, io);
     try {
       listener =
           Listener.bind(
-              options.settings(),
+              settings,
               loops,
               loops,
               _ -> new Echo(),

@@ -4,6 +4,8 @@ import io.relais.cluster.log.LogCursor.Finding;
 import io.relais.cluster.log.LogRecord.Kind;
 import io.relais.cluster.log.LogServer.Stored;
 import io.relais.cluster.peer.Receipt;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class ExternalLog implements ReplicatedLog {
   private static final Logger LOG = LoggerFactory.getLogger(ExternalLog.class);
   private static final long RETRY_MILLIS = 500;
-  private static final long WARNS_EACH_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Duration WARNS_EACH = Duration.ofSeconds(30);
   private static final long TELLS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
 
@@ -46,6 +48,7 @@ public final class ExternalLog implements ReplicatedLog {
       Consumer<Position> applied,
       @Nullable String loss) {}
 
+  private final Clock clock;
   private final Settings settings;
   private final LogServer server;
   private final Replica replica;
@@ -64,14 +67,17 @@ public final class ExternalLog implements ReplicatedLog {
   // Used only by the reader.
   private Position given; // the last entry, or the checkpoint
   private final Map<Long, Long> gaps = new HashMap<>(); // after `given`: the indexes around each
-  private long warnedNanos;
+  private final Interval warnings;
   private Position told = Position.NONE;
-  private long toldNanos = System.nanoTime();
+  private long toldNanos;
 
   /// Starts to pass the entries after the newest checkpoint to the replica. There must be one.
   ///
   /// @param failed called if the server no longer has what this node has applied or needs next
-  public ExternalLog(Settings settings, Replica replica, Consumer<Throwable> failed) {
+  public ExternalLog(Settings settings, Replica replica, Consumer<Throwable> failed, Clock clock) {
+    this.clock = clock;
+    this.warnings = new Interval(clock, WARNS_EACH);
+    this.toldNanos = clock.nanos();
     this.settings = settings;
     this.server = settings.server();
     this.replica = replica;
@@ -103,12 +109,15 @@ public final class ExternalLog implements ReplicatedLog {
 
   /// Reads on one connection. Returns if the last entry must be checked again.
   private void follow() throws IOException, InterruptedException {
-    try (var cursor = new LogCursor(server, given.index())) {
+    try (var cursor = new LogCursor(server, given.index(), clock)) {
       require(cursor.find(settings.cluster(), given));
       readIndex = given.index();
       try (var own =
           new LogWriter(
-              cursor.connection(), this::record, () -> leadership.neededFrom(System.nanoTime()))) {
+              cursor.connection(),
+              this::record,
+              () -> leadership.neededFrom(clock.nanos()),
+              clock)) {
         writer = own;
         while (!closed) {
           own.requireWorking();
@@ -123,7 +132,7 @@ public final class ExternalLog implements ReplicatedLog {
             onRecord(next, own);
             readIndex = next.index();
           }
-          if (System.nanoTime() - toldNanos >= TELLS_EACH_NANOS) {
+          if (clock.nanos() - toldNanos >= TELLS_EACH_NANOS) {
             tellApplied();
           }
         }
@@ -137,7 +146,7 @@ public final class ExternalLog implements ReplicatedLog {
   private void tellApplied() {
     if (!closed && !given.equals(told)) {
       told = given;
-      toldNanos = System.nanoTime();
+      toldNanos = clock.nanos();
       settings.applied().accept(given);
     }
   }
@@ -180,7 +189,7 @@ public final class ExternalLog implements ReplicatedLog {
       own.onCameBack(record.stamp());
     }
     Leadership.Claim known = leadership.claim();
-    leadership.onRecord(record, isOwn, System.nanoTime());
+    leadership.onRecord(record, isOwn, clock.nanos());
     if (!leadership.claim().equals(known)) {
       own.beat();
     }
@@ -196,8 +205,8 @@ public final class ExternalLog implements ReplicatedLog {
   }
 
   private void onProblem(String why) {
-    if (!closed && (problem == null || System.nanoTime() - warnedNanos > WARNS_EACH_NANOS)) {
-      warnedNanos = System.nanoTime();
+    if (!closed && (problem == null || warnings.tryStart())) {
+      warnings.endAfter(WARNS_EACH);
       LOG.warn("This node cannot use the cluster's log, so it acknowledges nothing: {}", why);
     }
     problem = why;
@@ -209,7 +218,7 @@ public final class ExternalLog implements ReplicatedLog {
         kind,
         nextStamp.getAndIncrement(),
         settings.node(),
-        System.nanoTime(),
+        clock.nanos(),
         keepFrom,
         leadership.claim(),
         entry);
@@ -233,7 +242,7 @@ public final class ExternalLog implements ReplicatedLog {
 
   @Override
   public @Nullable String leader() {
-    return leadership.leader(System.nanoTime());
+    return leadership.leader(clock.nanos());
   }
 
   @Override
@@ -247,7 +256,7 @@ public final class ExternalLog implements ReplicatedLog {
 
   @Override
   public Set<String> silent(Duration since) {
-    return leadership.silent(since, System.nanoTime());
+    return leadership.silent(since, clock.nanos());
   }
 
   @Override
@@ -269,7 +278,7 @@ public final class ExternalLog implements ReplicatedLog {
     leadership.handTo(to);
     own.beat();
     try {
-      if (!leadership.awaitLeading(to)) {
+      if (!leadership.awaitLeading(to, clock)) {
         throw new LogFailure("The node '" + to + "' has not confirmed that it leads", null);
       }
     } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.relais.cluster.log;
 
+import io.relais.runtime.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -83,10 +84,10 @@ final class Leadership {
   /// Waits until a node has written that it leads.
   ///
   /// @return false if it has not done so within [#CONTACT]
-  synchronized boolean awaitLeading(String next) throws InterruptedException {
-    long endNanos = System.nanoTime() + CONTACT.toNanos();
+  synchronized boolean awaitLeading(String next, Clock clock) throws InterruptedException {
+    long endNanos = clock.nanos() + CONTACT.toNanos();
     while (!leads(next)) {
-      long left = endNanos - System.nanoTime();
+      long left = endNanos - clock.nanos();
       if (left <= 0) {
         return false;
       }

@@ -2,6 +2,7 @@ package io.relais.cluster.log;
 
 import io.relais.cluster.log.LogServer.Stored;
 import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.runtime.Clock;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.UUID;
@@ -21,21 +22,23 @@ public final class LogCursor implements AutoCloseable {
     LOST
   }
 
+  private final Clock clock;
   private final LogServer server;
   private final LogServer.Connection connection;
   private final ArrayDeque<Stored> fetched = new ArrayDeque<>();
   private long heardNanos; // when the last read began that had records
 
-  LogCursor(LogServer server, long from) throws IOException, InterruptedException {
+  LogCursor(LogServer server, long from, Clock clock) throws IOException, InterruptedException {
+    this.clock = clock;
     this.server = server;
     this.connection = server.connect(from);
-    this.heardNanos = System.nanoTime();
+    this.heardNanos = clock.nanos();
   }
 
   /// Asks the server whether it still has a record.
-  public static Finding check(LogServer server, UUID cluster, Position at)
+  public static Finding check(LogServer server, UUID cluster, Position at, Clock clock)
       throws IOException, InterruptedException {
-    try (var cursor = new LogCursor(server, at.index())) {
+    try (var cursor = new LogCursor(server, at.index(), clock)) {
       return cursor.find(cluster, at);
     }
   }
@@ -44,10 +47,10 @@ public final class LogCursor implements AutoCloseable {
   ///
   /// @return the position of that record
   /// @throws LogFailure if somebody else uses the log
-  public static Position begin(LogServer server, UUID cluster)
+  public static Position begin(LogServer server, UUID cluster, Clock clock)
       throws IOException, InterruptedException {
     server.create();
-    try (var cursor = new LogCursor(server, 0)) {
+    try (var cursor = new LogCursor(server, 0, clock)) {
       Long probe = null;
       while (true) {
         Stored stored = cursor.next();
@@ -93,7 +96,7 @@ public final class LogCursor implements AutoCloseable {
   private long probe(UUID cluster) throws IOException, InterruptedException {
     long stamp = newStamp();
     connection.append(LogRecord.probe(cluster, stamp).encode());
-    heardNanos = System.nanoTime();
+    heardNanos = clock.nanos();
     return stamp;
   }
 
@@ -108,7 +111,7 @@ public final class LogCursor implements AutoCloseable {
   ///   would never get past them
   @Nullable Stored next() throws IOException, InterruptedException {
     if (fetched.isEmpty()) {
-      long nowNanos = System.nanoTime();
+      long nowNanos = clock.nanos();
       if (nowNanos - heardNanos > server.timeout().toNanos()) {
         throw new IOException(
             "No record has come from %s for %d ms".formatted(server, server.timeout().toMillis()));

@@ -1,6 +1,8 @@
 package io.relais.cluster.log;
 
 import io.relais.cluster.log.LogRecord.Kind;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +25,7 @@ final class LogWriter implements AutoCloseable {
     LogRecord record(Kind kind, byte[] entry);
   }
 
+  private final Clock clock;
   private final LogServer.Connection connection;
   private final Author author;
   private final LongSupplier neededFrom;
@@ -38,10 +41,12 @@ final class LogWriter implements AutoCloseable {
 
   // Used only by the thread.
   private long deletedBefore;
-  private long refusedNanos = System.nanoTime() - DELETE_RETRY.toNanos();
+  private final Interval deletions; // pause after a refusal
 
   /// @param neededFrom the server may delete the records before this index
-  LogWriter(LogServer.Connection connection, Author author, LongSupplier neededFrom) {
+  LogWriter(LogServer.Connection connection, Author author, LongSupplier neededFrom, Clock clock) {
+    this.clock = clock;
+    this.deletions = new Interval(clock, Duration.ZERO);
     this.connection = connection;
     this.author = author;
     this.neededFrom = neededFrom;
@@ -90,8 +95,8 @@ final class LogWriter implements AutoCloseable {
   }
 
   private synchronized byte[] take() throws InterruptedException {
-    long endNanos = System.nanoTime() + HEARTBEAT.toNanos();
-    for (long left; waiting == null && (left = endNanos - System.nanoTime()) > 0; ) {
+    long endNanos = clock.nanos() + HEARTBEAT.toNanos();
+    for (long left; waiting == null && (left = endNanos - clock.nanos()) > 0; ) {
       TimeUnit.NANOSECONDS.timedWait(this, left);
     }
     if (failure != null) {
@@ -119,7 +124,7 @@ final class LogWriter implements AutoCloseable {
   }
 
   private void deleteOldRecords() throws InterruptedException {
-    if (System.nanoTime() - refusedNanos < DELETE_RETRY.toNanos()) {
+    if (!deletions.tryStart()) {
       return;
     }
     long index = neededFrom.getAsLong();
@@ -128,7 +133,7 @@ final class LogWriter implements AutoCloseable {
         connection.deleteBefore(index);
         deletedBefore = index;
       } catch (IOException e) {
-        refusedNanos = System.nanoTime();
+        deletions.endAfter(DELETE_RETRY);
         LOG.warn("The log grows, because old records cannot be deleted: {}", e.getMessage());
       }
     }
@@ -138,11 +143,11 @@ final class LogWriter implements AutoCloseable {
   /// before its replicas have it. If the confirmation got lost, that of a later record will do.
   synchronized void awaitConfirmed(long stamp, Duration patience)
       throws IOException, InterruptedException {
-    long readNanos = System.nanoTime();
+    long readNanos = clock.nanos();
     while (confirmedEntry != stamp
         && (confirmed == null || confirmed.sentNanos() - readNanos < 0)) {
       requireWorking();
-      long left = readNanos + patience.toNanos() - System.nanoTime();
+      long left = readNanos + patience.toNanos() - clock.nanos();
       if (left <= 0) {
         throw new IOException("The server of the log does not confirm what it gets");
       }

@@ -1,5 +1,7 @@
 package io.relais.cluster.peer;
 
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.table.StoreFailure;
 import java.io.DataOutputStream;
@@ -56,7 +58,7 @@ public final class Peers implements AutoCloseable {
   private static final int CHECKS_EACH_MILLIS = 500;
   private static final int CHECKS_APART_MILLIS = 20; // at least
   private static final int CHECK_MILLIS = 1_000; // after that, the node counts as silent
-  private static final long WARNS_EACH_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Duration WARNS_EACH = Duration.ofSeconds(30);
 
   /// What a node can ask another one to do. Each change concerns one member.
   public enum Change {
@@ -143,7 +145,8 @@ public final class Peers implements AutoCloseable {
   private final Map<String, Presence> present = new ConcurrentHashMap<>();
   private final Map<String, String> incompatible = new ConcurrentHashMap<>();
   private volatile boolean closed;
-  private volatile long warnedNanos = System.nanoTime() - WARNS_EACH_NANOS;
+  private final Clock clock = Clock.SYSTEM; // as the timeouts of its sockets
+  private final Interval warnings = new Interval(clock, WARNS_EACH);
 
   /// Starts to answer other nodes, and to check on them.
   ///
@@ -244,7 +247,7 @@ public final class Peers implements AutoCloseable {
   /// Whether a member has not answered for this time.
   public boolean isSilentFor(String other, Duration time) {
     Long since = silentSinceNanos.get(other);
-    return since != null && System.nanoTime() - since >= time.toNanos();
+    return since != null && clock.nanos() - since >= time.toNanos();
   }
 
   /// Whether a node is present, and its version knows a request.
@@ -380,7 +383,7 @@ public final class Peers implements AutoCloseable {
   /// @param isRefused whether its machine has said that nobody listens
   private void onSilent(String other, boolean isRefused) {
     boolean wasPresent = present.remove(other) != null;
-    silentSinceNanos.putIfAbsent(other, System.nanoTime());
+    silentSinceNanos.putIfAbsent(other, clock.nanos());
     if (!closed && (wasPresent && isRefused || isSilentFor(other, UNREACHABLE))) {
       duties.onUnreachable(other);
     }
@@ -642,9 +645,7 @@ public final class Peers implements AutoCloseable {
 
   /// Warns from time to time only, because others try again and again.
   private void warn(String text, @Nullable Object... details) {
-    long now = System.nanoTime();
-    if (now - warnedNanos > WARNS_EACH_NANOS) {
-      warnedNanos = now;
+    if (warnings.tryStart()) {
       LOG.warn(text, details);
     }
   }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.cluster.log.Leadership.Claim;
 import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.runtime.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +27,7 @@ class ExternalEntriesTest {
   private final MemoryServer server = new MemoryServer();
   private final List<String> applied = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-  private volatile Position last = LogCursor.begin(server, cluster);
+  private volatile Position last = LogCursor.begin(server, cluster, Clock.SYSTEM);
   private volatile Set<String> members = Set.of("n1");
   private final ExternalLog log = open("n1");
 
@@ -38,7 +39,8 @@ class ExternalEntriesTest {
     return new ExternalLog(
         new ExternalLog.Settings(cluster, node, server, () -> members, _ -> {}, null),
         new Entries(),
-        failure::complete);
+        failure::complete,
+        Clock.SYSTEM);
   }
 
   private final class Entries implements ReplicatedLog.Replica {
@@ -123,9 +125,10 @@ class ExternalEntriesTest {
     var slow = new MemoryServer();
     slow.slowDown(Duration.ofMillis(600));
 
-    Position first = LogCursor.begin(slow, cluster);
+    Position first = LogCursor.begin(slow, cluster, Clock.SYSTEM);
 
-    assertThat(LogCursor.check(slow, cluster, first)).isEqualTo(LogCursor.Finding.PRESENT);
+    assertThat(LogCursor.check(slow, cluster, first, Clock.SYSTEM))
+        .isEqualTo(LogCursor.Finding.PRESENT);
   }
 
   @Test
@@ -220,7 +223,7 @@ class ExternalEntriesTest {
 
   @Test
   void a_new_cluster_refuses_a_log_that_is_in_use() {
-    assertThatThrownBy(() -> LogCursor.begin(server, UUID.randomUUID()))
+    assertThatThrownBy(() -> LogCursor.begin(server, UUID.randomUUID(), Clock.SYSTEM))
         .hasMessageContaining("records of another cluster");
   }
 

@@ -17,6 +17,8 @@ import io.relais.broker.access.Workers;
 import io.relais.connectors.Remote;
 import io.relais.connectors.directory.Directory.Finding;
 import io.relais.protocol.ReasonCode;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import java.io.IOException;
 import java.text.Normalizer;
 import java.time.Duration;
@@ -27,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   private static final int THREADS = 8;
   private static final int NAME_LENGTH_MAX = 1_024;
   private static final Duration BETWEEN_PROBES = Duration.ofSeconds(2);
-  private static final long WARN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final Pattern IGNORED = Pattern.compile("[\\p{Z}\\p{C}\\p{M}]");
   private static final Logger LOG = LoggerFactory.getLogger(DirectorySource.class);
   private static final Answer STOPPING =
@@ -61,7 +62,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   private final FairBudget waiting = new FairBudget(WAITING_MAX);
   private final Guesses guesses = new Guesses();
   private final RememberedPasswords remembered = new RememberedPasswords();
-  private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_AGAIN_NANOS);
+  private final Interval warnings = new Interval(Clock.SYSTEM, Duration.ofSeconds(10));
   private final AtomicBoolean isInDoubt = new AtomicBoolean(true);
   private volatile @Nullable String problem;
 
@@ -181,9 +182,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
 
   /// @param format has places for the name of the source and for `why`
   private void warn(String format, String why) {
-    long now = System.nanoTime();
-    long before = warnedNanos.get();
-    if (now - before >= WARN_AGAIN_NANOS && warnedNanos.compareAndSet(before, now)) {
+    if (warnings.tryStart()) {
       LOG.warn(format, name(), why);
     }
   }

@@ -2,10 +2,13 @@ package io.relais.connectors.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.relais.broker.access.WebService;
 import io.relais.formats.Urls;
 import io.relais.formats.tls.ClientTls;
-import io.relais.telemetry.sink.Sieve;
+import io.relais.runtime.WebService;
+import io.relais.spi.toolkit.Bisector;
+import io.relais.spi.toolkit.Endpoint;
+import io.relais.spi.toolkit.HttpSender;
+import io.relais.spi.toolkit.Toolkit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -33,15 +36,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.MissingNode;
 
-/// Sends POST requests to an endpoint, one at a time. It follows no redirects, because they would
-/// take the secrets elsewhere.
+/// An [HttpSender] on the client of the JDK.
 ///
-/// Owner: the thread of its sink. Limits: the endpoint's timeout; reads 2 MiB of an answer.
-public final class Requests implements AutoCloseable {
-  /// The size of a request that common proxies accept by default.
-  public static final int BODY_BYTES = 1_000_000;
+/// Owner: the thread of its sink or webhook.
+public final class Requests implements HttpSender {
 
   private static final int ANSWER_BYTES_MAX = 2 << 20;
 
@@ -49,32 +50,40 @@ public final class Requests implements AutoCloseable {
   private static final Set<Integer> REFUSALS = Set.of(400, 403, 406, 409, 413, 415, 422, 451);
 
   /// @param json missing if the body is something else, or too long
-  public record Answer(int status, String body, JsonNode json) {
+  public record Answer(int status, String body, JsonNode json) implements Response {
+    @Override
     public boolean isSuccess() {
       return status / 100 == 2;
     }
 
-    public boolean isTooLarge() {
-      return status == 413;
-    }
-
-    /// Whether the content of the request may be at fault.
+    @Override
     public boolean isRefusal() {
       return REFUSALS.contains(status);
     }
 
-    /// @param words describes an answer that is no success
-    /// @throws IOException if another attempt may succeed
-    public Sieve.Outcome outcome(Function<Answer, String> words) throws IOException {
+    @Override
+    public Bisector.Outcome outcome(Function<Response, String> words) throws IOException {
       if (isSuccess()) {
-        return Sieve.Stored.ALL;
+        return Bisector.Stored.ALL;
       }
       if (!isRefusal()) {
         throw new IOException(words.apply(this));
       }
-      return new Sieve.Refused(words.apply(this), isTooLarge());
+      return new Bisector.Refused(
+          words.apply(this), status == 413 ? Bisector.Fault.SIZE : Bisector.Fault.SOME_ITEMS);
     }
 
+    @Override
+    public String text(String pointer) {
+      return json.at(pointer).asString("");
+    }
+
+    @Override
+    public int length(String pointer) {
+      return json.at(pointer) instanceof ArrayNode array ? array.size() : 0;
+    }
+
+    @Override
     public String message() {
       return json.path("message").asString(json.path("error").asString(""));
     }
@@ -88,6 +97,7 @@ public final class Requests implements AutoCloseable {
     this.endpoint = endpoint;
   }
 
+  @Override
   public Answer post(URI url, String contentType, byte[] body)
       throws IOException, InterruptedException {
     boolean isReused = client != null;
@@ -194,8 +204,8 @@ public final class Requests implements AutoCloseable {
         : "the connection failed";
   }
 
-  /// An answer in words for operators.
-  public String describe(Answer answer) {
+  @Override
+  public String describe(Response answer) {
     String advice =
         switch (answer.status()) {
           case 301, 302, 303, 307, 308 ->
@@ -208,13 +218,13 @@ public final class Requests implements AutoCloseable {
     return "%s answered %d%s%s".formatted(endpoint, answer.status(), said, advice);
   }
 
-  /// Shortens what a server said, and removes any secrets that it repeats.
+  @Override
   public String quote(String said) {
     String text = said;
     for (String secret : secrets) {
       text = text.replace(secret, "(secret)");
     }
-    return Sieve.oneLine(text);
+    return Toolkit.oneLine(text);
   }
 
   @Override

@@ -3,15 +3,13 @@ package io.relais.connectors.message;
 import io.relais.spi.Batch;
 import io.relais.spi.Message;
 import io.relais.spi.Message.UserProperty;
+import io.relais.spi.toolkit.SinkRecord;
+import io.relais.spi.toolkit.Template;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a sink sends for one message or point.
-///
-/// @param id the same at each attempt, so that consumers can recognize duplicates
-/// @param headers the ID, the topic, and the user properties of the message
+/// A [SinkRecord], and the headers that sinks and sources agree on.
 public record Envelope(
     String rule,
     Batch.Entry origin,
@@ -19,7 +17,8 @@ public record Envelope(
     String id,
     List<UserProperty> headers,
     @Nullable String contentType,
-    byte[] body) {
+    byte[] body)
+    implements SinkRecord {
   public static final String ID = "relais-id";
   public static final String TOPIC = "mqtt-topic";
 
@@ -32,10 +31,9 @@ public record Envelope(
   /// The same, in Base64.
   public static final String CORRELATION_DATA = "mqtt-correlation-data";
 
-  /// What templates can use besides the named levels of the rule.
-  public static final List<String> NAMES = List.of("topic", "rule", "client");
+  public static final List<String> NAMES = Template.RECORD_NAMES;
 
-  /// The body and the headers take no more than this.
+  @Override
   public long bytes() {
     long bytes = body.length;
     for (UserProperty one : headers) {
@@ -44,6 +42,7 @@ public record Envelope(
     return bytes;
   }
 
+  @Override
   public long timeMillis() {
     return origin.arrivalMillis();
   }
@@ -53,7 +52,7 @@ public record Envelope(
     return Long.toHexString(stream) + "-";
   }
 
-  /// The value of a name in a template.
+  @Override
   public String value(String name) {
     String level = origin.level(name);
     if (level != null) {
@@ -65,14 +64,5 @@ public record Envelope(
       case "rule" -> rule;
       default -> "";
     };
-  }
-
-  /// The named levels that a rule must have to fill these templates.
-  public static List<String> levels(@Nullable String... templates) {
-    return Stream.of(templates)
-        .filter(Objects::nonNull)
-        .flatMap(text -> new Template(text).names().stream())
-        .filter(name -> !NAMES.contains(name))
-        .toList();
   }
 }

@@ -8,6 +8,7 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.Topics;
 import io.relais.spi.SourceRecord;
+import io.relais.spi.toolkit.Template;
 import io.relais.storage.Message;
 import io.relais.storage.StreamState;
 import java.io.IOException;

@@ -6,11 +6,7 @@ import io.relais.spi.Batch;
 import io.relais.spi.Message;
 import io.relais.spi.Message.UserProperty;
 import io.relais.spi.Point;
-import io.relais.spi.Sink;
-import io.relais.telemetry.sink.PointJson;
-import io.relais.telemetry.sink.Receipts;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -20,37 +16,15 @@ import java.util.stream.Collectors;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What a sink sends.
+/// Makes the records of each [io.relais.spi.toolkit.RecordFormat].
 public enum Packing {
-  /// JSON with the topic, the payload and the properties.
   MESSAGE,
-  /// JSON for each point that the rule has read.
   POINT,
-  /// The payload as it is.
   PAYLOAD;
-
-  /// Describes the key that chooses one.
-  public static final String MEANING =
-      "What the server gets: the `message` as JSON, each `point` as JSON, or only the `payload`.";
 
   private static final String JSON = "application/json";
   private static final int HEADERS_MAX = 64;
   private static final int VIA_CHARS_MAX = 4_096;
-
-  /// Writes a batch in this form.
-  public void write(
-      Batch batch,
-      Receipts<Envelope> receipts,
-      Receipts.Sender<Envelope> sender,
-      Sink.Rejections rejections)
-      throws IOException, InterruptedException {
-    receipts.write(
-        batch.stream(),
-        batch.nextOffset(),
-        pack(batch),
-        sender,
-        (one, why) -> rejections.refuse(one.origin(), why));
-  }
 
   public List<Envelope> pack(Batch batch) {
     List<Envelope> all = new ArrayList<>();

@@ -23,7 +23,8 @@ public record SourceConnector(String type, Source.Settings settings, Inlet inlet
     return () -> run(thread);
   }
 
-  private void run(ConnectorThread thread) throws IOException, InterruptedException {
+  @Override
+  public void run(ConnectorThread thread) throws IOException, InterruptedException {
     var saved = new SourcePosition(thread.name(), address(), thread.broker().administration());
     try {
       settings.open().run(new Context(thread, inlet, saved));

@@ -39,7 +39,8 @@ record GuardedAuthorizer(Authorizer authorizer, boolean isStable, PluginGuard gu
         .call(what, limit, question)
         .whenComplete(
             (isAllowed, failure) ->
-                later.accept(failure == null && isAllowed ? Verdict.ALLOW : Verdict.DENY));
+                later.accept(
+                    failure != null ? Verdict.FAILED : isAllowed ? Verdict.ALLOW : Verdict.DENY));
     return Verdict.LATER;
   }
 }

@@ -31,7 +31,7 @@ public record InstalledPlugin(
     List<Extension> extensions = List.copyOf(plugin.extensions());
     extensions.forEach(one -> requireName("An extension of " + name, one.name()));
     boolean isBuiltIn =
-        file == null && type.getName().matches("io\\.relais\\.(plugins|admin)\\..*");
+        file == null && type.getName().matches("io\\.relais\\.(plugins|features|admin)\\..*");
     return new InstalledPlugin(
         name,
         type.getPackage().getImplementationVersion(),

@@ -63,10 +63,7 @@ record InterceptorChain(List<Link> links, Duration limit) implements Interceptio
                         ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                         Remote.oneLine(String.valueOf(failure.getMessage()))));
               } else { // the exception is not for the client
-                then.accept(
-                    new Refused(
-                        ReasonCode.UNSPECIFIED_ERROR,
-                        "the plugin %s fails".formatted(link.guard.name())));
+                then.accept(new Failed("the plugin %s fails".formatted(link.guard.name())));
               }
             });
   }

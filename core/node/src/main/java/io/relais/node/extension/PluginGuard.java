@@ -1,11 +1,12 @@
 package io.relais.node.extension;
 
 import io.relais.connectors.Remote;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import io.relais.spi.Units;
 import io.relais.telemetry.LastError;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,7 @@ public final class PluginGuard implements AutoCloseable {
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong timeouts = new AtomicLong();
   private volatile @Nullable LastError lastError;
-  private volatile Instant warned = Instant.MIN;
+  private final Interval warnings = new Interval(Clock.SYSTEM, BETWEEN_WARNINGS);
 
   PluginGuard(String name, ClassLoader loader) {
     this.name = name;
@@ -184,8 +185,7 @@ public final class PluginGuard implements AutoCloseable {
         LastError.now(Remote.oneLine("The plugin %s fails: %s".formatted(name, problem)));
     lastError = now;
     counter.incrementAndGet();
-    if (warned.plus(BETWEEN_WARNINGS).isBefore(now.at())) {
-      warned = now.at();
+    if (warnings.tryStart()) {
       timer.execute(() -> LOG.warn(now.message(), cause)); // the caller may be an event loop
     }
     return new Failure(now.message(), cause);

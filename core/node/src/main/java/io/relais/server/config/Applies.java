@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 /// When a change of a key takes effect, and of the keys below it that do not say so themselves.
 /// Without it, a key needs a restart.
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.RECORD_COMPONENT)
+@Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})
 public @interface Applies {
   Effect value();
 }

@@ -1,8 +1,10 @@
 package io.relais.server.config;
 
 import io.relais.broker.access.HashAlgorithm;
+import io.relais.broker.released.Conversion;
 import io.relais.connectors.directory.Directory;
 import io.relais.spi.Authenticator;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import java.nio.file.Path;
@@ -53,6 +55,34 @@ public record AuthenticationConfiguration(
     violations.throwIfAny();
   }
 
+  /// As in release 5b12257.
+  public AuthenticationConfiguration(
+      @Nullable Path passwordFile,
+      @Nullable JwtConfiguration jwt,
+      @Nullable HttpConfiguration http) {
+    this(passwordFile, jwt, null, null, null, http, 10);
+  }
+
+  /// As in release ee8dce79.
+  public AuthenticationConfiguration(
+      @Nullable Path passwordFile,
+      @Nullable JwtConfiguration jwt,
+      @Nullable SqlConfiguration sql,
+      @Nullable RedisConfiguration redis,
+      @Nullable LdapConfiguration ldap,
+      @Nullable HttpConfiguration http,
+      int wrongPasswords) {
+    this(
+        passwordFile,
+        jwt,
+        ReleasedKeys.directories(sql, redis, ldap),
+        Map.of(),
+        http,
+        wrongPasswords,
+        HashAlgorithm.ARGON2ID,
+        false);
+  }
+
   /// The sources that a listener can name.
   List<String> sourceNames() {
     return Stream.of(
@@ -62,5 +92,17 @@ public record AuthenticationConfiguration(
             List.of("http"))
         .flatMap(Collection::stream)
         .toList();
+  }
+
+  public @Nullable SqlConfiguration sql() {
+    return Conversion.orNull(SqlConfiguration.class, directories.get("sql"));
+  }
+
+  public @Nullable RedisConfiguration redis() {
+    return Conversion.orNull(RedisConfiguration.class, directories.get("redis"));
+  }
+
+  public @Nullable LdapConfiguration ldap() {
+    return Conversion.orNull(LdapConfiguration.class, directories.get("ldap"));
   }
 }

@@ -1,6 +1,7 @@
 package io.relais.server.config;
 
 import io.relais.spi.Authorizer;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import java.util.List;
@@ -35,6 +36,11 @@ public record AuthorizationConfiguration(
         "rules",
         "has %d entries, more than %d".formatted(rules.size(), RULES_MAX));
     violations.throwIfAny();
+  }
+
+  /// As in release 5b12257.
+  public AuthorizationConfiguration(List<RuleConfiguration> rules) {
+    this(rules, WideFilters.REFUSE, Map.of());
   }
 
   /// What is allowed here and is probably not meant.

@@ -1,6 +1,7 @@
 package io.relais.server.config;
 
-import io.relais.broker.access.WebService;
+import io.relais.runtime.WebService;
+import io.relais.spi.Embedded;
 import io.relais.spi.Extension;
 import io.relais.spi.InvalidSettings;
 import java.lang.reflect.Constructor;
@@ -215,7 +216,8 @@ final class Binder {
         Object value =
             entry.derived().isEmpty()
                 ? one.parse(entry.defaultValue())
-                : DerivedDefaults.of(section.type(), entry.name(), others);
+                : DerivedDefaults.of(
+                    section.type(), entry.name(), others, table.entries().keySet());
         settings.add(new Setting(key, written(one, value, entry), standard));
         yield value;
       }

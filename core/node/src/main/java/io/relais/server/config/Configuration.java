@@ -2,6 +2,7 @@ package io.relais.server.config;
 
 import io.relais.broker.rewrite.RewriteRule;
 import io.relais.connectors.Connector;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Units;
@@ -92,7 +93,8 @@ public record Configuration(
             value =
                 "Gets and renews a certificate. With this section, you accept the terms of the authority. See [acme.md](acme.md).",
             setBy = SetBy.FILE)
-        @Nullable AcmeConfiguration acme) {
+        @Nullable AcmeConfiguration acme,
+    @Embedded Map<String, FeatureKeys> features) {
 
   static final int LISTENERS_MAX = 64;
   static final int WEBHOOKS_MAX = 16;
@@ -154,6 +156,60 @@ public record Configuration(
         null);
   }
 
+  /// As in release 1.0.0.
+  public Configuration(
+      NodeConfiguration node,
+      @Nullable ClusterConfiguration cluster,
+      Path data,
+      StoreKind store,
+      List<ListenerConfiguration> listeners,
+      AdminConfiguration admin,
+      LimitsConfiguration limits,
+      AuthenticationConfiguration authentication,
+      AuthorizationConfiguration authorization,
+      List<RewriteConfiguration> rewrite,
+      Map<String, Connector.Settings> bridges,
+      List<WebhookConfiguration> webhooks,
+      TelemetryConfiguration telemetry,
+      Map<String, QueueConfiguration> queues,
+      Map<String, StreamConfiguration> streams,
+      MqttConfiguration mqtt,
+      MetricsConfiguration metrics,
+      AlarmsConfiguration alarms,
+      TracesConfiguration traces,
+      ThreadsConfiguration threads,
+      LogConfiguration log,
+      @Nullable Path plugins,
+      InterceptorsConfiguration interceptors,
+      @Nullable AcmeConfiguration acme) {
+    this(
+        node,
+        cluster,
+        data,
+        store,
+        listeners,
+        admin,
+        limits,
+        authentication,
+        authorization,
+        rewrite,
+        bridges,
+        webhooks,
+        telemetry,
+        queues,
+        streams,
+        mqtt,
+        metrics,
+        alarms,
+        traces,
+        threads,
+        log,
+        plugins,
+        interceptors,
+        acme,
+        Map.of());
+  }
+
   public Configuration {
     listeners = List.copyOf(listeners);
     rewrite = List.copyOf(rewrite);
@@ -207,6 +263,101 @@ public record Configuration(
       }
     }
     violations.throwIfAny();
+  }
+
+  /// As in release 5b12257.
+  public Configuration(
+      NodeConfiguration node,
+      Path data,
+      StoreKind store,
+      List<ListenerConfiguration> listeners,
+      AdminConfiguration admin,
+      LimitsConfiguration limits,
+      AuthenticationConfiguration authentication,
+      AuthorizationConfiguration authorization,
+      List<RewriteConfiguration> rewrite,
+      List<WebhookConfiguration> webhooks,
+      MqttConfiguration mqtt,
+      MetricsConfiguration metrics,
+      AlarmsConfiguration alarms,
+      TracesConfiguration traces,
+      ThreadsConfiguration threads,
+      LogConfiguration log) {
+    this(
+        node,
+        null,
+        data,
+        store,
+        listeners,
+        admin,
+        limits,
+        authentication,
+        authorization,
+        rewrite,
+        Map.of(),
+        webhooks,
+        ReleasedKeys.defaults().telemetry(),
+        Map.of(),
+        Map.of(),
+        mqtt,
+        metrics,
+        alarms,
+        traces,
+        threads,
+        log,
+        null,
+        new InterceptorsConfiguration(Map.of()),
+        null);
+  }
+
+  /// As in release ee8dce79.
+  public Configuration(
+      NodeConfiguration node,
+      @Nullable ClusterConfiguration cluster,
+      Path data,
+      StoreKind store,
+      List<ListenerConfiguration> listeners,
+      AdminConfiguration admin,
+      LimitsConfiguration limits,
+      AuthenticationConfiguration authentication,
+      AuthorizationConfiguration authorization,
+      List<RewriteConfiguration> rewrite,
+      Map<String, Connector.Settings> bridges,
+      List<WebhookConfiguration> webhooks,
+      TelemetryConfiguration telemetry,
+      Map<String, QueueConfiguration> queues,
+      Map<String, StreamConfiguration> streams,
+      MqttConfiguration mqtt,
+      MetricsConfiguration metrics,
+      AlarmsConfiguration alarms,
+      TracesConfiguration traces,
+      ThreadsConfiguration threads,
+      LogConfiguration log) {
+    this(
+        node,
+        cluster,
+        data,
+        store,
+        listeners,
+        admin,
+        limits,
+        authentication,
+        authorization,
+        rewrite,
+        bridges,
+        webhooks,
+        telemetry,
+        queues,
+        streams,
+        mqtt,
+        metrics,
+        alarms,
+        traces,
+        threads,
+        log,
+        null,
+        new InterceptorsConfiguration(Map.of()),
+        null);
   }
 
   Optional<String> warning() {

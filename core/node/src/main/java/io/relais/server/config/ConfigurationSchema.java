@@ -1,8 +1,8 @@
 package io.relais.server.config;
 
 import io.relais.api.PluginKey;
-import io.relais.broker.access.WebService;
 import io.relais.node.extension.Plugins;
+import io.relais.runtime.WebService;
 import io.relais.spi.Extension;
 import io.relais.spi.SetBy;
 import java.util.ArrayList;

@@ -5,15 +5,23 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /// Defaults that depend on the machine or on other keys of the same section.
 final class DerivedDefaults {
   private DerivedDefaults() {}
 
   /// `others` are the section's other values, by key; those that are wrong or absent are not in it.
-  static Object of(Class<? extends Record> section, String key, Map<String, Object> others) {
+  ///
+  /// @param written the keys of the section that do not have their default
+  static Object of(
+      Class<? extends Record> section,
+      String key,
+      Map<String, Object> others,
+      Set<String> written) {
     return switch (section.getSimpleName() + "." + key) {
       case "NodeConfiguration.id" -> nodeId();
       // One is left for the store's thread, the collector and the compiler. On two processors one
@@ -25,6 +33,18 @@ final class DerivedDefaults {
               ? "/mqtt"
               : "";
       case "ListenerConfiguration.allow-anonymous" -> allowAnonymous(others);
+      case "ListenerConfiguration.allow-remote-anonymous" ->
+          written.contains("allow-anonymous") || !allowAnonymous(others);
+      case "ListenerConfiguration.connect-timeout" ->
+          Duration.ofSeconds(
+              others.get("transport") instanceof Transport transport && transport.isSecure()
+                  ? 15
+                  : 10);
+      case "ListenerConfiguration.handshake-timeout" ->
+          written.contains("connect-timeout")
+                  && others.get("connect-timeout") instanceof Duration chosen
+              ? chosen
+              : Duration.ofMinutes(1);
       default -> throw new IllegalStateException("no derived default for " + section + " " + key);
     };
   }

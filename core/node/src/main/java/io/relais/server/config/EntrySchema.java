@@ -1,7 +1,6 @@
 package io.relais.server.config;
 
 import io.relais.api.PluginKey;
-import io.relais.broker.webhook.WebhookEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.relais.server.config;
 
+import io.relais.spi.Embedded;
 import io.relais.spi.Interceptor;
 import java.util.Map;
 

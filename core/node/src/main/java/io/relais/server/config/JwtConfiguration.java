@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-import io.relais.broker.access.WebService;
+import io.relais.runtime.WebService;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
@@ -131,6 +131,37 @@ public record JwtConfiguration(
         "client-id-claim",
         "is empty; name a claim");
     violations.throwIfAny();
+  }
+
+  /// As in release 5b12257.
+  public JwtConfiguration(
+      TokenFrom from,
+      @Nullable Path hmacSecretFile,
+      @Nullable Path publicKey,
+      @Nullable String jwks,
+      Duration jwksRefresh,
+      boolean insecure,
+      @Nullable String issuer,
+      @Nullable String audience,
+      String usernameClaim,
+      String aclClaim,
+      String groupsClaim,
+      boolean requireExpiry) {
+    this(
+        from,
+        hmacSecretFile,
+        publicKey,
+        jwks,
+        jwksRefresh,
+        insecure,
+        issuer,
+        audience,
+        usernameClaim,
+        aclClaim,
+        groupsClaim,
+        null,
+        requireExpiry,
+        null);
   }
 
   private static @Nullable String problem(String jwks, boolean insecure) {

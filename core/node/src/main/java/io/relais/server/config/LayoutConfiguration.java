@@ -3,6 +3,7 @@ package io.relais.server.config;
 import static io.relais.server.config.TelemetryRuleConfiguration.checkName;
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.broker.released.Conversion;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import io.relais.telemetry.rule.Format;
@@ -11,6 +12,7 @@ import io.relais.telemetry.rule.PayloadTime;
 import io.relais.telemetry.rule.Points;
 import io.relais.telemetry.rule.Rule;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of a data rule that say where things are in a payload.
@@ -59,16 +61,10 @@ public record LayoutConfiguration(
   }
 
   Layout layout() {
-    return new Layout(
-        format,
-        proto,
-        protoMessage,
-        readings,
-        nameField,
-        valueField,
-        tags,
-        ignore,
-        timeZone == null ? null : PayloadTime.zone(timeZone),
-        timeFormat);
+    Map<String, Object> values = Conversion.components(this);
+    if (timeZone != null) {
+      values.put("timeZone", PayloadTime.zone(timeZone));
+    }
+    return Conversion.construct(Layout.class, key -> values.get(key.getName()));
   }
 }

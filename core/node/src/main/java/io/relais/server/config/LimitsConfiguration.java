@@ -207,6 +207,107 @@ public record LimitsConfiguration(
     violations.throwIfAny();
   }
 
+  /// As in release 5b12257.
+  public LimitsConfiguration(
+      int payloadBytes,
+      int queueMessages,
+      long queueBytes,
+      QueueFull queueFull,
+      int subscriptions,
+      int clientIdBytes,
+      int topicLevels,
+      int topicAlias,
+      int receiveMaximum,
+      int maxInflight,
+      Duration sessionExpiry,
+      Duration keepAlive,
+      int delayedMessages,
+      int retainedMessages,
+      long storeBytes,
+      long diskReserveBytes,
+      long storeCacheBytes,
+      int connections,
+      FlappingConfiguration flapping,
+      RatesConfiguration rates) {
+    this(
+        payloadBytes,
+        queueMessages,
+        queueBytes,
+        queueFull,
+        100,
+        10L << 30,
+        subscriptions,
+        1_000_000,
+        clientIdBytes,
+        topicLevels,
+        topicAlias,
+        receiveMaximum,
+        maxInflight,
+        sessionExpiry,
+        keepAlive,
+        delayedMessages,
+        retainedMessages,
+        storeBytes,
+        diskReserveBytes,
+        storeCacheBytes,
+        connections,
+        Duration.ofSeconds(5),
+        flapping,
+        rates);
+  }
+
+  /// As in release ee8dce79.
+  public LimitsConfiguration(
+      int payloadBytes,
+      int queueMessages,
+      long queueBytes,
+      QueueFull queueFull,
+      int queues,
+      long streamBytes,
+      int subscriptions,
+      int sessions,
+      int clientIdBytes,
+      int topicLevels,
+      int topicAlias,
+      int receiveMaximum,
+      int maxInflight,
+      Duration sessionExpiry,
+      Duration keepAlive,
+      int delayedMessages,
+      int retainedMessages,
+      long storeBytes,
+      long diskReserveBytes,
+      long storeCacheBytes,
+      int connections,
+      FlappingConfiguration flapping,
+      RatesConfiguration rates) {
+    this(
+        payloadBytes,
+        queueMessages,
+        queueBytes,
+        queueFull,
+        queues,
+        streamBytes,
+        subscriptions,
+        sessions,
+        clientIdBytes,
+        topicLevels,
+        topicAlias,
+        receiveMaximum,
+        maxInflight,
+        sessionExpiry,
+        keepAlive,
+        delayedMessages,
+        retainedMessages,
+        storeBytes,
+        diskReserveBytes,
+        storeCacheBytes,
+        connections,
+        Duration.ofSeconds(5),
+        flapping,
+        rates);
+  }
+
   /// The largest packet that a broker with payloads of at most `payloadBytes` takes, fixed header
   /// included.
   public static int maximumPacketBytes(int payloadBytes) {

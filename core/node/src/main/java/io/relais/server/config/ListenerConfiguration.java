@@ -1,5 +1,6 @@
 package io.relais.server.config;
 
+import io.relais.broker.listener.ProxyTls;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
@@ -22,7 +23,7 @@ public record ListenerConfiguration(
         boolean allowAnonymous,
     @Key(
             value =
-                "Accepts clients without a user name from loopback, even if `allow-anonymous` is false. Has no effect with `proxy-protocol`. `--lan` turns this on.",
+                "Accepts local clients without a user name, even if `allow-anonymous` is false. Has no effect with `proxy-protocol`. `--lan` turns this on.",
             defaultValue = "false")
         boolean allowLocalAnonymous,
     @Key(value = "URL path, for WebSocket transports.") @Derived("/mqtt for WebSocket transports")
@@ -44,8 +45,8 @@ public record ListenerConfiguration(
         @Applies(Effect.CONNECT)
         int payloadBytes,
     @Key(
-            value = "Time for the PROXY header, TLS, WebSocket and CONNECT together.",
-            defaultValue = "10s")
+            "Time for the PROXY header, WebSocket and CONNECT together. With TLS, it ends at the ClientHello.")
+        @Derived("10s, and 15s with TLS")
         @Applies(Effect.CONNECT)
         Duration connectTimeout,
     @Key(
@@ -93,7 +94,22 @@ public record ListenerConfiguration(
             mustExist = true,
             setBy = SetBy.FILE)
         @Applies(Effect.CONNECT)
-        @Nullable Path passwordFile) {
+        @Nullable Path passwordFile,
+    @Key(
+            "Whether `allow-anonymous` also covers clients that are not [local](proxies.md#who-counts-as-local).")
+        @Derived("false on loopback addresses where allow-anonymous is not written, else true")
+        @NewKey(4)
+        boolean allowRemoteAnonymous,
+    @Key("Time from the answer to a TLS ClientHello until CONNECT.")
+        @Derived("connect-timeout where that is written, else 1m")
+        @Applies(Effect.CONNECT)
+        @NewKey(4)
+        Duration handshakeTimeout,
+    @Key(
+            value = "What the PROXY header must [report about TLS](proxies.md#haproxy).",
+            defaultValue = "optional")
+        @NewKey(4)
+        ProxyTls proxyTls) {
 
   static final String ALL = "all";
 
@@ -158,6 +174,15 @@ public record ListenerConfiguration(
     violations.size("payload-bytes", payloadBytes, 0, LimitsConfiguration.REMAINING_LENGTH_MAX);
     violations.range(
         "connect-timeout", connectTimeout, Duration.ofMillis(100), Duration.ofHours(1));
+    if (!handshakeTimeout.equals(connectTimeout)) {
+      violations.range(
+          "handshake-timeout", handshakeTimeout, Duration.ofMillis(100), Duration.ofHours(1));
+    }
+    violations.require(
+        proxyProtocol || proxyTls == ProxyTls.OPTIONAL,
+        "proxy-tls",
+        "needs proxy-protocol: true",
+        "proxy-protocol");
     for (String network : trustedProxies) {
       violations.require(
           Networks.isNetwork(network),
@@ -193,6 +218,131 @@ public record ListenerConfiguration(
     violations.throwIfAny();
   }
 
+  /// As in release 1.0.0.
+  public ListenerConfiguration(
+      String bind,
+      Transport transport,
+      boolean allowAnonymous,
+      boolean allowLocalAnonymous,
+      String path,
+      int maxConnections,
+      int connectionRate,
+      int payloadBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsConfiguration tls,
+      @Nullable Acknowledge acknowledge,
+      @Nullable String name,
+      boolean anyPath,
+      SocketDomain socketDomain,
+      @Nullable String bindInterface,
+      List<String> userSources,
+      @Nullable Path passwordFile) {
+    this(
+        bind,
+        transport,
+        allowAnonymous,
+        allowLocalAnonymous,
+        path,
+        maxConnections,
+        connectionRate,
+        payloadBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        acknowledge,
+        name,
+        anyPath,
+        socketDomain,
+        bindInterface,
+        userSources,
+        passwordFile,
+        true,
+        connectTimeout,
+        ProxyTls.OPTIONAL);
+  }
+
+  /// As in release 5b12257.
+  public ListenerConfiguration(
+      String bind,
+      Transport transport,
+      boolean allowAnonymous,
+      String path,
+      int maxConnections,
+      int connectionRate,
+      int payloadBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsConfiguration tls,
+      @Nullable Acknowledge acknowledge) {
+    this(
+        bind,
+        transport,
+        allowAnonymous,
+        false,
+        path,
+        maxConnections,
+        connectionRate,
+        payloadBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        acknowledge,
+        null,
+        false,
+        SocketDomain.ANY,
+        null,
+        List.of(ALL),
+        null);
+  }
+
+  /// As in release ee8dce79.
+  public ListenerConfiguration(
+      String bind,
+      Transport transport,
+      boolean allowAnonymous,
+      boolean allowLocalAnonymous,
+      String path,
+      int maxConnections,
+      int connectionRate,
+      int payloadBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsConfiguration tls,
+      @Nullable Acknowledge acknowledge) {
+    this(
+        bind,
+        transport,
+        allowAnonymous,
+        allowLocalAnonymous,
+        path,
+        maxConnections,
+        connectionRate,
+        payloadBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        acknowledge,
+        null,
+        false,
+        SocketDomain.ANY,
+        null,
+        List.of(ALL),
+        null);
+  }
+
   /// How access rules, log lines and metrics call this listener.
   @Override
   public String name() {
@@ -207,6 +357,12 @@ public record ListenerConfiguration(
   /// Whether clients that connect over loopback need no user name.
   public boolean acceptsLocalAnonymous() {
     return allowAnonymous || (allowLocalAnonymous && !proxyProtocol);
+  }
+
+  /// Whether no client needs a user name.
+  public boolean acceptsRemoteAnonymous() {
+    return allowAnonymous
+        && (allowRemoteAnonymous || transport == Transport.UNIX && !proxyProtocol);
   }
 
   /// Whether its certificate comes from the section `acme`.

@@ -18,4 +18,14 @@ public record LogConfiguration(
             value =
                 "Logs a warning when a client cannot connect or Relais disconnects it, with the reason. At most 20 a minute. `--lan` turns this on.",
             defaultValue = "false")
-        boolean refusals) {}
+        boolean refusals) {
+  /// As in release 5b12257.
+  public LogConfiguration(LogLevel level) {
+    this(
+        level,
+        new LogLevelsConfiguration(null, null, null, null, null, null, null, null),
+        LogFormat.TEXT,
+        false,
+        false);
+  }
+}

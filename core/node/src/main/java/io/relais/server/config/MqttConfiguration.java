@@ -1,6 +1,7 @@
 package io.relais.server.config;
 
 import io.relais.broker.BrokerSettings;
+import io.relais.broker.SubscriptionIdentifiers;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +58,14 @@ public record MqttConfiguration(
             defaultValue = "allow")
         @Applies(Effect.CONNECT)
         @NewKey(3)
-        ControlCharacters controlCharacters)
+        ControlCharacters controlCharacters,
+    @Key(
+            value =
+                "How a message is sent if it matches subscriptions of a client with different Subscription Identifiers: `together` in one copy, or in a `separate` copy for each. `auto` sends separate copies only to Node-RED.",
+            defaultValue = "auto")
+        @Applies(Effect.CONNECT)
+        @NewKey(4)
+        SubscriptionIdentifiers subscriptionIdentifiers)
     implements BrokerSettings.Mqtt {
   static final int ACKNOWLEDGE_TOPICS_MAX = 1_000;
 
@@ -79,6 +87,52 @@ public record MqttConfiguration(
         "acknowledge-topics",
         "has %d entries, more than %d".formatted(acknowledgeTopics.size(), ACKNOWLEDGE_TOPICS_MAX));
     violations.throwIfAny();
+  }
+
+  /// As in release 1.0.0.
+  public MqttConfiguration(
+      SharedSubscriptionPolicy sharedSubscriptionPolicy,
+      Duration sysInterval,
+      boolean events,
+      int maxQos,
+      @Nullable RedirectConfiguration redirect,
+      @Nullable String responseInformation,
+      Acknowledge acknowledge,
+      List<AcknowledgeTopics> acknowledgeTopics,
+      ControlCharacters controlCharacters) {
+    this(
+        sharedSubscriptionPolicy,
+        sysInterval,
+        events,
+        maxQos,
+        redirect,
+        responseInformation,
+        acknowledge,
+        acknowledgeTopics,
+        controlCharacters,
+        SubscriptionIdentifiers.AUTO);
+  }
+
+  /// As in release 5b12257.
+  public MqttConfiguration(
+      SharedSubscriptionPolicy sharedSubscriptionPolicy,
+      Duration sysInterval,
+      boolean events,
+      int maxQos,
+      @Nullable RedirectConfiguration redirect,
+      @Nullable String responseInformation,
+      Acknowledge acknowledge,
+      List<AcknowledgeTopics> acknowledgeTopics) {
+    this(
+        sharedSubscriptionPolicy,
+        sysInterval,
+        events,
+        maxQos,
+        redirect,
+        responseInformation,
+        acknowledge,
+        acknowledgeTopics,
+        ControlCharacters.ALLOW);
   }
 
   @Override

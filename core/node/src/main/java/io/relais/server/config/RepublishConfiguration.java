@@ -4,8 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
-import io.relais.telemetry.republish.TopicTemplate;
-import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.rule.TopicTemplate;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +44,5 @@ public record RepublishConfiguration(
     }
     violations.range("qos", requireNonNullElse(qos, 0), 0, 2);
     violations.throwIfAny();
-  }
-
-  Rule.Republish republish() {
-    return new Rule.Republish(
-        topic, split, payload, addTime, addPublisher, onChange, throttle, expiry, qos, retain);
   }
 }

@@ -70,6 +70,32 @@ public record RuleConfiguration(
     violations.throwIfAny();
   }
 
+  /// As in release 5b12257.
+  public RuleConfiguration(
+      RuleEffect effect,
+      RuleAction action,
+      String filter,
+      @Nullable String username,
+      @Nullable String clientId,
+      @Nullable String address,
+      @Nullable String certificate,
+      @Nullable String group,
+      int maxQos,
+      RuleRetain retain) {
+    this(
+        effect,
+        action,
+        filter,
+        username,
+        clientId,
+        address,
+        certificate,
+        group,
+        null,
+        maxQos,
+        retain);
+  }
+
   private static Rule.Action action(RuleAction action) {
     return switch (action) {
       case PUBLISH -> Rule.Action.PUBLISH;

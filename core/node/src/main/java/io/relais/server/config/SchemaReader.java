@@ -1,6 +1,7 @@
 package io.relais.server.config;
 
 import io.relais.node.extension.Plugins;
+import io.relais.spi.Embedded;
 import io.relais.spi.Extension;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;

@@ -1,5 +1,6 @@
 package io.relais.server.config;
 
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;
 import io.relais.spi.Violations;
@@ -15,7 +16,8 @@ public record SinkSection(
             value =
                 "How long Relais waits for more points before it sends a batch, up to 1 minute.",
             defaultValue = "1s")
-        Duration batchTime) {
+        Duration batchTime)
+    implements SinkConfiguration {
   public SinkSection {
     var violations = new Violations();
     violations.range("batch-points", batchPoints, 1, 100_000);

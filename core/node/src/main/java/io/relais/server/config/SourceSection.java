@@ -1,10 +1,11 @@
 package io.relais.server.config;
 
-import io.relais.connectors.message.Template;
 import io.relais.protocol.Topics;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Source;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.Template;
 
 /// An entry of `telemetry.sources`.
 public record SourceSection(
@@ -17,7 +18,8 @@ public record SourceSection(
             value = "QoS of the messages. With 0, Relais does not wait until they are stored.",
             defaultValue = "1")
         int qos,
-    @Key(value = "Whether the messages are retained.", defaultValue = "false") boolean retain) {
+    @Key(value = "Whether the messages are retained.", defaultValue = "false") boolean retain)
+    implements SourceConfiguration {
   public SourceSection {
     var violations = new Violations();
     violations.parses("to", () -> new Template(to));

@@ -84,6 +84,7 @@ public record TelemetryConfiguration(
     violations.throwIfAny();
   }
 
+  /// With the payload formats of the class path.
   public TelemetryConfiguration(
       History.@Nullable Settings history,
       long backlogBytes,
@@ -91,7 +92,14 @@ public record TelemetryConfiguration(
       Map<String, SinkSection> sinks,
       Map<String, SourceSection> sources,
       Map<String, TelemetryRuleConfiguration> rules) {
-    this(history, backlogBytes, backlogAge, sinks, sources, rules, null);
+    this(
+        history,
+        backlogBytes,
+        backlogAge,
+        sinks,
+        sources,
+        rules,
+        ReleasedKeys.defaults().telemetry().payloads());
   }
 
   public Libraries libraries() {

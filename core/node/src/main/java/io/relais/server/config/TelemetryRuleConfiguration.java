@@ -2,6 +2,8 @@ package io.relais.server.config;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.broker.released.Conversion;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import io.relais.telemetry.rule.Format;
@@ -20,7 +22,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// An entry of `telemetry.rules`.
+/// An entry of `telemetry.rules`. Only here do the keys of a rule have texts, defaults and checks.
+/// [Rule] gets their values by name.
 public record TelemetryRuleConfiguration(
     @Key(
             "Topic filter. Named levels become tags: `plant/{site}/{machine}`. The level `{field}` names the field. `+` and `#` give the tag `topic`.")
@@ -93,7 +96,7 @@ public record TelemetryRuleConfiguration(
     checkName("time-field", timeField, violations);
     violations.entries("fields", fields.size(), Rule.FIELDS_MAX);
     violations.entries("alarms", alarms.size(), ALARMS_MAX);
-    List<String> kept = fields.stream().map(field -> field.mapping().name()).toList();
+    List<String> kept = fields.stream().map(Field::storedName).toList();
     checkUnique("fields.%d.from", fields.stream().map(Field::from).toList(), violations);
     checkUnique("fields.%d.name", kept, violations);
     checkUnique("alarms.%d.name", alarms.stream().map(Alarm::name).toList(), violations);
@@ -176,22 +179,15 @@ public record TelemetryRuleConfiguration(
   }
 
   public Rule rule(String name) {
-    return new Rule(
-        name,
-        filter,
-        to,
-        retention,
-        fields.stream().map(Field::mapping).toList(),
-        otherFields,
-        timeField,
-        timeUnit == null ? null : timeUnit.unit,
-        alarms.stream().map(Alarm::condition).toList(),
-        layout.layout(),
-        summaryRetention,
-        schema,
-        condition,
-        computed.stream().map(one -> new Rule.Computed(one.name, one.expression)).toList(),
-        republish == null ? null : republish.republish());
+    Map<String, Object> values = Conversion.components(this);
+    values.put("name", name);
+    values.put("fields", fields.stream().map(Field::mapping).toList());
+    values.put("alarms", alarms.stream().map(Alarm::condition).toList());
+    values.put("layout", layout.layout());
+    if (timeUnit != null) {
+      values.put("timeUnit", timeUnit.unit);
+    }
+    return Conversion.construct(Rule.class, key -> values.get(key.getName()));
   }
 
   static void checkName(String key, @Nullable String name, Violations violations) {
@@ -261,6 +257,10 @@ public record TelemetryRuleConfiguration(
       this(from, name, scale, offset, Rule.Type.AUTO, List.of(), null);
     }
 
+    private String storedName() {
+      return requireNonNullElse(name, from);
+    }
+
     Rule.Mapping mapping() {
       Map<String, Double> numbers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
       for (String entry : map) {
@@ -268,7 +268,10 @@ public record TelemetryRuleConfiguration(
         numbers.put(
             entry.substring(0, sign).strip(), Double.parseDouble(entry.substring(sign + 1)));
       }
-      return new Rule.Mapping(from, name == null ? from : name, scale, offset, type, numbers, unit);
+      Map<String, Object> values = Conversion.components(this);
+      values.put("name", storedName());
+      values.put("map", numbers);
+      return Conversion.construct(Rule.Mapping.class, key -> values.get(key.getName()));
     }
   }
 
@@ -345,17 +348,13 @@ public record TelemetryRuleConfiguration(
     }
 
     Rule.Condition condition() {
-      return new Rule.Condition(
-          name,
-          field,
+      Map<String, Object> values = Conversion.components(this);
+      values.put(
+          "tags",
           tags.stream()
               .map(tag -> tag.split(":", 2))
-              .collect(Collectors.toUnmodifiableMap(tag -> tag[0], tag -> tag[1])),
-          above,
-          below,
-          duration,
-          silence,
-          channels);
+              .collect(Collectors.toUnmodifiableMap(tag -> tag[0], tag -> tag[1])));
+      return Conversion.construct(Rule.Condition.class, key -> values.get(key.getName()));
     }
   }
 }

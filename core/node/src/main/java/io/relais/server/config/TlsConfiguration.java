@@ -141,4 +141,32 @@ public record TlsConfiguration(
     }
     violations.throwIfAny();
   }
+
+  /// As in release 5b12257.
+  public TlsConfiguration(
+      Path certificate,
+      Path key,
+      @Nullable Path ca,
+      ClientCertificate clientCertificate,
+      List<String> versions,
+      UsernameFrom usernameFrom,
+      List<Path> crl) {
+    this(
+        certificate,
+        key,
+        null,
+        ca,
+        null,
+        clientCertificate,
+        versions,
+        List.of(),
+        usernameFrom,
+        crl,
+        false);
+  }
+
+  /// The file with the certificate, which the node writes itself unless `certificate` is set.
+  public Path certificateIn(Path data) {
+    return certificate == null ? AcmeConfiguration.fileIn(data) : certificate;
+  }
 }

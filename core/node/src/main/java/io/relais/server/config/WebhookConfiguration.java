@@ -1,6 +1,5 @@
 package io.relais.server.config;
 
-import io.relais.broker.webhook.WebhookEvent;
 import io.relais.protocol.Topics;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;

@@ -1,9 +1,13 @@
 package io.relais.server.config;
 
+import io.relais.formats.SavedText;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
-import io.relais.spi.Violations;
+import io.relais.spi.toolkit.HeaderKeys;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A header of the requests to a webhook.
@@ -16,27 +20,24 @@ public record WebhookHeaderConfiguration(
             setBy = SetBy.FILE)
         @Nullable Path valueFile) {
   public WebhookHeaderConfiguration {
-    Violations violations = new Violations();
-    violations.require(
-        name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+"),
-        "name",
-        "is not the name of a header, like Authorization");
-    violations.require(
-        !name.matches("(?i)connection|content-length|expect|host|upgrade|transfer-encoding"),
-        "name",
-        "is '%s', which you cannot set".formatted(name));
-    violations.require(
-        (value == null) != (valueFile == null),
-        "value",
-        "is missing or set together with value-file; set exactly one of them",
-        "value-file");
-    violations.require(
-        value == null || isValue(value), "value", "contains characters that a header cannot have");
-    violations.throwIfAny();
+    var _ = new HeaderKeys(name, value, valueFile); // checks them
   }
 
   /// Whether it may be sent.
   public static boolean isValue(String text) {
     return text.chars().allMatch(c -> c == '\t' || c >= ' ' && c < 127);
+  }
+
+  /// The value, from its file if it has one.
+  public String read() throws IOException {
+
+    if (valueFile == null) {
+      return Objects.requireNonNull(value);
+    }
+    String text = SavedText.lenient(Files.readAllBytes(valueFile)).strip();
+    if (!isValue(text)) {
+      throw new IOException(valueFile + ": it contains characters that a header cannot have");
+    }
+    return text;
   }
 }

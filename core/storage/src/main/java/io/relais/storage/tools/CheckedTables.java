@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: one thread, while nothing is written.
 final class CheckedTables {
-  private static final String TABLES = "abcdeghiklmnopqrstuvwxy"; // in their order
+  private static final String TABLES = "abcdefghijklmnopqrstuvwxy"; // in their order
 
   private final Tables tables;
   private final StoreCheck.Findings found;
@@ -89,7 +89,13 @@ final class CheckedTables {
   /// Names a record so that a reader can find it.
   static String name(String what, byte[] at) {
     return switch (at[0]) {
-      case Keys.SESSION, Keys.WILL, Keys.NODE, Keys.USER, Keys.GROUP, Keys.EXCLUSIVE ->
+      case Keys.SESSION,
+          Keys.WILL,
+          Keys.WILL_TOPIC,
+          Keys.NODE,
+          Keys.USER,
+          Keys.GROUP,
+          Keys.EXCLUSIVE ->
           "%s '%s'".formatted(what, text(at));
       case Keys.RETAINED -> "%s of '%s'".formatted(what, RetainedMessages.topic(at));
       case Keys.SUBSCRIPTION -> subscriptionName(what, at);

@@ -68,12 +68,17 @@ final class RecordCheck {
     tables.each(Keys.GARBAGE, "queue to be swept", this::garbage);
     tables.each(Keys.SESSION, "session", this::session);
     tables.each(Keys.WILL, "will", this::will);
+    tables.each(
+        Keys.WILL_TOPIC,
+        "topic of a will",
+        (at, value) -> whole(new ByteReader(value), ByteReader::variable));
     tables.each(Keys.GROUP, "group", this::group);
     tables.each(Keys.SUBSCRIPTION, "subscription", this::subscription);
     tables.each(Keys.EXCLUSIVE, "exclusive filter", this::exclusive);
     tables.attempt("the queues", queues::run);
     members.forEach(this::hasPurpose);
     tables.each(Keys.RELEASED, "PUBREC", this::released);
+    tables.each(Keys.PACKET_ID, "other packet id", this::otherPacketId);
     tables.each(Keys.RECEIVED, "packet id", this::received);
     tables.each(Keys.ORIGIN, "origin", this::origin);
     tables.each(Keys.POOLED, "message", this::message);
@@ -256,6 +261,15 @@ final class RecordCheck {
 
   private void released(byte[] at, byte[] value) {
     require(value.length == 0, "%d bytes more than it should have", value.length);
+    requireEntry(at);
+  }
+
+  private void otherPacketId(byte[] at, byte[] value) {
+    require(whole(new ByteReader(value), ByteReader::u2) > 0, "0 is no packet id");
+    requireEntry(at);
+  }
+
+  private void requireEntry(byte[] at) {
     byte[] entry = at.clone();
     entry[0] = Keys.ENTRY;
     require(tables.get(entry) != null, "its entry is not there");

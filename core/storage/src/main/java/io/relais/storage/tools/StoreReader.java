@@ -89,6 +89,10 @@ public final class StoreReader {
       each(Keys.SESSION, (at, value) -> session(text(at), value, queues));
       each(Keys.GROUP, (at, value) -> group(text(at), value, queues));
     }
+    each(
+        Keys.WILL_TOPIC,
+        (at, value) ->
+            items.accept(new StoredItem.WillTopic(text(at), new ByteReader(value).variable())));
     each(Keys.RETAINED, this::retained);
     each(Keys.DELAYED, this::delayed);
     each(Keys.STREAM, this::stream);
@@ -212,7 +216,9 @@ public final class StoreReader {
             scheduled(session.willAt),
             scheduled(session.endAt),
             subscriptions,
-            received));
+            received,
+            session.willDueMillis,
+            session.separateCopies));
     if (!gone.contains(queue)) {
       entries.read(queue);
     }
@@ -257,6 +263,7 @@ public final class StoreReader {
   private final class Entries implements AutoCloseable {
     private final Cursor entries = cursor(Keys.ENTRY);
     private final Cursor released = cursor(Keys.RELEASED);
+    private final Cursor packetIds = cursor(Keys.PACKET_ID);
     private final Cursor origins = cursor(Keys.ORIGIN);
 
     private Cursor cursor(char table) {
@@ -278,6 +285,11 @@ public final class StoreReader {
       for (; released.isValid() && queue(released) == queue; released.next()) {
         releasedOnes.add(sequence(released));
       }
+      Map<Long, Integer> otherIds = new HashMap<>();
+      packetIds.seek(Keys.number(key, Keys.PACKET_ID, queue).copy());
+      for (; packetIds.isValid() && queue(packetIds) == queue; packetIds.next()) {
+        otherIds.put(sequence(packetIds), new ByteReader(packetIds.value()).u2());
+      }
       origins.seek(Keys.number(key, Keys.ORIGIN, queue).copy());
       for (; origins.isValid() && queue(origins) == queue; origins.next()) {
         from.put(sequence(origins), Records.filter(new ByteReader(origins.value()).string()));
@@ -295,6 +307,7 @@ public final class StoreReader {
                 head.retain(),
                 head.ids(),
                 releasedOnes.contains(sequence),
+                otherIds.getOrDefault(sequence, 0),
                 from.get(sequence),
                 head.pooledId(),
                 head.pooledId() == 0 ? Records.readMessage(record) : null));
@@ -305,6 +318,7 @@ public final class StoreReader {
     public void close() {
       entries.close();
       released.close();
+      packetIds.close();
       origins.close();
     }
   }

@@ -90,6 +90,10 @@ public final class StoreWriter {
       }
       case StoredItem.PooledMessage m -> message(m);
       case StoredItem.Session s -> session(s);
+      case StoredItem.WillTopic t -> {
+        value.clear().variable(t.publishedMillis());
+        putOnce(Keys.text(key, Keys.WILL_TOPIC, t.name()), "will topic '" + t.name() + "'");
+      }
       case StoredItem.Group g -> group(g);
       case StoredItem.Entry e -> entry(e);
       case StoredItem.Retained r -> retained(r);
@@ -175,6 +179,8 @@ public final class StoreWriter {
     session.sentBelow = s.sentBelow();
     session.deferred = s.deferred();
     session.ended = s.ended();
+    session.willDueMillis = s.willDueMillis();
+    session.separateCopies = s.separateCopies();
     Command.StoredWill will = s.will();
     if (will != null) {
       session.willBytes = will.message().bytes();
@@ -290,6 +296,10 @@ public final class StoreWriter {
     writes.put(Keys.pair(key, Keys.ENTRY, e.queue(), e.sequence()), value);
     if (e.released()) {
       writes.put(Keys.pair(key, Keys.RELEASED, e.queue(), e.sequence()), value.clear());
+    }
+    if (e.otherPacketId() != 0) {
+      value.clear().u2(e.otherPacketId());
+      writes.put(Keys.pair(key, Keys.PACKET_ID, e.queue(), e.sequence()), value);
     }
     if (e.from() != null) {
       value.clear().sized(e.from().text());

@@ -75,6 +75,7 @@ public sealed interface StoredItem {
   ///   back
   /// @param ended only the will is left
   /// @param receivedIds QoS 2, inbound: between PUBLISH and PUBREL
+  /// @param willDueMillis when its retained will was due, if that was put off; otherwise 0
   record Session(
       String clientId,
       boolean persistent,
@@ -91,14 +92,22 @@ public sealed interface StoredItem {
       @Nullable Scheduled willAt,
       @Nullable Scheduled endAt,
       List<Subscription> subscriptions,
-      List<Integer> receivedIds)
+      List<Integer> receivedIds,
+      long willDueMillis,
+      boolean separateCopies)
       implements StoredItem {}
+
+  /// When a client last published a retained message to the topic of a will.
+  ///
+  /// @param name the topic, or `#` and the hash of a long one
+  record WillTopic(String name, long publishedMillis) implements StoredItem {}
 
   /// The queue of a shared group.
   record Group(SubscriptionFilter filter, QueueBounds queue) implements StoredItem {}
 
   /// @param queue the queue of the last session or group before this item
   /// @param released QoS 2: PUBREC came
+  /// @param otherPacketId 0: it follows from the sequence
   /// @param from the shared filter whose group it was handed out by; null: none
   /// @param pooledId its message in the pool; 0: it is here
   /// @param message null where it is in the pool
@@ -109,6 +118,7 @@ public sealed interface StoredItem {
       boolean retain,
       int[] subscriptionIds,
       boolean released,
+      int otherPacketId,
       @Nullable SubscriptionFilter from,
       long pooledId,
       @Nullable Message message)

@@ -10,18 +10,19 @@ import org.jspecify.annotations.Nullable;
 enum Component {
   LISTENERS("broker.listener"),
   ACCESS("broker.access"),
-  WEBHOOKS("broker.webhook"),
+  WEBHOOKS("features.webhooks"),
   MQTT("broker"),
   CLUSTER("cluster", "plugins.raft"),
-  TELEMETRY("telemetry", "plugins.history", "plugins.http", "plugins.sql"),
+  TELEMETRY("telemetry", "features.telemetry", "plugins.history", "plugins.http", "plugins.sql"),
   CONNECTORS(
       "connectors",
+      "features.connectors",
       "plugins.bridge",
       "plugins.kafka",
       "plugins.rabbitmq",
       "plugins.redis",
       "plugins.ldap"),
-  ADMIN("admin");
+  ADMIN("admin", "rest", "features");
 
   private final String packages;
 

@@ -78,6 +78,10 @@ public final class ItemLine {
         message(to, m.message());
       }
       case StoredItem.Session s -> session(to, s);
+      case StoredItem.WillTopic t ->
+          to.put("type", "will-topic")
+              .put("name", t.name())
+              .put("publishedMillis", t.publishedMillis());
       case StoredItem.Group g -> {
         to.put("type", "group").put("filter", g.filter().text());
         bounds(to, g.queue());
@@ -163,6 +167,12 @@ public final class ItemLine {
       }
       message(will, s.will().message());
     }
+    if (s.willDueMillis() != 0) {
+      to.put("willDueMillis", s.willDueMillis());
+    }
+    if (s.separateCopies()) {
+      to.put("separateCopies", true);
+    }
     scheduled(to, "willAt", s.willAt());
     scheduled(to, "endAt", s.endAt());
     ArrayNode subscriptions = to.putArray("subscriptions");
@@ -202,6 +212,9 @@ public final class ItemLine {
     }
     if (e.released()) {
       to.put("released", true);
+    }
+    if (e.otherPacketId() != 0) {
+      to.put("packetId", e.otherPacketId());
     }
     if (e.from() != null) {
       to.put("from", e.from().text());
@@ -252,6 +265,8 @@ public final class ItemLine {
           case "document" -> document(from);
           case "message" -> new StoredItem.PooledMessage(from.number("id", 1), message(from));
           case "session" -> session(from);
+          case "will-topic" ->
+              new StoredItem.WillTopic(from.text("name"), from.number("publishedMillis", 1));
           case "group" -> new StoredItem.Group(filter(from), bounds(from));
           case "entry" -> entry(from);
           case "retained" -> retained(from);
@@ -276,7 +291,7 @@ public final class ItemLine {
                   from.numberOr("incarnation", 0));
           default ->
               throw new InvalidItem(
-                  "the type is '%s'; it is one of header, node, user, document, message, session, group, entry, retained, delayed, exclusive, stream, recorded"
+                  "the type is '%s'; it is one of header, node, user, document, message, session, group, entry, retained, delayed, exclusive, stream, recorded, will-topic"
                       .formatted(type));
         };
     from.end();
@@ -382,7 +397,9 @@ public final class ItemLine {
         scheduled(from.objectOrNull("willAt")),
         scheduled(from.objectOrNull("endAt")),
         subscriptions,
-        from.smalls("receivedIds", 65_535));
+        from.smalls("receivedIds", 65_535),
+        from.numberOr("willDueMillis", 0),
+        from.is("separateCopies"));
   }
 
   private static StoredItem.@Nullable Scheduled scheduled(@Nullable Fields from)
@@ -405,6 +422,7 @@ public final class ItemLine {
         from.is("retain"),
         from.smalls("subscriptionIds", 268_435_455).stream().mapToInt(Integer::intValue).toArray(),
         from.is("released"),
+        from.smallOr("packetId", 65_535),
         origin == null ? null : filter(origin),
         isShared ? from.number("message", 1) : 0,
         isShared ? null : message(from));

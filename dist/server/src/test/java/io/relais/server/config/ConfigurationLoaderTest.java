@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.relais.broker.access.HashAlgorithm;
+import io.relais.broker.listener.ProxyTls;
 import io.relais.server.config.ConfigurationLoader.Sources;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -57,7 +58,10 @@ class ConfigurationLoaderTest {
                 SocketDomain.ANY,
                 null,
                 List.of("all"),
-                null));
+                null,
+                false,
+                Duration.ofMinutes(1),
+                ProxyTls.OPTIONAL));
     assertThat(c.listeners().getLast().name()).isEqualTo("websocket://127.0.0.1:8083/mqtt");
     assertThat(c.admin())
         .isEqualTo(new AdminConfiguration(new HostPort("127.0.0.1", 18083), null, null));
@@ -334,7 +338,10 @@ class ConfigurationLoaderTest {
                 SocketDomain.ANY,
                 null,
                 List.of("all"),
-                null));
+                null,
+                false,
+                Duration.ofMinutes(1),
+                ProxyTls.OPTIONAL));
     assertThat(c.admin().bind()).isEqualTo(new HostPort("localhost", 9000));
     assertThat(c.limits())
         .isEqualTo(

@@ -163,4 +163,24 @@ class TelemetryConfigurationTest {
   private static JsonNode json(String text) {
     return JsonMapper.shared().readTree(text.replace('\'', '"'));
   }
+
+  @Test
+  void the_constructor_without_payloads_takes_those_of_the_class_path() {
+    List<String> set = List.of("telemetry.rules.a.filter=a", "telemetry.rules.a.format=cbor");
+    TelemetryConfiguration given =
+        ConfigurationLoader.load(new ConfigurationLoader.Sources(null, Map.of(), List.of(), set))
+            .configuration()
+            .telemetry();
+
+    var copy =
+        new TelemetryConfiguration(
+            given.history(),
+            given.backlogBytes(),
+            given.backlogAge(),
+            given.sinks(),
+            given.sources(),
+            given.rules());
+
+    assertThat(copy).isEqualTo(given);
+  }
 }

@@ -7,6 +7,7 @@ import io.relais.connectors.ServerUrl;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ProtocolVersion;
+import io.relais.runtime.Clock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -36,7 +37,8 @@ public record Bridge(
     @Nullable String alpn,
     boolean checksHostName,
     List<TopicMap> out,
-    List<TopicMap> in)
+    List<TopicMap> in,
+    Clock clock)
     implements Connector {
   private static final int CONNACK_BYTES_MAX = 1 << 17;
 
@@ -64,20 +66,20 @@ public record Bridge(
 
   @Override
   public void prepare(ConnectorThread thread) throws IOException, InterruptedException {
-    new BridgeConnection(this, thread, new Lessons(thread.name())).prepare();
+    new BridgeConnection(this, thread, new BrokerQuirks(thread.name())).prepare();
     LocalState.tell(this, thread, false); // a crash may have left a 1
   }
 
   @Override
   public Attempts open(ConnectorThread thread) {
-    var lessons = new Lessons(thread.name());
-    return () -> run(thread, lessons);
+    var quirks = new BrokerQuirks(thread.name());
+    return () -> run(thread, quirks);
   }
 
-  private void run(ConnectorThread thread, Lessons lessons)
+  private void run(ConnectorThread thread, BrokerQuirks quirks)
       throws IOException, InterruptedException {
     try {
-      new BridgeConnection(this, thread, lessons).run();
+      new BridgeConnection(this, thread, quirks).run();
     } finally {
       LocalState.tell(this, thread, false);
     }

@@ -14,6 +14,7 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.Topics;
+import io.relais.runtime.Clock;
 import io.relais.storage.KeptSession;
 import java.io.IOException;
 import java.net.Socket;
@@ -41,7 +42,6 @@ final class BridgeConnection {
 
   private static final long QUIET_MILLIS = 250;
   private static final long REFUSED_FILTERS_MILLIS = 30_000;
-  private static final String STATE = "its state-topic";
 
   /// With so many retained messages, a queue of Mosquitto (1,000 by default) may have overflown.
   private static final int MANY_RETAINED = 500;
@@ -50,18 +50,20 @@ final class BridgeConnection {
   private static final class Over extends IOException {}
 
   private final Bridge bridge;
+  private final Clock clock;
   private final ConnectorThread thread;
   private final Administration administration;
   private final BridgeRecord stored;
   private List<MqttLink> links = List.of();
-  private final Lessons lessons;
+  private final BrokerQuirks quirks;
   private @Nullable Running running;
 
-  BridgeConnection(Bridge bridge, ConnectorThread thread, Lessons lessons)
+  BridgeConnection(Bridge bridge, ConnectorThread thread, BrokerQuirks quirks)
       throws IOException, InterruptedException {
     this.bridge = bridge;
+    this.clock = bridge.clock();
     this.thread = thread;
-    this.lessons = lessons;
+    this.quirks = quirks;
     administration = thread.broker().administration();
     stored = BridgeRecord.of(thread.name(), administration);
   }
@@ -98,10 +100,10 @@ final class BridgeConnection {
                   packetBytesHere() + (1 << 17),
                   thread.name(),
                   thread::isActive,
-                  !lessons.isWary())
+                  !quirks.isWary())
               .dial();
     } catch (IOException e) {
-      lessons.forget();
+      quirks.forget();
       thread.failures().setWaiting(false);
       throw e;
     }
@@ -110,14 +112,14 @@ final class BridgeConnection {
             Math.min(bridge.window(), thread.broker().settings().limits().maxInflight()),
             line.link().limit(Property.RECEIVE_MAXIMUM, bridge.window()));
     try (MqttLink remote = line.link();
-        MqttLink local = connectLocal(lessons.looksFar ? Outflow.FAR_MESSAGES : windowOut)) {
+        MqttLink local = connectLocal(quirks.looksFar ? Outflow.FAR_MESSAGES : windowOut)) {
       links = List.of(remote, local);
       running =
           new Running(
               line,
               local,
-              new Outflow(local, remote, bridge, windowOut, lessons, thread),
-              new Inflow(remote, local, windowIn, thread));
+              new Outflow(local, remote, bridge, windowOut, quirks, Outflow.Counters.of(thread)),
+              new Inflow(remote, local, windowIn, thread, clock));
       running.run();
       local.disconnect();
     }
@@ -131,9 +133,9 @@ final class BridgeConnection {
     private final Outflow out;
     private final Inflow in;
     private final Filters filters;
-    private final Crossed arrived = new Crossed();
-    private final long openedNanos = System.nanoTime();
-    private @Nullable String request; // that the other broker has not answered yet
+    private final Crossed arrived = new Crossed(clock);
+    private final long openedNanos = clock.nanos();
+    private @Nullable Suspect request; // that the other broker has not answered yet
 
     Running(Dialer.Line line, MqttLink local, Outflow out, Inflow in) {
       this.line = line;
@@ -165,8 +167,8 @@ final class BridgeConnection {
           filters.retryRefused();
         }
       } catch (Over _) {
-        lessons.looksFar ^= out.needsOtherWindow();
-        lessons.hasSentRetained &= thread.isActive();
+        quirks.looksFar ^= out.needsOtherWindow();
+        quirks.hasSentRetained &= thread.isActive();
         outward.stop();
         inward.stop();
         for (int i = 0; i < 10 && !(out.isIdle() && in.isIdle()); i++) {
@@ -185,14 +187,14 @@ final class BridgeConnection {
     /// Learns from the end of the connection.
     private boolean returnsAtOnce() throws InterruptedException {
       boolean hasHungUp = remote.hasHungUp();
-      boolean isYoung = System.nanoTime() - openedNanos < Outflow.REACTION_NANOS;
-      lessons.hasSentRetained &= hasHungUp && (isYoung || !out.isIdle());
+      boolean isYoung = clock.nanos() - openedNanos < Outflow.REACTION_NANOS;
+      quirks.hasSentRetained &= hasHungUp && (isYoung || !out.isIdle());
       if (hasHungUp
           && isYoung
           && out.isIdle()
           && request == null
-          && lessons.refuses(Lessons.RETAIN)) {
-        lessons.forget(Lessons.RETAIN); // doing without it has not helped
+          && quirks.refuses(Suspect.RETAIN)) {
+        quirks.forget(Suspect.RETAIN); // doing without it has not helped
       }
       return hasHungUp && out.onHangUp(request);
     }
@@ -212,10 +214,10 @@ final class BridgeConnection {
               && !line.connect().cleanStart()
               && remote.version != ProtocolVersion.MQTT_3_1;
       // Not after a hang-up: the message that has caused it would return forever.
-      if (!lessons.hasSentRetained || hasLostSession) {
+      if (!quirks.hasSentRetained || hasLostSession) {
         subscribeHere(
             local, map -> known.contains(map.reversed().filter()) ? Filters.NEVER : Filters.ALWAYS);
-        lessons.hasSentRetained = true;
+        quirks.hasSentRetained = true;
       }
       out.crossed.restart();
       filters.subscribeUncovered(
@@ -288,7 +290,7 @@ final class BridgeConnection {
     }
 
     private void onConnected() throws IOException, InterruptedException {
-      if (line.connect().will() != null && begin(STATE)) {
+      if (line.connect().will() != null && begin(Suspect.STATE_TOPIC)) {
         sendState('1');
         ping();
         end();
@@ -299,7 +301,7 @@ final class BridgeConnection {
 
     private void sendState(char state) {
       Packet.Will will = line.connect().will();
-      if (will != null && !lessons.refuses(STATE)) {
+      if (will != null && !quirks.refuses(Suspect.STATE_TOPIC)) {
         remote.send(
             new Packet.Publish(
                 false,
@@ -312,7 +314,7 @@ final class BridgeConnection {
       }
     }
 
-    private @Nullable Packet askThere(String what, Packet packet)
+    private @Nullable Packet askThere(Suspect what, Packet packet)
         throws IOException, InterruptedException {
       if (!begin(what)) {
         return null;
@@ -325,11 +327,11 @@ final class BridgeConnection {
     /// After a hang-up, a request goes alone, so that the next one shows who is at fault.
     ///
     /// @return false if the other broker would close the connection
-    private boolean begin(String what) throws IOException, InterruptedException {
-      if (lessons.refuses(what)) {
+    private boolean begin(Suspect what) throws IOException, InterruptedException {
+      if (quirks.refuses(what)) {
         return false;
       }
-      if (lessons.isWary() || !lessons.isEmpty()) {
+      if (quirks.isWary() || !quirks.isEmpty()) {
         out.setPaused(true);
         watchUntil(out::isIdle, Long.MAX_VALUE);
         ping();
@@ -339,7 +341,7 @@ final class BridgeConnection {
     }
 
     private void end() {
-      lessons.forget(requireNonNull(request));
+      quirks.forget(requireNonNull(request));
       request = null;
       out.setPaused(false);
     }
@@ -351,9 +353,9 @@ final class BridgeConnection {
     }
 
     void tick() throws Over {
-      long patience = bridge.keepAliveSeconds() * 1_000L + bridge.remote().timeoutMillis();
+      long timeout = bridge.keepAliveSeconds() * 1_000L + bridge.remote().timeoutMillis();
       thread.onDelay(
-          Stream.of(out.tick(patience), in.tick(patience), filters.problem())
+          Stream.of(out.tick(timeout), in.tick(timeout), filters.problem())
               .filter(Objects::nonNull)
               .findFirst()
               .orElse(null));
@@ -425,7 +427,11 @@ final class BridgeConnection {
     var socket = new Socket();
     var local =
         new MqttLink(
-            "This node", new Wire.Tcp(socket, socket), ProtocolVersion.MQTT_5, Integer.MAX_VALUE);
+            "This node",
+            new Wire.Tcp(socket, socket),
+            ProtocolVersion.MQTT_5,
+            Integer.MAX_VALUE,
+            clock);
     var connect =
         new Packet.Connect(
             local.version,

@@ -1,13 +1,20 @@
 package io.relais.plugins.bridge;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.broker.released.Conversion;
 import io.relais.connectors.Connector;
-import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.Remote;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.Topics;
-import io.relais.server.config.Embedded;
+import io.relais.runtime.Clock;
+import io.relais.server.config.BridgeTopicConfiguration;
 import io.relais.server.config.NewKey;
+import io.relais.server.config.RemoteKeys;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -24,7 +31,7 @@ public record BridgeSettings(
         String url,
     @Key(
             "Which messages cross the bridge. The first matching entry sets the topic. 1 to 100 entries.")
-        List<BridgeTopic> topics,
+        List<BridgeTopicConfiguration> topics,
     @Key(
             value =
                 "MQTT version: `5.0`, `3.1.1` or `3.1`. If the other broker refuses 5.0, Relais uses 3.1.1.",
@@ -70,13 +77,13 @@ public record BridgeSettings(
         @NewKey(3)
         boolean checkHostName,
     @Key("User at the server.") @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    @Embedded ConnectionKeys connection,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
     implements Connector.Settings {
   public BridgeSettings {
     topics = List.copyOf(topics);
     Violations violations = new Violations();
-    access.check(violations, Bridge::url);
+    connection.check(violations, Bridge::url);
     violations.require(
         !topics.isEmpty(),
         "topics",
@@ -95,7 +102,7 @@ public record BridgeSettings(
         version(protocol).isPresent(),
         "protocol",
         "is '%s'; choose 5.0, 3.1.1 or 3.1".formatted(protocol));
-    access.checkUsername(violations);
+    connection.checkUsername(violations);
     violations.require(
         clientId == null || clientId.matches("\\P{Cntrl}{1,1024}"),
         "client-id",
@@ -121,18 +128,26 @@ public record BridgeSettings(
         .findFirst();
   }
 
-  private static List<TopicMap> out(List<BridgeTopic> topics) {
+  private static List<TopicMap> out(List<BridgeTopicConfiguration> topics) {
     return topics.stream()
-        .filter(one -> one.direction() != BridgeTopic.Direction.IN)
-        .map(BridgeTopic::outward)
+        .filter(one -> one.direction() != BridgeTopicConfiguration.Direction.IN)
+        .map(BridgeSettings::outward)
         .toList();
   }
 
-  private static List<TopicMap> in(List<BridgeTopic> topics) {
+  private static List<TopicMap> in(List<BridgeTopicConfiguration> topics) {
     return topics.stream()
-        .filter(one -> one.direction() != BridgeTopic.Direction.OUT)
-        .map(one -> one.outward().reversed())
+        .filter(one -> one.direction() != BridgeTopicConfiguration.Direction.OUT)
+        .map(one -> outward(one).reversed())
         .toList();
+  }
+
+  private static TopicMap outward(BridgeTopicConfiguration topic) {
+    return new TopicMap(
+        requireNonNullElse(topic.filter(), ""),
+        requireNonNullElse(topic.localPrefix(), ""),
+        requireNonNullElse(topic.remotePrefix(), ""),
+        topic.qos());
   }
 
   @Override
@@ -147,7 +162,7 @@ public record BridgeSettings(
 
   private Bridge bridge() {
     return new Bridge(
-        access.remote(Bridge::url),
+        Remote.of(connection, Bridge::url),
         version(protocol).orElseThrow(),
         clientId,
         cleanSession,
@@ -161,11 +176,17 @@ public record BridgeSettings(
         alpn,
         checkHostName,
         out(topics),
-        in(topics));
+        in(topics),
+        Clock.SYSTEM);
   }
 
   @Override
   public String toString() {
     return "BridgeSettings[%s]".formatted(url);
+  }
+
+  @Override
+  public RemoteKeys access() {
+    return Conversion.to(RemoteKeys.class, connection);
   }
 }

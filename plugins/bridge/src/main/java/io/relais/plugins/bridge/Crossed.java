@@ -3,6 +3,7 @@ package io.relais.plugins.bridge;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.protocol.Packet;
+import io.relais.runtime.Clock;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,11 +19,17 @@ final class Crossed {
   private static final int TOPICS_MAX = 200_000;
 
   private final Map<Long, Long> retained = new HashMap<>();
+  private final Clock clock;
   private boolean isOver;
   private boolean dropsRepeats;
   private long stored; // messages of QoS 1 and 2
-  private long lastNanos = System.nanoTime();
-  private long freshNanos = lastNanos; // of the last topic that was new
+  private long lastNanos;
+  private long freshNanos; // of the last topic that was new
+
+  Crossed(Clock clock) {
+    this.clock = clock;
+    restart();
+  }
 
   /// @param topic as it is at the other broker
   /// @return false for a retained message that was fetched again, and has crossed already
@@ -30,7 +37,7 @@ final class Crossed {
     if (isOver) {
       return true;
     }
-    lastNanos = System.nanoTime();
+    lastNanos = clock.nanos();
     stored += Math.min(1, message.qos());
     if (!message.retain() || retained.size() == TOPICS_MAX) {
       return true;
@@ -56,7 +63,7 @@ final class Crossed {
   /// @param backlog how many messages were waiting. Some may have expired
   /// @param isIdle whether the sender is free to send more
   synchronized boolean hasCaughtUp(long backlog, boolean isIdle, long quietMillis) {
-    long now = System.nanoTime();
+    long now = clock.nanos();
     long quiet = TimeUnit.MILLISECONDS.toNanos(quietMillis);
     if (!isIdle && lastNanos == freshNanos) {
       restart();
@@ -66,7 +73,7 @@ final class Crossed {
 
   /// More retained messages are about to come.
   synchronized void restart() {
-    lastNanos = System.nanoTime();
+    lastNanos = clock.nanos();
     freshNanos = lastNanos;
   }
 

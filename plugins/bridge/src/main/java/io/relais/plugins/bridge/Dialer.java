@@ -137,7 +137,9 @@ record Dialer(
 
   private Line open(ServerUrl.Address address, Packet.Connect connect)
       throws IOException, InterruptedException {
-    var link = new MqttLink(address.toString(), wire(address), connect.version(), packetBytesMax);
+    var link =
+        new MqttLink(
+            address.toString(), wire(address), connect.version(), packetBytesMax, bridge.clock());
     try {
       if (!isActive.getAsBoolean()) {
         throw new IOException("the bridge has stopped");

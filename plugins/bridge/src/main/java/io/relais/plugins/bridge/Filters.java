@@ -30,9 +30,8 @@ final class Filters {
   private static final int REQUEST_ID = 65_535;
 
   interface Asker {
-    /// @param what names the request in [Lessons]
     /// @return null if the broker would close the connection
-    @Nullable Packet ask(String what, Packet request) throws IOException, InterruptedException;
+    @Nullable Packet ask(Suspect what, Packet request) throws IOException, InterruptedException;
   }
 
   private final MqttLink link;
@@ -101,7 +100,7 @@ final class Filters {
 
   private void ask(TopicMap map, List<Packet.Subscription> options)
       throws IOException, InterruptedException {
-    String what = "the subscription to " + map.filter();
+    var what = new Suspect(Suspect.Kind.SUBSCRIBE, map.filter(), 0);
     if (!(asker.ask(what, new Packet.Subscribe(REQUEST_ID, Properties.NONE, options))
         instanceof Packet.Suback answer)) {
       refused.put(map, link.name + " closes the connection at " + what);
@@ -124,7 +123,7 @@ final class Filters {
       if (Stream.concat(granted.stream(), refused.keySet().stream())
           .noneMatch(map -> map.filter().equals(filter))) {
         asker.ask(
-            "the end of " + filter,
+            new Suspect(Suspect.Kind.UNSUBSCRIBE, filter, 0),
             new Packet.Unsubscribe(REQUEST_ID, Properties.NONE, List.of(filter)));
       }
     }

@@ -25,10 +25,10 @@ interface Flow {
 
   /// Does what is due.
   ///
-  /// @param patienceMillis a message is repeated only on a new connection. So the link fails if an
+  /// @param timeoutMillis a message is repeated only on a new connection. So the link fails if an
   ///   answer takes longer
   /// @return why messages wait; null: they do not
-  @Nullable String tick(long patienceMillis);
+  @Nullable String tick(long timeoutMillis);
 
   /// Whether no answer is awaited.
   boolean isIdle();

@@ -4,6 +4,7 @@ import io.relais.connectors.ConnectorThread;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ReasonCode;
+import io.relais.runtime.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -34,10 +35,13 @@ final class Inflow implements Flow {
   private final int window;
   private final ConnectorThread thread;
   private final SequencedMap<Integer, Pending> pending = new LinkedHashMap<>();
-  private long retriedNanos = System.nanoTime();
+  private final Clock clock;
+  private long retriedNanos;
   private long answeredNanos; // or when the first of the pending messages came
 
-  Inflow(MqttLink from, MqttLink to, int window, ConnectorThread thread) {
+  Inflow(MqttLink from, MqttLink to, int window, ConnectorThread thread, Clock clock) {
+    this.clock = clock;
+    this.retriedNanos = clock.nanos();
     this.from = from;
     this.to = to;
     this.window = window;
@@ -76,7 +80,7 @@ final class Inflow implements Flow {
       wait(); // MQTT 3 has no way to tell the sender about the window
     }
     if (pending.isEmpty()) {
-      answeredNanos = System.nanoTime();
+      answeredNanos = clock.nanos();
     }
     if (pending.putIfAbsent(packetId, one) == null && one.message != null) {
       one.sentAs = to.send(one.message);
@@ -93,7 +97,7 @@ final class Inflow implements Flow {
     if (!to.hasLeft(one.sentAs)) {
       return; // or else a broker that never reads could fill the memory with unsent messages
     }
-    answeredNanos = System.nanoTime();
+    answeredNanos = clock.nanos();
     if (reason == ReasonCode.QUOTA_EXCEEDED) {
       one.refusal = to.name + " has no room for messages: " + MqttLink.describe(reason, properties);
       one.sentAs = 0;
@@ -120,18 +124,18 @@ final class Inflow implements Flow {
 
   /// Once a second, sends the messages again for which the receiver had no room.
   @Override
-  public synchronized @Nullable String tick(long patienceMillis) {
+  public synchronized @Nullable String tick(long timeoutMillis) {
     if (!pending.isEmpty()
-        && System.nanoTime() - answeredNanos > TimeUnit.MILLISECONDS.toNanos(patienceMillis)) {
+        && clock.nanos() - answeredNanos > TimeUnit.MILLISECONDS.toNanos(timeoutMillis)) {
       to.fail("it did not acknowledge a message in time");
     }
-    boolean isDue = System.nanoTime() - retriedNanos > RETRY_NANOS;
+    boolean isDue = clock.nanos() - retriedNanos > RETRY_NANOS;
     String why = null;
     for (Pending one : pending.values()) {
       if (one.message != null && one.refusal != null) {
         why = one.refusal;
         if (isDue && one.sentAs == 0) {
-          retriedNanos = System.nanoTime();
+          retriedNanos = clock.nanos();
           one.sentAs = to.send(one.message);
         }
       }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// Retains on this broker whether a bridge is connected, where mosquitto does.
 final class LocalState {
   private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
-  private static final long PATIENCE_SECONDS = 2;
+  private static final long TIMEOUT_SECONDS = 2;
 
   private LocalState() {}
 
@@ -31,14 +31,14 @@ final class LocalState {
           && broker
               .messages()
               .retained(topic, null, 1)
-              .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+              .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .messages()
               .stream()
               .noneMatch(one -> Arrays.equals(one.payload(), state))) {
         broker
             .messages()
             .publish(Message.of(topic, state, 1, true))
-            .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("Cannot publish {}: {}", topic, e.toString());

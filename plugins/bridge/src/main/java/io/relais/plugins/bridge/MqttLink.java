@@ -11,6 +11,7 @@ import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.Sender;
+import io.relais.runtime.Clock;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: one thread reads. Any thread may send, which never waits: a thread of the link writes.
 /// Two brokers could otherwise wait for each other to read. Limits: [#UNSENT_PACKETS_MAX]; senders
 /// of messages also keep to a window or call [#awaitRoom].
-final class MqttLink implements AutoCloseable {
+final class MqttLink implements Link, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MqttLink.class);
   private static final int UNSENT_PACKETS_MAX = 200_000;
   private static final int ROOM_BYTES = 4 << 20;
@@ -48,6 +49,7 @@ final class MqttLink implements AutoCloseable {
   final ProtocolVersion version;
 
   private final Wire wire;
+  private final Clock clock;
 
   private final int packetBytesMax;
   private final BlockingQueue<byte[]> unsent = new LinkedBlockingQueue<>(UNSENT_PACKETS_MAX);
@@ -97,7 +99,8 @@ final class MqttLink implements AutoCloseable {
 
   /// @param name of the broker, for errors
   /// @param packetBytesMax a larger PUBLISH is cut off, so that its receiver can reject it
-  MqttLink(String name, Wire wire, ProtocolVersion version, int packetBytesMax) {
+  MqttLink(String name, Wire wire, ProtocolVersion version, int packetBytesMax, Clock clock) {
+    this.clock = clock;
     this.name = name;
     this.wire = wire;
     this.version = version;
@@ -127,11 +130,22 @@ final class MqttLink implements AutoCloseable {
     writer = start("writes", () -> write(out, TimeUnit.SECONDS.toNanos(keepAlive) / 2));
   }
 
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public ProtocolVersion version() {
+    return version;
+  }
+
   Packet.Connack connack() {
     return connack;
   }
 
-  int limit(Property property, int absent) {
+  @Override
+  public int limit(Property property, int absent) {
     return connack.properties().intValue(property, absent);
   }
 
@@ -285,7 +299,8 @@ final class MqttLink implements AutoCloseable {
   // ---- writing
 
   /// @return its number for [#hasLeft]
-  long send(Packet packet) {
+  @Override
+  public long send(Packet packet) {
     return queue(encode(packet));
   }
 
@@ -298,13 +313,15 @@ final class MqttLink implements AutoCloseable {
   }
 
   /// Whether the writer has begun with a packet. Before that, nobody can have read it.
-  boolean hasLeft(long number) {
+  @Override
+  public boolean hasLeft(long number) {
     return number <= takenPackets.get();
   }
 
   /// Waits up to a second until a message fits. If that fails, it does not wait again until there
   /// was room.
-  boolean awaitRoom() throws InterruptedException {
+  @Override
+  public boolean awaitRoom() throws InterruptedException {
     jammed = !awaitUnsent(ROOM_BYTES, jammed ? 0 : 1_000);
     return !jammed;
   }
@@ -324,14 +341,14 @@ final class MqttLink implements AutoCloseable {
 
   /// Pings even while it writes, because messages of QoS 0 get no answer.
   private void write(OutputStream out, long pingNanos) throws IOException, InterruptedException {
-    long dueNanos = System.nanoTime() + pingNanos;
+    long dueNanos = clock.nanos() + pingNanos;
     while (failure == null) {
-      if (System.nanoTime() - dueNanos >= 0) {
+      if (clock.nanos() - dueNanos >= 0) {
         out.write(encode(new Packet.Pingreq()));
         out.flush();
-        dueNanos = System.nanoTime() + pingNanos;
+        dueNanos = clock.nanos() + pingNanos;
       }
-      byte[] bytes = unsent.poll(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      byte[] bytes = unsent.poll(dueNanos - clock.nanos(), TimeUnit.NANOSECONDS);
       if (bytes != null) {
         takenPackets.incrementAndGet();
         out.write(bytes);
@@ -346,7 +363,8 @@ final class MqttLink implements AutoCloseable {
   // ---- the end
 
   /// Only the first reason counts.
-  synchronized void fail(String why) {
+  @Override
+  public synchronized void fail(String why) {
     if (failure == null) {
       failure = new IOException(name + ": " + why);
     }

@@ -1,5 +1,6 @@
 package io.relais.plugins.bridge;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.connectors.ConnectorThread;
@@ -10,33 +11,48 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
-import io.relais.telemetry.Courier;
+import io.relais.runtime.Backoff;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.runtime.TokenBucket;
+import io.relais.runtime.delivery.Action;
+import io.relais.runtime.delivery.Answer;
+import io.relais.runtime.delivery.DeliveryMachine;
+import io.relais.runtime.delivery.Verdict;
+import io.relais.telemetry.Failures;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The messages that go to the other broker. As for a sink ([Courier]), a refusal is final only
-/// after a later message was taken. Until then the message is held, and stays in the local session.
+/// The messages that go to the other broker. A [DeliveryMachine] decides which is next, and which
+/// is dropped. Until then a message stays in the local session. This adds what is special to MQTT:
+/// the window, QoS 0 and 2, and brokers that refuse by closing the connection.
 ///
 /// This node takes acknowledgements in any order, so a message that has crossed behind a held one
 /// is not sent again.
 ///
-/// Owner: its lock. Limits: a window of unanswered messages. Behind held ones, [#FAR_MESSAGES] and
-/// [#BYTES_MAX].
+/// Owner: its lock. Limits: a window of unanswered messages. Behind refused ones, [#FAR_MESSAGES]
+/// and [#BYTES_MAX].
 final class Outflow implements Flow {
   static final int FAR_MESSAGES = 30_000;
 
   private static final long BYTES_MAX = 64 << 20;
   private static final long QOS_0_BYTES_MAX = 4 << 20;
-  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /// For a message that costs the connection.
+  private static final Duration HANG_UP_RETRY = Duration.ofSeconds(30);
 
   /// A broker closes the connection within this time, if it does so because of a message.
-  static final long REACTION_NANOS = 5 * SECOND;
+  static final long REACTION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Set<ReasonCode> PASSING =
       Set.of(
@@ -45,40 +61,56 @@ final class Outflow implements Flow {
           ReasonCode.SERVER_BUSY,
           ReasonCode.MESSAGE_RATE_TOO_HIGH);
 
+  /// Is told what becomes of each message.
+  record Counters(
+      Runnable sent,
+      BiConsumer<Packet.Publish, String> rejected,
+      BiConsumer<Packet.Publish, String> skipped,
+      Failures failures) {
+    static Counters of(ConnectorThread thread) {
+      return new Counters(
+          thread::onSent,
+          (message, why) -> Flow.reject(thread, message, why),
+          (message, why) -> thread.onSkipped(message.topic(), message.payload(), why),
+          thread.failures());
+    }
+  }
+
   private static final class Pending {
     final Packet.Publish message;
-    final long number;
+    final Suspect id;
     final int bytes;
     Packet.Publish sent;
     long sentAs; // its number at the link
     boolean isOutdated; // a later retained message of its topic has crossed
-    String refusal = "it was not acknowledged";
+    @Nullable String refusal;
 
-    Pending(Packet.Publish message, long number) {
+    Pending(Packet.Publish message) {
       this.message = message;
+      this.id = Suspect.of(message);
       this.sent = message;
-      this.number = number;
       this.bytes = 256 + PacketEncoder.size(message, ProtocolVersion.MQTT_5);
     }
 
-    /// The same on each connection.
-    String name() {
-      return "the message %d to %s".formatted(message.packetId(), Remote.oneLine(message.topic()));
+    boolean wasTried() {
+      return sentAs > 0 || refusal != null;
     }
   }
 
-  final Crossed crossed = new Crossed();
-  private final MqttLink from;
-  private final MqttLink to;
+  final Crossed crossed;
+  private final Link from;
+  private final Link to;
   private final Bridge bridge;
+  private final Clock clock;
   private final int window;
   private final boolean looksFar;
-  private final Lessons lessons;
-  private final ConnectorThread thread;
-  private final TreeMap<Long, Pending> unsent = new TreeMap<>(); // these three by number
-  private final TreeMap<Long, Pending> held = new TreeMap<>();
-  private final TreeMap<Long, Pending> postponed = new TreeMap<>();
-  private final SequencedMap<Integer, Pending> unanswered = new LinkedHashMap<>();
+  private final BrokerQuirks quirks;
+  private final Counters counters;
+  private final DeliveryMachine delivery;
+  private final @Nullable TokenBucket rate;
+  private final Interval hangUpRetry;
+  private final TreeMap<Long, Pending> waiting = new TreeMap<>(); // by number, also if unanswered
+  private final SequencedMap<Integer, Action.Send> unanswered = new LinkedHashMap<>();
   private final Set<Integer> uncompleted = new HashSet<>(); // of QoS 2; they count for the window
   private final ArrayDeque<Pending> atMostOnce = new ArrayDeque<>();
   private long numbers;
@@ -88,29 +120,30 @@ final class Outflow implements Flow {
   private boolean isPaused = true;
   private boolean hasOverflown;
   private boolean isAlone; // the unanswered message
-  private boolean mayLookAhead; // the first held message has just been refused again
-  private double tokens;
-  private long filledNanos = System.nanoTime();
-  private long retriedNanos = filledNanos;
   private long answeredNanos;
-  private long heldNanos;
   private @Nullable Pending untested; // of QoS 0, with the first retain flag
   private long untestedNanos;
 
-  Outflow(
-      MqttLink from,
-      MqttLink to,
-      Bridge bridge,
-      int window,
-      Lessons lessons,
-      ConnectorThread thread) {
+  Outflow(Link from, Link to, Bridge bridge, int window, BrokerQuirks quirks, Counters counters) {
     this.from = from;
     this.to = to;
     this.bridge = bridge;
     this.window = window;
-    this.lessons = lessons;
-    this.looksFar = lessons.looksFar;
-    this.thread = thread;
+    this.quirks = quirks;
+    this.counters = counters;
+    clock = bridge.clock();
+    looksFar = quirks.looksFar;
+    crossed = new Crossed(clock);
+    delivery =
+        new DeliveryMachine(
+            clock, new Backoff(RETRY, RETRY), Duration.ZERO, new SplittableRandom());
+    int burst = 1 + Math.ceilDiv(bridge.rate(), 10); // enough for the time between two ticks
+    rate =
+        bridge.rate() == 0
+            ? null
+            : new TokenBucket(clock, burst, Duration.ofSeconds(1).dividedBy(bridge.rate()));
+    hangUpRetry = new Interval(clock, HANG_UP_RETRY);
+    hangUpRetry.endAfter(HANG_UP_RETRY);
   }
 
   @Override
@@ -121,7 +154,7 @@ final class Outflow implements Flow {
       return;
     }
     if (!to.awaitRoom() || !addAtMostOnce(message)) {
-      Flow.reject(thread, message, to.name + " is too slow for QoS 0");
+      counters.rejected.accept(message, to.name() + " is too slow for QoS 0");
     }
     if (message.qos() > 0) {
       dismiss(message.qos(), message.packetId());
@@ -131,9 +164,10 @@ final class Outflow implements Flow {
   private synchronized void add(Packet.Publish message) {
     hasOverflown |= looksFar && bytes > BYTES_MAX;
     if (!hasOverflown) { // else it comes again on the next connection
-      var one = new Pending(message, numbers++);
-      bytes += one.bytes;
-      unsent.put(one.number, one);
+      var pending = new Pending(message);
+      bytes += pending.bytes;
+      waiting.put(numbers++, pending);
+      delivery.onQueued(0, numbers);
       pump();
     }
   }
@@ -142,7 +176,7 @@ final class Outflow implements Flow {
     if (atMostOnceBytes > QOS_0_BYTES_MAX) {
       return false;
     }
-    atMostOnce.add(new Pending(message, numbers++));
+    atMostOnce.add(new Pending(message));
     atMostOnceBytes += atMostOnce.getLast().bytes;
     pump();
     return true;
@@ -156,217 +190,186 @@ final class Outflow implements Flow {
   // ---- sending
 
   private int qosMax() {
-    return Math.min(to.limit(Property.MAXIMUM_QOS, 2), lessons.refuses(Lessons.QOS_2) ? 1 : 2);
+    return Math.min(to.limit(Property.MAXIMUM_QOS, 2), quirks.refuses(Suspect.QOS_2) ? 1 : 2);
   }
 
   boolean retains() {
     return bridge.outgoingRetain()
         && to.limit(Property.RETAIN_AVAILABLE, 1) == 1
-        && !lessons.refuses(Lessons.RETAIN);
+        && !quirks.refuses(Suspect.RETAIN);
   }
 
   private void pump() {
     if (isPaused) {
       return;
     }
-    if (postponed.isEmpty()) {
-      if (held.isEmpty() || mayLookAhead) {
-        sendUnsent();
-      } else if (unanswered.isEmpty()) {
-        repeatFirstHeld();
-      }
-    }
-    while (!atMostOnce.isEmpty() && !(lessons.isWary() && !unanswered.isEmpty()) && takeToken()) {
-      Pending one = atMostOnce.remove();
-      atMostOnceBytes -= one.bytes;
-      send(one);
-      thread.onSent();
+    sendWaiting();
+    while (!atMostOnce.isEmpty() && !(quirks.isWary() && !unanswered.isEmpty()) && hasToken()) {
+      Pending pending = atMostOnce.remove();
+      atMostOnceBytes -= pending.bytes;
+      send(pending);
+      counters.sent.run();
 
-      if (untested == null && one.sent.retain() && isUntested(Lessons.RETAIN)) {
-        untested = one;
-        untestedNanos = System.nanoTime();
+      if (untested == null && pending.sent.retain() && isUntested(Suspect.RETAIN)) {
+        untested = pending;
+        untestedNanos = clock.nanos();
       }
     }
   }
 
-  /// It goes before any later message, so that the order holds if the cause is gone.
-  private void repeatFirstHeld() {
-    Pending first = held.firstEntry().getValue();
-    boolean hangsUp = lessons.refuses(first.name());
-    boolean isDue = System.nanoTime() - retriedNanos > (hangsUp ? 30 : 1) * SECOND;
-    if (hangsUp && !isDue) {
-      sendUnsent();
-    } else if ((isDue || !unsent.isEmpty()) && takeToken()) {
-      retriedNanos = System.nanoTime();
-      sendAndAwait(first, true);
-    }
-  }
-
-  private void sendUnsent() {
-    while (!unsent.isEmpty() && unanswered.size() + uncompleted.size() < window) {
-      Pending one = unsent.firstEntry().getValue();
-      boolean hangsUp = !lessons.isEmpty() && lessons.refuses(one.name());
-      if (hangsUp && !lessons.isLastTry(one.name())) {
-        unsent.remove(one.number);
-        hold(one, hangUpAt(one));
+  private void sendWaiting() {
+    while (unanswered.size() + uncompleted.size() < window
+        && hasToken()
+        && delivery.next() instanceof Action.Send next) {
+      Action.Send attempt = next.limit(1);
+      Pending pending = pending(attempt);
+      if (quirks.isLastTry(pending.id)) {
+        attempt = attempt.asLastTry();
+      }
+      boolean hangsUp = quirks.refuses(pending.id);
+      if (hangsUp && !isWorthAHangUp(attempt)) {
+        delivery.onSent(attempt);
+        onFailure(attempt, hangUpAt(pending));
         continue;
       }
       boolean goesAlone =
           hangsUp
-              || lessons.isWary()
-              || newFeature(one) != null
-              || !to.version.isV5() && one.bytes > largestTaken;
-      if (!unanswered.isEmpty() && (isAlone || goesAlone) || !takeToken()) {
+              || quirks.isWary()
+              || newFeature(pending) != null
+              || !to.version().isV5() && pending.bytes > largestTaken;
+      if (unanswered.isEmpty()) {
+        answeredNanos = clock.nanos();
+      } else if (isAlone || goesAlone) {
         return;
       }
-      unsent.remove(one.number);
-      mayLookAhead = false;
-      sendAndAwait(one, goesAlone);
+      isAlone = goesAlone;
+      unanswered.put(pending.message.packetId(), attempt);
+      delivery.onSent(attempt);
+      send(pending);
     }
-    mayLookAhead = false;
+  }
+
+  private boolean isWorthAHangUp(Action.Send attempt) {
+    return attempt.purpose() == Action.Purpose.LAST_TRY
+        || attempt.purpose() == Action.Purpose.REPEAT && hangUpRetry.tryStart();
+  }
+
+  private Pending pending(Action.Send attempt) {
+    return requireNonNull(waiting.get(attempt.from()));
   }
 
   /// A broker of MQTT 5 says in its CONNACK what it has.
-  private boolean isUntested(String feature) {
-    return !to.version.isV5() && !lessons.isProven(feature);
+  private boolean isUntested(Suspect feature) {
+    return !to.version().isV5() && !quirks.isProven(feature);
   }
 
-  private @Nullable String newFeature(Pending one) {
-    if (one.message.retain() && retains() && isUntested(Lessons.RETAIN)) {
-      return Lessons.RETAIN;
+  private @Nullable Suspect newFeature(Pending pending) {
+    if (pending.message.retain() && retains() && isUntested(Suspect.RETAIN)) {
+      return Suspect.RETAIN;
     }
-    return one.message.qos() == 2 && qosMax() == 2 && isUntested(Lessons.QOS_2)
-        ? Lessons.QOS_2
+    return pending.message.qos() == 2 && qosMax() == 2 && isUntested(Suspect.QOS_2)
+        ? Suspect.QOS_2
         : null;
   }
 
-  private boolean takeToken() {
-    if (bridge.rate() == 0) {
-      return true;
-    }
-    long now = System.nanoTime();
-    tokens =
-        Math.min(
-            1 + bridge.rate() / 10.0,
-            tokens + (double) bridge.rate() * (now - filledNanos) / SECOND);
-    filledNanos = now;
-    if (tokens < 1) {
-      return false;
-    }
-    tokens--;
-    return true;
+  private boolean hasToken() {
+    return rate == null || rate.hasToken();
   }
 
-  private void sendAndAwait(Pending one, boolean alone) {
-    if (unanswered.isEmpty()) {
-      answeredNanos = System.nanoTime();
+  private void send(Pending pending) {
+    if (rate != null) {
+      rate.take();
     }
-    unanswered.put(one.message.packetId(), one);
-    isAlone = alone;
-    send(one);
-  }
-
-  private void send(Pending one) {
-    Packet.Publish message = one.message;
+    Packet.Publish message = pending.message;
     int qos = Math.min(message.qos(), qosMax());
-    if (one.sentAs == 0) {
+    if (pending.sentAs == 0) {
       crossed.add(message.topic(), message);
     }
-    one.sent =
+    pending.sent =
         new Packet.Publish(
             message.dup() && qos > 0,
             qos,
-            message.retain() && retains() && !one.isOutdated,
+            message.retain() && retains() && !pending.isOutdated,
             message.topic(),
             qos == 0 ? 0 : message.packetId(),
             message.properties(),
             message.payload());
-    one.sentAs = to.send(one.sent);
+    pending.sentAs = to.send(pending.sent);
   }
 
   // ---- answers
 
   @Override
   public synchronized void onAnswer(int packetId, ReasonCode reason, Properties properties) {
-    Pending one = unanswered.get(packetId);
+    Action.Send attempt = unanswered.get(packetId);
     // Some brokers repeat PUBREC after a reconnect. One that never reads must not fill the memory.
-    if (one == null || !to.hasLeft(one.sentAs)) {
+    if (attempt == null || !to.hasLeft(pending(attempt).sentAs)) {
       return;
     }
     unanswered.remove(packetId);
-    answeredNanos = System.nanoTime();
+    answeredNanos = clock.nanos();
     if (PASSING.contains(reason)) {
-      one.refusal = to.name + " has no room for messages: " + MqttLink.describe(reason, properties);
-      held.remove(one.number);
-      postponed.put(one.number, one);
+      String why =
+          to.name() + " has no room for messages: " + MqttLink.describe(reason, properties);
+      onFailure(attempt, new Answer.NotNow(why, RETRY));
     } else if (reason.isError()) {
-      onRefused(one, to.name + " refused it: " + MqttLink.describe(reason, properties));
+      String why = to.name() + " refused it: " + MqttLink.describe(reason, properties);
+      onFailure(attempt, new Answer.Refused(why));
     } else {
-      onTaken(one);
+      onTaken(attempt);
     }
     pump();
   }
 
-  private void onRefused(Pending one, String why) {
-    if (lessons.isLastTry(one.name())) {
-      Flow.reject(thread, one.message, why);
-      finish(one);
-    } else {
-      mayLookAhead = held.containsKey(one.number);
-      hold(one, why);
+  private void onFailure(Action.Send attempt, Answer.Failure answer) {
+    Pending pending = pending(attempt);
+    pending.refusal = answer.why();
+    if (delivery.onAnswer(attempt, answer) == Verdict.SETTLE) {
+      counters.rejected.accept(pending.message, answer.why());
+      finish(attempt.from());
     }
   }
 
-  private String hangUpAt(Pending one) {
-    return "%s closes the connection at a message of %d bytes"
-        .formatted(to.name, one.message.payload().length);
+  private Answer.Refused hangUpAt(Pending pending) {
+    return new Answer.Refused(
+        "%s closes the connection at a message of %d bytes"
+            .formatted(to.name(), pending.message.payload().length));
   }
 
-  private void hold(Pending one, String why) {
-    if (held.isEmpty()) {
-      heldNanos = System.nanoTime();
-    }
-    one.refusal = why;
-    postponed.remove(one.number);
-    held.put(one.number, one);
-  }
-
-  private void onTaken(Pending one) {
-    thread.onSent();
-    thread.failures().cancelSkip();
-    lessons.onMessageTaken();
-    largestTaken = Math.max(largestTaken, one.bytes);
-    if (one.sent.retain() || untested != null && untested.sentAs < one.sentAs) {
+  private void onTaken(Action.Send attempt) {
+    Pending pending = pending(attempt);
+    delivery.onAnswer(attempt, Answer.TAKEN);
+    counters.sent.run();
+    counters.failures.cancelSkip();
+    quirks.onMessageTaken();
+    largestTaken = Math.max(largestTaken, pending.bytes);
+    if (pending.sent.retain() || untested != null && untested.sentAs < pending.sentAs) {
       onRetainTaken();
     }
-    if (one.sent.qos() == 2) {
-      lessons.onFeatureTaken(Lessons.QOS_2);
-      uncompleted.add(one.message.packetId());
+    if (pending.sent.qos() == 2) {
+      quirks.onFeatureTaken(Suspect.QOS_2);
+      uncompleted.add(pending.message.packetId());
     }
-    finish(one);
-    for (Pending earlier : held.headMap(one.number).values()) {
-      lessons.allowLastTry(earlier.name());
-      earlier.isOutdated |=
-          one.message.retain() && one.message.topic().equals(earlier.message.topic());
+    finish(attempt.from());
+    for (Pending earlier : waiting.headMap(attempt.from()).values()) {
+      if (earlier.refusal != null) {
+        quirks.allowLastTry(earlier.id); // for the next connection
+        earlier.isOutdated |=
+            pending.message.retain() && pending.message.topic().equals(earlier.message.topic());
+      }
     }
-    held.values().removeIf(unanswered::containsValue);
-    unsent.putAll(held);
-    held.clear();
   }
 
   private void onRetainTaken() {
-    lessons.onFeatureTaken(Lessons.RETAIN);
+    quirks.onFeatureTaken(Suspect.RETAIN);
     untested = null;
   }
 
-  private void finish(Pending one) {
-    held.remove(one.number);
-    postponed.remove(one.number);
-    if (!lessons.isEmpty()) {
-      lessons.forget(one.name());
-    }
-    bytes -= one.bytes;
-    dismiss(one.message.qos(), one.message.packetId());
+  private void finish(long number) {
+    Pending pending = requireNonNull(waiting.remove(number));
+    quirks.forget(pending.id);
+    bytes -= pending.bytes;
+    dismiss(pending.message.qos(), pending.message.packetId());
   }
 
   @Override
@@ -390,28 +393,30 @@ final class Outflow implements Flow {
   ///
   /// @param request what else was alone on its way
   /// @return whether to connect again at once
-  synchronized boolean onHangUp(@Nullable String request) {
+  synchronized boolean onHangUp(@Nullable Suspect request) {
     isPaused = true;
     if (untested != null) {
-      lessons.hasSentRetained = false; // they must cross again, to test the flag
-      return lessons.onHangUp(Lessons.RETAIN, unanswered.size());
+      quirks.hasSentRetained = false; // they must cross again, to test the flag
+      return quirks.onHangUp(Suspect.RETAIN, unanswered.size());
     }
     if (unanswered.size() != 1 || request != null) {
-      return lessons.onHangUp(request, unanswered.size())
+      return quirks.onHangUp(request, unanswered.size())
           && (request != null || !unanswered.isEmpty());
     }
-    Pending one = unanswered.firstEntry().getValue();
-    if (lessons.refuses(one.name())) {
-      onRefused(one, hangUpAt(one));
-      return lessons.onHangUp(null, 1);
+    Action.Send attempt = unanswered.firstEntry().getValue();
+    Pending pending = pending(attempt);
+    if (quirks.refuses(pending.id)) {
+      unanswered.clear();
+      onFailure(attempt, hangUpAt(pending));
+      return quirks.onHangUp(null, 1);
     }
-    boolean returns = lessons.onHangUp(requireNonNullElse(newFeature(one), one.name()), 1);
-    if (lessons.refuses(one.name())) { // so doing without them has not helped
-      if (one.message.retain()) {
-        lessons.forget(Lessons.RETAIN);
+    boolean returns = quirks.onHangUp(requireNonNullElse(newFeature(pending), pending.id), 1);
+    if (quirks.refuses(pending.id)) { // so doing without them has not helped
+      if (pending.message.retain()) {
+        quirks.forget(Suspect.RETAIN);
       }
-      if (one.message.qos() == 2) {
-        lessons.forget(Lessons.QOS_2);
+      if (pending.message.qos() == 2) {
+        quirks.forget(Suspect.QOS_2);
       }
     }
     return returns;
@@ -420,47 +425,54 @@ final class Outflow implements Flow {
   // ---- for the thread of the bridge
 
   @Override
-  public synchronized @Nullable String tick(long patienceMillis) {
-    long now = System.nanoTime();
+  public synchronized @Nullable String tick(long timeoutMillis) {
+    long now = clock.nanos();
     if (!unanswered.isEmpty()
-        && now - answeredNanos > TimeUnit.MILLISECONDS.toNanos(patienceMillis)) {
+        && now - answeredNanos > TimeUnit.MILLISECONDS.toNanos(timeoutMillis)) {
       to.fail("it did not acknowledge a message in time");
     }
     if (untested != null && now - untestedNanos > REACTION_NANOS) {
       onRetainTaken();
     }
-    Pending first = firstWaiting();
-    for (; first != null && thread.failures().takeSkip(); first = firstWaiting()) {
-      thread.onSkipped(first.message.topic(), first.message.payload(), first.refusal);
+    for (Pending first = blocker();
+        first != null && counters.failures.takeSkip();
+        first = blocker()) {
+      counters.skipped.accept(
+          first.message, requireNonNullElse(first.refusal, "it was not acknowledged"));
       unanswered.remove(first.message.packetId());
-      finish(first);
-    }
-    thread.failures().setWaiting(first != null);
-    if (!postponed.isEmpty() && !isPaused && unanswered.isEmpty() && now - retriedNanos > SECOND) {
-      retriedNanos = now;
-      postponed.values().forEach(one -> sendAndAwait(one, false));
+      delivery.onRemoved(waiting.firstKey() + 1);
+      finish(waiting.firstKey());
     }
     pump();
-    boolean isOutage =
-        !postponed.isEmpty()
-            || !held.isEmpty() && now - heldNanos > Courier.REFUSAL_PATIENCE.toNanos();
-    return first != null && isOutage
-        ? first.refusal + "; its topic is " + Remote.oneLine(first.message.topic())
-        : null;
+    Pending first = blocker();
+    counters.failures.setWaiting(first != null);
+    if (first == null || first.refusal == null || delivery.outage() == null) {
+      return null;
+    }
+    return first.refusal + "; its topic is " + Remote.oneLine(first.message.topic());
   }
 
-  private @Nullable Pending firstWaiting() {
-    if (!postponed.isEmpty() || !held.isEmpty()) {
-      return (postponed.isEmpty() ? held : postponed).firstEntry().getValue();
+  /// The oldest message, if it is refused or its answer is overdue.
+  private @Nullable Pending blocker() {
+    if (waiting.isEmpty()) {
+      return null;
     }
-    return !unanswered.isEmpty() && System.nanoTime() - answeredNanos > REACTION_NANOS
-        ? unanswered.firstEntry().getValue()
-        : null;
+    Pending first = waiting.firstEntry().getValue();
+    boolean isRefused = first.refusal != null && delivery.problem() != null;
+    boolean isOverdue =
+        unanswered.containsKey(first.message.packetId())
+            && clock.nanos() - answeredNanos > REACTION_NANOS;
+    return isRefused || isOverdue ? first : null;
   }
 
   /// Whether the local connection must hand over more messages at once, or fewer.
   synchronized boolean needsOtherWindow() {
-    return looksFar ? hasOverflown && held.isEmpty() && unsent.isEmpty() : held.size() >= window;
+    if (looksFar) {
+      return hasOverflown && waiting.isEmpty();
+    }
+    return delivery.state() == DeliveryMachine.State.REFUSED
+        && waiting.size() >= window
+        && waiting.values().stream().allMatch(pending -> pending.refusal != null);
   }
 
   synchronized void setPaused(boolean paused) {
@@ -475,7 +487,8 @@ final class Outflow implements Flow {
 
   /// Whether everything that has arrived was sent, and more may come.
   synchronized boolean hasRoom() {
-    return unsent.isEmpty()
+    return !(delivery.next() instanceof Action.Send)
+        && (waiting.isEmpty() || waiting.lastEntry().getValue().wasTried())
         && atMostOnce.isEmpty()
         && unanswered.size() + uncompleted.size() < window;
   }

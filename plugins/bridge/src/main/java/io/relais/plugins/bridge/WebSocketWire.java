@@ -1,6 +1,6 @@
 package io.relais.plugins.bridge;
 
-import io.relais.broker.access.WebService;
+import io.relais.runtime.WebService;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;

@@ -144,6 +144,7 @@ class HistoryTest {
   }
 
   @Test
+  @Tag("slow")
   void summaries_give_the_same_answers_as_points_in_any_order() throws IOException {
     var random = new Random(1);
     List<Point> all = new ArrayList<>();

@@ -1,13 +1,13 @@
 package io.relais.plugins.http;
 
-import io.relais.connectors.RemoteKeys;
-import io.relais.connectors.http.Endpoint;
-import io.relais.server.config.WebAddress;
-import io.relais.server.config.WebhookHeaderConfiguration;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
-import io.relais.telemetry.sink.Secret;
+import io.relais.spi.toolkit.ConnectionKeys;
+import io.relais.spi.toolkit.Endpoint;
+import io.relais.spi.toolkit.HeaderKeys;
+import io.relais.spi.toolkit.Secret;
+import io.relais.spi.toolkit.Toolkit;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +20,7 @@ public record HttpKeys(
     String url,
     @Key("User for HTTP basic authentication, or of InfluxDB 1.") @Nullable String username,
     @Key(value = "Password of the user.", secret = true) @Nullable String password,
-    @Key(value = RemoteKeys.PASSWORD_FILE, mustExist = true, setBy = SetBy.FILE)
+    @Key(value = ConnectionKeys.PASSWORD_FILE, mustExist = true, setBy = SetBy.FILE)
         @Nullable Path passwordFile,
     @Key(value = "Bearer token, or token for InfluxDB 2 or 3.", secret = true)
         @Nullable String token,
@@ -29,20 +29,20 @@ public record HttpKeys(
             mustExist = true,
             setBy = SetBy.FILE)
         @Nullable Path tokenFile,
-    @Key("Headers of each request. They can contain secrets.")
-        List<WebhookHeaderConfiguration> headers,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout,
-    @Key(value = RemoteKeys.CA, mustExist = true) @Nullable Path ca,
-    @Key(value = RemoteKeys.INSECURE, defaultValue = "false") boolean insecure) {
+    @Key("Headers of each request. They can contain secrets.") List<HeaderKeys> headers,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout,
+    @Key(value = ConnectionKeys.CA, mustExist = true) @Nullable Path ca,
+    @Key(value = ConnectionKeys.INSECURE, defaultValue = "false") boolean insecure) {
   public HttpKeys {
     headers = List.copyOf(headers);
   }
 
   void check(Violations violations) {
-    String problem = WebAddress.problem(url, insecure);
+    String problem = Toolkit.get().httpUrlProblem(url, insecure);
     violations.require(problem == null, "url", String.valueOf(problem), "insecure");
     var server =
-        new RemoteKeys(url, username, password, passwordFile, ca, null, null, insecure, timeout);
+        new ConnectionKeys(
+            url, username, password, passwordFile, ca, null, null, insecure, timeout);
     server.checkWithoutUrl(violations);
     server.checkUsername(violations);
     violations.text("password", password);
@@ -70,10 +70,7 @@ public record HttpKeys(
     } else if (hasToken()) {
       all.add(new Endpoint.Plain("Authorization", tokenScheme + " ", new Secret(token, tokenFile)));
     }
-    for (WebhookHeaderConfiguration header : headers) {
-      all.add(
-          new Endpoint.Plain(header.name(), "", new Secret(header.value(), header.valueFile())));
-    }
+    headers.forEach(keys -> all.add(keys.header()));
     return new Endpoint(URI.create(url), all, ca, timeout);
   }
 

@@ -2,13 +2,13 @@ package io.relais.plugins.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.relais.connectors.http.Endpoint;
-import io.relais.connectors.http.Requests;
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Sink;
-import io.relais.telemetry.sink.PointJson;
-import io.relais.telemetry.sink.Sieve;
+import io.relais.spi.toolkit.Bisector;
+import io.relais.spi.toolkit.Endpoint;
+import io.relais.spi.toolkit.HttpSender;
+import io.relais.spi.toolkit.Toolkit;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
@@ -21,25 +21,25 @@ import tools.jackson.databind.json.JsonMapper;
 /// Owner: the thread of its follower.
 final class HttpSink implements Sink {
   private final URI url;
-  private final Requests requests;
-  private final Sieve<Point> sieve = Sieve.ofPoints(Requests.BODY_BYTES);
+  private final HttpSender requests;
+  private final Bisector<Point> bisector = Bisector.ofPoints(HttpSender.BODY_BYTES);
   private boolean checked; // during this batch
 
   HttpSink(Endpoint endpoint) {
     url = endpoint.url();
-    requests = new Requests(endpoint);
+    requests = Toolkit.get().http(endpoint);
   }
 
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
     checked = false;
-    Sieve.write(sieve, batch, part -> send(batch.measurement(), part), rejections);
+    Bisector.writePoints(bisector, batch, part -> send(batch.measurement(), part), rejections);
   }
 
-  private Sieve.Outcome send(String measurement, List<Point> points)
+  private Bisector.Outcome send(String measurement, List<Point> points)
       throws IOException, InterruptedException {
-    Sieve.Outcome outcome = post(measurement, points).outcome(requests::describe);
-    if (outcome instanceof Sieve.Refused && !checked) {
+    Bisector.Outcome outcome = post(measurement, points).outcome(requests::describe);
+    if (outcome instanceof Bisector.Refused && !checked) {
       check(measurement);
       checked = true;
     }
@@ -48,23 +48,18 @@ final class HttpSink implements Sink {
 
   /// If a service refuses even an empty batch, the points are not at fault and must not be dropped.
   void check(String measurement) throws IOException, InterruptedException {
-    Requests.Answer answer = post(measurement, List.of());
+    HttpSender.Response answer = post(measurement, List.of());
     if (!answer.isSuccess()) {
       throw new IOException("For a batch without points, " + requests.describe(answer));
     }
   }
 
-  private Requests.Answer post(String measurement, List<Point> points)
+  private HttpSender.Response post(String measurement, List<Point> points)
       throws IOException, InterruptedException {
     var body = new StringWriter();
     try (JsonGenerator json = JsonMapper.shared().createGenerator(body)) {
       json.writeStartObject().writeStringProperty("measurement", measurement);
-      json.writeArrayPropertyStart("points");
-      for (Point point : points) {
-        PointJson.write(point, json.writeStartObject());
-        json.writeEndObject();
-      }
-      json.writeEndArray().writeEndObject();
+      json.writeName("points").writeRawValue(Toolkit.get().json(points)).writeEndObject();
     }
     return requests.post(url, "application/json", body.toString().getBytes(UTF_8));
   }

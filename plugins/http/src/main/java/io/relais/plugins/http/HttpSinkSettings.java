@@ -1,10 +1,10 @@
 package io.relais.plugins.http;
 
-import io.relais.connectors.http.Endpoint;
-import io.relais.server.config.Embedded;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.Endpoint;
 import java.io.IOException;
 
 /// A service that takes batches of points as JSON.

@@ -2,11 +2,12 @@ package io.relais.plugins.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.relais.connectors.http.Requests;
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Sink;
-import io.relais.telemetry.sink.Sieve;
+import io.relais.spi.toolkit.Bisector;
+import io.relais.spi.toolkit.HttpSender;
+import io.relais.spi.toolkit.Toolkit;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /// Writes points to InfluxDB. A repeated point overwrites itself there.
 ///
@@ -42,8 +42,8 @@ final class InfluxSink implements Sink {
   private record Partial(int dropped, boolean hasTaught, String message) {}
 
   private final InfluxSinkSettings destination;
-  private final Requests requests;
-  private final Sieve<Point> sieve;
+  private final HttpSender requests;
+  private final Bisector<Point> bisector;
   private final String root;
   private final URI writeUrl;
   private final Map<String, FieldTypes> types = new HashMap<>(); // by measurement
@@ -51,8 +51,8 @@ final class InfluxSink implements Sink {
 
   InfluxSink(InfluxSinkSettings destination) {
     this.destination = destination;
-    sieve = Sieve.ofPoints(destination.version() == 3 ? BODY_BYTES_3 : Requests.BODY_BYTES);
-    requests = new Requests(destination.endpoint());
+    bisector = Bisector.ofPoints(destination.version() == 3 ? BODY_BYTES_3 : HttpSender.BODY_BYTES);
+    requests = Toolkit.get().http(destination.endpoint());
     root = destination.endpoint().url().toString().replaceFirst("/$", "");
     String database = URLEncoder.encode(destination.target(), UTF_8);
     String path =
@@ -79,16 +79,16 @@ final class InfluxSink implements Sink {
     String measurement = destination.measurement().replace("{rule}", batch.measurement());
     FieldTypes known = types.computeIfAbsent(measurement, _ -> new FieldTypes());
     known.expect(batch.points());
-    Sieve.write(sieve, batch, part -> send(measurement, part, known), rejections);
+    Bisector.writePoints(bisector, batch, part -> send(measurement, part, known), rejections);
   }
 
-  private Sieve.Outcome send(String measurement, List<Point> points, FieldTypes known)
+  private Bisector.Outcome send(String measurement, List<Point> points, FieldTypes known)
       throws IOException, InterruptedException {
     Set<String> reasons = new HashSet<>();
     for (int repeats = 0; ; repeats++) {
-      Requests.Answer answer = post(Lines.of(measurement, points, known));
+      HttpSender.Response answer = post(Lines.of(measurement, points, known));
       if (answer.isSuccess()) {
-        return new Sieve.Stored(0, "");
+        return new Bisector.Stored(0, "");
       }
       if (!answer.isRefusal()) {
         throw new IOException(requests.describe(answer));
@@ -100,18 +100,18 @@ final class InfluxSink implements Sink {
       String reason = "InfluxDB: " + requests.quote(partial.message());
       if (!partial.hasTaught()) {
         return partial.dropped() >= points.size()
-            ? new Sieve.RefusedEach(reason)
-            : new Sieve.Stored(partial.dropped(), reason);
+            ? new Bisector.Refused(reason, Bisector.Fault.EVERY_ITEM)
+            : new Bisector.Stored(partial.dropped(), reason);
       }
       if (repeats == REPEATS_MAX || !reasons.add(reason)) {
-        return new Sieve.Refused(
-            reason, false); // in halves, because two shards can have different types
+        // In halves, because two shards can have different types.
+        return new Bisector.Refused(reason, Bisector.Fault.SOME_ITEMS);
       }
     }
   }
 
-  private Requests.Answer post(byte[] lines) throws IOException, InterruptedException {
-    Requests.Answer answer = requests.post(writeUrl, TEXT, lines);
+  private HttpSender.Response post(byte[] lines) throws IOException, InterruptedException {
+    HttpSender.Response answer = requests.post(writeUrl, TEXT, lines);
     if (destination.version() == 1
         && answer.status() == 404
         && answer.message().startsWith("database not found")) {
@@ -124,12 +124,12 @@ final class InfluxSink implements Sink {
   private void createDatabase() throws IOException, InterruptedException {
     String name = destination.target().replace("\\", "\\\\").replace("\"", "\\\"");
     String form = "q=" + URLEncoder.encode("CREATE DATABASE \"" + name + "\"", UTF_8);
-    Requests.Answer answer =
+    HttpSender.Response answer =
         requests.post(
             URI.create(root + "/query"), "application/x-www-form-urlencoded", form.getBytes(UTF_8));
     String error =
         answer.isSuccess()
-            ? requests.quote(answer.json().at("/results/0/error").asString(""))
+            ? requests.quote(answer.text("/results/0/error"))
             : requests.describe(answer);
     if (!error.isEmpty()) {
       throw new IOException(
@@ -138,19 +138,19 @@ final class InfluxSink implements Sink {
     }
   }
 
-  private static @Nullable Partial partial(Requests.Answer answer, FieldTypes known) {
+  private static @Nullable Partial partial(HttpSender.Response answer, FieldTypes known) {
     String message = answer.message();
     if (!message.contains("partial write")) {
       return null;
     }
     boolean hasTaught = false;
-    JsonNode lines = answer.json().path("data");
-    if (lines.isArray() && !lines.isEmpty()) {
-      for (JsonNode line : lines) {
-        message = line.path("error_message").asString("");
+    int lines = answer.length("/data");
+    if (lines > 0) {
+      for (int i = 0; i < lines; i++) {
+        message = answer.text("/data/" + i + "/error_message");
         hasTaught |= known.learn(message);
       }
-      return new Partial(lines.size(), hasTaught, message);
+      return new Partial(lines, hasTaught, message);
     }
     Matcher dropped = DROPPED.matcher(message);
     if (!dropped.find()) {
@@ -160,8 +160,9 @@ final class InfluxSink implements Sink {
     return new Partial(Integer.parseInt(dropped.group(1)), known.learn(message), message);
   }
 
-  private Sieve.Refused refused(Requests.Answer answer) throws IOException, InterruptedException {
-    var refused = new Sieve.Refused(requests.describe(answer), answer.isTooLarge());
+  private Bisector.Outcome refused(HttpSender.Response answer)
+      throws IOException, InterruptedException {
+    Bisector.Outcome refused = answer.outcome(requests::describe);
     if (!checked) {
       check();
       checked = true;
@@ -171,7 +172,7 @@ final class InfluxSink implements Sink {
 
   /// Writes no lines. If even that fails, the points are not at fault and must not be dropped.
   void check() throws IOException, InterruptedException {
-    Requests.Answer answer = post(new byte[0]);
+    HttpSender.Response answer = post(new byte[0]);
     // Versions 2 and 3 can complain about the empty body after they have checked everything else.
     boolean onlyEmpty =
         answer.status() == 400

@@ -1,11 +1,11 @@
 package io.relais.plugins.http;
 
-import io.relais.connectors.http.Endpoint;
-import io.relais.server.config.Embedded;
 import io.relais.server.config.NewKey;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.Endpoint;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

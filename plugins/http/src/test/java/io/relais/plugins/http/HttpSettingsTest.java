@@ -4,9 +4,9 @@ import static io.relais.server.config.Configured.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.connectors.http.Endpoint;
 import io.relais.spi.Sink;
-import io.relais.telemetry.sink.Secret;
+import io.relais.spi.toolkit.Endpoint;
+import io.relais.spi.toolkit.Secret;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,13 +2,15 @@ package io.relais.plugins.kafka;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import io.relais.spi.Source;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -26,14 +28,15 @@ final class GroupOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(GroupOffsets.class);
 
   /// Kafka deletes offsets that nobody has committed for a while.
-  private static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(50);
+  private static final Duration RENEWAL = Duration.ofSeconds(50);
 
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final Source.Context context;
   private final Map<TopicPartition, Long> known = new HashMap<>();
-  private long renewedNanos = System.nanoTime();
+  private final Interval renewal;
 
-  GroupOffsets(KafkaConsumer<byte[], byte[]> consumer, Source.Context context) {
+  GroupOffsets(KafkaConsumer<byte[], byte[]> consumer, Source.Context context, Clock clock) {
+    renewal = new Interval(clock, RENEWAL);
     this.consumer = consumer;
     this.context = context;
   }
@@ -49,7 +52,7 @@ final class GroupOffsets {
   /// Follows the offsets that somebody else has set, and commits the others. The first call fails
   /// if the group has other members.
   void commit() {
-    boolean renews = known.isEmpty() || System.nanoTime() - renewedNanos > RENEW_NANOS;
+    boolean renews = renewal.tryStart() || known.isEmpty();
     Map<TopicPartition, OffsetAndMetadata> stored = consumer.committed(consumer.assignment());
     for (TopicPartition one : consumer.assignment()) {
       follow(one, stored.get(one));
@@ -64,9 +67,6 @@ final class GroupOffsets {
       known.put(one, position);
     }
     consumer.commitSync(changed);
-    if (renews) {
-      renewedNanos = System.nanoTime();
-    }
   }
 
   private void follow(TopicPartition partition, @Nullable OffsetAndMetadata stored) {

@@ -1,10 +1,9 @@
 package io.relais.plugins.kafka;
 
-import io.relais.connectors.Remote;
-import io.relais.connectors.ServerUrl;
-import io.relais.formats.SavedText;
-import io.relais.formats.tls.ClientTls;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
+import io.relais.spi.toolkit.ServerAddress;
+import io.relais.spi.toolkit.Toolkit;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -24,7 +23,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Creates the clients of a Kafka cluster.
-public record Kafka(Remote remote, KafkaKeys keys) {
+public record Kafka(ConnectionKeys access, KafkaKeys keys) {
   /// How a client proves its password.
   public enum Sasl {
     PLAIN,
@@ -33,17 +32,21 @@ public record Kafka(Remote remote, KafkaKeys keys) {
     OAUTHBEARER
   }
 
-  public Kafka(Remote remote, Sasl sasl) {
-    this(remote, new KafkaKeys(sasl, null, null, null, null));
-  }
-
-  /// See [ServerUrl#parse].
-  public static ServerUrl url(String text) {
-    ServerUrl url = ServerUrl.parse(text, "kafka", 9092, 9093);
+  /// See [Toolkit#address].
+  static ServerAddress parse(String text) {
+    ServerAddress url = Toolkit.get().address(text, "kafka", 9092, 9093);
     if (!url.path().isEmpty()) {
       throw new IllegalArgumentException("has a path; the topic is a separate key");
     }
     return url;
+  }
+
+  ServerAddress url() {
+    return parse(access.url());
+  }
+
+  int timeoutMillis() {
+    return Math.toIntExact(access.timeout().toMillis());
   }
 
   KafkaProducer<byte[], byte[]> producer(Map<String, ?> more) throws IOException {
@@ -62,15 +65,15 @@ public record Kafka(Remote remote, KafkaKeys keys) {
 
   private Map<String, Object> properties(Map<String, ?> more) throws IOException {
     Map<String, Object> all = new HashMap<>();
-    all.put("bootstrap.servers", remote.url().hosts());
-    all.put("request.timeout.ms", remote.timeoutMillis());
-    all.put("default.api.timeout.ms", remote.timeoutMillis());
+    all.put("bootstrap.servers", url().hosts());
+    all.put("request.timeout.ms", timeoutMillis());
+    all.put("default.api.timeout.ms", timeoutMillis());
     all.put("enable.metrics.push", false);
     all.put("metric.reporters", "");
-    String username = remote.username();
+    String username = access.username();
     all.put(
         "security.protocol",
-        (username == null ? "" : "SASL_") + (remote.url().isTls() ? "SSL" : "PLAINTEXT"));
+        (username == null ? "" : "SASL_") + (url().isTls() ? "SSL" : "PLAINTEXT"));
     if (username != null) {
       Sasl sasl = keys.sasl();
       Class<?> module =
@@ -87,17 +90,17 @@ public record Kafka(Remote remote, KafkaKeys keys) {
       all.put(
           "sasl.jaas.config",
           "%s required username=%s password=%s;"
-              .formatted(module.getName(), quoted(username), quoted(remote.password().read())));
+              .formatted(module.getName(), quoted(username), quoted(access.secret().read())));
     }
-    ClientTls tls = remote.tls();
-    if (tls.ca() != null) {
+
+    if (access.ca() != null) {
       all.put("ssl.truststore.type", "PEM");
-      all.put("ssl.truststore.location", tls.ca().toString());
+      all.put("ssl.truststore.location", access.ca().toString());
     }
-    if (tls.certificate() != null && tls.key() != null) {
+    if (access.certificate() != null && access.certificateKey() != null) {
       all.put("ssl.keystore.type", "PEM");
-      all.put("ssl.keystore.certificate.chain", Files.readString(tls.certificate()));
-      all.put("ssl.keystore.key", Files.readString(tls.key()));
+      all.put("ssl.keystore.certificate.chain", Files.readString(access.certificate()));
+      all.put("ssl.keystore.key", Files.readString(access.certificateKey()));
     }
     Path file = keys.propertiesFile();
     if (file != null) {
@@ -110,14 +113,14 @@ public record Kafka(Remote remote, KafkaKeys keys) {
   private Map<String, String> read(Path file) throws IOException {
     var given = new Properties();
     try {
-      given.load(new StringReader(SavedText.lenient(Files.readAllBytes(file))));
+      given.load(new StringReader(Toolkit.get().text(Files.readAllBytes(file))));
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException("Cannot read the properties in %s: %s".formatted(file, e), e);
     }
     Map<String, String> all = new HashMap<>();
     given.stringPropertyNames().forEach(name -> all.put(name, given.getProperty(name).strip()));
     all.keySet().removeAll(List.of("bootstrap.servers", "request.timeout.ms", "transactional.id"));
-    if (remote.url().isTls()
+    if (url().isTls()
         && !all.getOrDefault("security.protocol", "SSL").toUpperCase(Locale.ROOT).endsWith("SSL")) {
       throw new IOException(
           "%s turns TLS off, but url asks for it; remove security.protocol".formatted(file));

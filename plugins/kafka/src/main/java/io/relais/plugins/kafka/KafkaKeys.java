@@ -1,14 +1,14 @@
 package io.relais.plugins.kafka;
 
-import io.relais.connectors.RemoteKeys;
-import io.relais.server.config.WebAddress;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
+import io.relais.spi.toolkit.Toolkit;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that all clients of Kafka share, besides [RemoteKeys].
+/// The keys that all clients of Kafka share, besides [ConnectionKeys].
 public record KafkaKeys(
     @Key(value = "How Kafka checks the password.", defaultValue = "plain") Kafka.Sasl sasl,
     @Key(
@@ -28,7 +28,7 @@ public record KafkaKeys(
             mustExist = true,
             setBy = SetBy.FILE)
         @Nullable Path propertiesFile) {
-  void check(Violations violations, RemoteKeys access) {
+  void check(Violations violations, ConnectionKeys access) {
     access.checkUsername(violations);
     boolean usesTokens = sasl == Kafka.Sasl.OAUTHBEARER;
     violations.require(
@@ -41,7 +41,9 @@ public record KafkaKeys(
         "is missing; token-scope and token-ca need it");
     if (tokenUrl != null) {
       String problem =
-          usesTokens ? WebAddress.problem(tokenUrl, access.insecure()) : "needs sasl: oauthbearer";
+          usesTokens
+              ? Toolkit.get().httpUrlProblem(tokenUrl, access.insecure())
+              : "needs sasl: oauthbearer";
       violations.require(problem == null, "token-url", String.valueOf(problem));
     }
   }

@@ -47,7 +47,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
 
   @Override
   public Duration timeout() {
-    return kafka.remote().timeout();
+    return kafka.access().timeout();
   }
 
   /// What the topic must have.
@@ -79,7 +79,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
                 .all());
       }
     } catch (KafkaException e) {
-      throw kafka.remote().failure(e);
+      throw kafka.url().failure(e);
     } finally {
       close(admin, null, null);
     }
@@ -109,7 +109,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
       long first = Objects.requireNonNull(consumer.beginningOffsets(only).get(partition));
       long end = Objects.requireNonNull(consumer.endOffsets(only).get(partition));
       consumer.seek(partition, Math.max(first, Math.min(from, end)));
-      int timeout = kafka.remote().timeoutMillis();
+      int timeout = kafka.timeoutMillis();
       KafkaProducer<byte[], byte[]> producer =
           kafka.producer(
               Map.of(
@@ -131,7 +131,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
     } catch (IOException | InterruptedException | RuntimeException e) {
       close(admin, consumer, null);
       if (e instanceof KafkaException) {
-        throw kafka.remote().failure(e);
+        throw kafka.url().failure(e);
       }
       throw e;
     }
@@ -184,7 +184,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
     } catch (ExecutionException e) {
       throw e.getCause() instanceof UnknownTopicOrPartitionException
           ? missing()
-          : kafka.remote().failure(e);
+          : kafka.url().failure(e);
     }
   }
 
@@ -208,7 +208,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
 
   @Override
   public String toString() {
-    return "the topic %s at %s".formatted(topic, kafka.remote().url());
+    return "the topic %s at %s".formatted(topic, kafka.url());
   }
 
   private final class Link implements Connection {
@@ -230,7 +230,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
       try {
         await(producer.send(new ProducerRecord<>(topic, 0, null, record)));
       } catch (KafkaException e) {
-        throw kafka.remote().failure(e);
+        throw kafka.url().failure(e);
       }
     }
 
@@ -242,7 +242,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
           records.add(new Stored(one.offset(), one.value() == null ? new byte[0] : one.value()));
         }
       } catch (KafkaException e) {
-        throw kafka.remote().failure(e);
+        throw kafka.url().failure(e);
       }
       return records;
     }

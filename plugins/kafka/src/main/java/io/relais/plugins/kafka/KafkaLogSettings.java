@@ -1,10 +1,11 @@
 package io.relais.plugins.kafka;
 
 import io.relais.cluster.log.LogServer;
-import io.relais.connectors.RemoteKeys;
-import io.relais.server.config.Embedded;
+import io.relais.connectors.LogKeys;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +21,13 @@ public record KafkaLogSettings(
             defaultValue = "3")
         int replicas,
     @Embedded KafkaKeys client,
-    @Key(RemoteKeys.USERNAME) @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.LOG_TIMEOUT, defaultValue = "5s") Duration timeout)
+    @Key(ConnectionKeys.USERNAME) @Nullable String username,
+    @Embedded ConnectionKeys access,
+    @Key(value = LogKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
     implements LogServer.Settings {
   public KafkaLogSettings {
     var violations = new Violations();
-    access.checkForLog(violations, Kafka::url);
+    LogKeys.check(access, violations, Kafka::parse);
     client.check(violations, access);
     Kafka.checkTopic(violations, topic);
     violations.range("replicas", replicas, 1, 15);
@@ -35,7 +36,7 @@ public record KafkaLogSettings(
 
   @Override
   public LogServer server() {
-    return new KafkaLog(new Kafka(access.remote(Kafka::url), client), topic, replicas);
+    return new KafkaLog(new Kafka(access, client), topic, replicas);
   }
 
   @Override

@@ -2,14 +2,15 @@ package io.relais.plugins.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.relais.connectors.message.Envelope;
-import io.relais.connectors.message.Packing;
-import io.relais.connectors.message.Template;
 import io.relais.spi.Batch;
 import io.relais.spi.Sink;
-import io.relais.telemetry.sink.Receipts;
+import io.relais.spi.toolkit.Receipts;
+import io.relais.spi.toolkit.RecordFormat;
+import io.relais.spi.toolkit.SinkRecord;
+import io.relais.spi.toolkit.Template;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,11 +49,12 @@ final class KafkaSink implements Sink {
   /// The time of arrival in milliseconds, if Kafka has refused it as the timestamp.
   private static final String TIME = "relais-time";
 
-  private record Pending(Envelope envelope, Future<RecordMetadata> answer) {}
+  private record Pending(SinkRecord record, Future<RecordMetadata> answer) {}
 
-  private final Receipts<Envelope> receipts = new Receipts<>(Envelope::id);
+  private final Receipts<SinkRecord> receipts = new Receipts<>(SinkRecord::id);
 
   private final KafkaSinkSettings to;
+  private final InstantSource clock;
   private final Template key;
   private final @Nullable Template partition;
   private @Nullable KafkaProducer<byte[], byte[]> producer;
@@ -64,7 +66,8 @@ final class KafkaSink implements Sink {
   private int partitions;
   private boolean keepsTime;
 
-  KafkaSink(KafkaSinkSettings to) {
+  KafkaSink(KafkaSinkSettings to, InstantSource clock) {
+    this.clock = clock;
     this.to = to;
     this.key = new Template(to.key());
     this.partition = to.partition() == null ? null : new Template(to.partition());
@@ -72,7 +75,7 @@ final class KafkaSink implements Sink {
 
   @Override
   public boolean needsPoints() {
-    return to.format() == Packing.POINT;
+    return to.format() == RecordFormat.POINT;
   }
 
   @Override
@@ -81,14 +84,14 @@ final class KafkaSink implements Sink {
     to.format().write(batch, receipts, this::send, rejections);
   }
 
-  private void send(List<Envelope> all) throws IOException, InterruptedException {
+  private void send(List<SinkRecord> all) throws IOException, InterruptedException {
     try {
       partitions = producer().partitionsFor(to.topic()).size();
       // It is the oldest. If Kafka refused its time among others, later records would overtake
       // them.
       sendAlone(all.getFirst());
       List<Pending> pending = new ArrayList<>();
-      for (Envelope one : all.subList(1, all.size())) {
+      for (SinkRecord one : all.subList(1, all.size())) {
         ProducerRecord<byte[], byte[]> record = record(one);
         if (isLarge(one, record)) {
           await(pending);
@@ -103,25 +106,25 @@ final class KafkaSink implements Sink {
       await(pending);
     } catch (ExecutionException | KafkaException e) {
       close();
-      throw to.kafka().remote().failure(e);
+      throw to.kafka().url().failure(e);
     }
   }
 
-  private static boolean isLarge(Envelope one, ProducerRecord<byte[], byte[]> record) {
+  private static boolean isLarge(SinkRecord one, ProducerRecord<byte[], byte[]> record) {
     return one.bytes() + record.key().length + RECORD_OVERHEAD_BYTES > REQUEST_BYTES;
   }
 
   /// One invalid record makes Kafka refuse its neighbours too, so each of them is tried alone.
   private void await(List<Pending> pending)
       throws IOException, ExecutionException, InterruptedException {
-    List<Envelope> again = new ArrayList<>();
+    List<SinkRecord> again = new ArrayList<>();
     ExecutionException outage = null;
     for (Pending one : pending) {
       try {
         one.answer.get();
-        receipts.onStored(one.envelope);
+        receipts.onStored(one.record);
       } catch (ExecutionException e) {
-        again.add(one.envelope);
+        again.add(one.record);
         outage = e.getCause() instanceof RetriableException ? e : outage;
       }
     }
@@ -129,12 +132,12 @@ final class KafkaSink implements Sink {
     if (outage != null) {
       throw outage;
     }
-    for (Envelope one : again) {
+    for (SinkRecord one : again) {
       sendAlone(one);
     }
   }
 
-  private void sendAlone(Envelope one)
+  private void sendAlone(SinkRecord one)
       throws IOException, ExecutionException, InterruptedException {
     for (int hangUps = 0; hangUps < HANG_UPS_MAX; ) {
       ProducerRecord<byte[], byte[]> record = record(one);
@@ -165,7 +168,7 @@ final class KafkaSink implements Sink {
     refuseSize(one, "it closes the connection; see socket.request.max.bytes");
   }
 
-  private void refuseSize(Envelope one, String limit) {
+  private void refuseSize(SinkRecord one, String limit) {
     receipts.onRefused(
         one,
         "A record of %d bytes is too large for Kafka (%s)".formatted(one.body().length, limit));
@@ -186,7 +189,7 @@ final class KafkaSink implements Sink {
   }
 
   private KafkaProducer<byte[], byte[]> open(int requestBytes, boolean repeats) throws IOException {
-    int timeout = to.kafka().remote().timeoutMillis();
+    int timeout = to.kafka().timeoutMillis();
     Map<String, Object> all = new HashMap<>();
     all.put("acks", "all");
     all.put(
@@ -202,12 +205,12 @@ final class KafkaSink implements Sink {
     return to.kafka().producer(all);
   }
 
-  private ProducerRecord<byte[], byte[]> record(Envelope one) {
+  private ProducerRecord<byte[], byte[]> record(SinkRecord one) {
     var record =
         new ProducerRecord<>(
             to.topic(),
             partition == null ? null : partition(partition.fill(one::value), partitions),
-            keepsTime ? one.timeMillis() : System.currentTimeMillis(),
+            keepsTime ? one.timeMillis() : clock.millis(),
             key.fill(one::value).getBytes(UTF_8),
             one.body());
     one.headers()

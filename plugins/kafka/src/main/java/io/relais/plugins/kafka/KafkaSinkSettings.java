@@ -2,15 +2,15 @@ package io.relais.plugins.kafka;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.connectors.RemoteKeys;
-import io.relais.connectors.message.Envelope;
-import io.relais.connectors.message.Packing;
-import io.relais.connectors.message.Template;
-import io.relais.server.config.Embedded;
 import io.relais.server.config.NewKey;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
+import io.relais.spi.toolkit.RecordFormat;
+import io.relais.spi.toolkit.Template;
+import io.relais.spi.toolkit.Toolkit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,15 +37,16 @@ public record KafkaSinkSettings(
     @Key(
             "What decides the partition, like `{site}`. A number names the partition. Without it, the key decides.")
         @Nullable String partition,
-    @Key(value = Packing.MEANING, defaultValue = "message", example = "message") Packing format,
+    @Key(value = RecordFormat.MEANING, defaultValue = "message", example = "message")
+        RecordFormat format,
     @Embedded KafkaKeys client,
-    @Key(RemoteKeys.USERNAME) @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    @Key(ConnectionKeys.USERNAME) @Nullable String username,
+    @Embedded ConnectionKeys access,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
     implements Sink.Settings {
   public KafkaSinkSettings {
     var violations = new Violations();
-    access.check(violations, Kafka::url);
+    access.check(violations, Kafka::parse);
     client.check(violations, access);
     Kafka.checkTopic(violations, topic);
     Template.check(violations, "key", key);
@@ -54,22 +55,22 @@ public record KafkaSinkSettings(
   }
 
   Kafka kafka() {
-    return new Kafka(access.remote(Kafka::url), client);
+    return new Kafka(access, client);
   }
 
   @Override
   public List<String> levels() {
-    return Envelope.levels(key, partition);
+    return Template.levels(key, partition);
   }
 
   @Override
   public String address() {
-    return kafka().remote().url() + " (" + topic + ")";
+    return kafka().url() + " (" + topic + ")";
   }
 
   @Override
   public Sink open() {
-    return new KafkaSink(this);
+    return new KafkaSink(this, Toolkit.get().clock());
   }
 
   @Override
@@ -85,7 +86,7 @@ public record KafkaSinkSettings(
         return "Kafka answers, but has no topic %s yet. Create it, unless Kafka creates topics by itself"
             .formatted(topic);
       }
-      throw kafka().remote().failure(e);
+      throw kafka().url().failure(e);
     } finally {
       if (admin != null) {
         admin.close(Duration.ZERO);

@@ -1,6 +1,8 @@
 package io.relais.plugins.kafka;
 
 import io.relais.connectors.message.SourceRecords;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import io.relais.spi.Source;
 import io.relais.spi.SourceRecord;
 import java.io.IOException;
@@ -10,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -24,12 +25,12 @@ import org.apache.kafka.common.header.Header;
 /// Reads a topic of Kafka, and commits the offsets of its group after Relais has the messages.
 ///
 /// @param fromEarliest whether a new group also gets what is already there
-record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest)
+record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest, Clock clock)
     implements Source {
   private static final Duration POLL = Duration.ofMillis(250);
   private static final int BATCH_RECORDS = 500;
   private static final int BATCH_BYTES = 8 << 20;
-  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final Duration CHECK = Duration.ofSeconds(2);
 
   /// Takes all partitions without joining the group. Only one node reads, and after a crash it need
   /// not wait until Kafka gives up on the old member.
@@ -61,14 +62,14 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
         Kafka.closeUninterrupted(() -> consumer.close(CloseOptions.timeout(Duration.ZERO)));
       }
     } catch (KafkaException e) {
-      throw kafka.remote().failure(e);
+      throw kafka.url().failure(e);
     }
   }
 
   private void read(KafkaConsumer<byte[], byte[]> consumer, Context context)
       throws IOException, InterruptedException {
     assign(consumer, context);
-    var offsets = new GroupOffsets(consumer, context);
+    var offsets = new GroupOffsets(consumer, context, clock);
     // All records of a topic that was created after the source are new.
     boolean wasMissing = missing().equals(context.position());
     if (!fromEarliest && !context.hasConnected() && !wasMissing) {
@@ -79,17 +80,18 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
       context.savePosition("");
     }
     context.onConnected();
-    long checkedNanos = System.nanoTime();
+    var check = new Interval(clock, CHECK);
+    check.endAfter(CHECK);
     while (context.isActive()) {
       List<SourceRecord> arrivals = batch(consumer, offsets);
       if (!arrivals.isEmpty()) {
         context.publish(arrivals);
         offsets.commit();
       }
-      if (System.nanoTime() - checkedNanos > CHECK_NANOS) {
+      if (check.tryStart()) {
         assign(consumer, context);
         offsets.commit(); // `poll` does not notice that Kafka is gone
-        checkedNanos = System.nanoTime();
+        check.endAfter(CHECK);
       }
     }
   }
@@ -132,7 +134,7 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
             .collect(Collectors.toSet());
     if (all.isEmpty()) {
       context.savePosition(missing());
-      throw new IOException("%s has no topic %s; create it".formatted(kafka.remote().url(), topic));
+      throw new IOException("%s has no topic %s; create it".formatted(kafka.url(), topic));
     }
     if (!all.equals(consumer.assignment())) {
       consumer.assign(all);

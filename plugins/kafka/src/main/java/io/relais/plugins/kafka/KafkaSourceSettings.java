@@ -1,11 +1,12 @@
 package io.relais.plugins.kafka;
 
-import io.relais.connectors.RemoteKeys;
 import io.relais.connectors.message.Start;
-import io.relais.server.config.Embedded;
+import io.relais.runtime.Clock;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Source;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,13 +22,13 @@ public record KafkaSourceSettings(
         @Nullable String group,
     @Key(value = "Where a new consumer group begins.", defaultValue = "latest") Start start,
     @Embedded KafkaKeys client,
-    @Key(RemoteKeys.USERNAME) @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    @Key(ConnectionKeys.USERNAME) @Nullable String username,
+    @Embedded ConnectionKeys access,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
     implements Source.Settings {
   public KafkaSourceSettings {
     var violations = new Violations();
-    access.check(violations, Kafka::url);
+    access.check(violations, Kafka::parse);
     client.check(violations, access);
     Kafka.checkTopic(violations, topic);
     violations.text("group", group);
@@ -36,17 +37,18 @@ public record KafkaSourceSettings(
 
   @Override
   public String address() {
-    return Kafka.url(url).toString();
+    return Kafka.parse(url).toString();
   }
 
   @Override
   public Source open() {
     return context ->
         new KafkaSource(
-                new Kafka(access.remote(Kafka::url), client),
+                new Kafka(access, client),
                 topic,
                 Objects.requireNonNullElse(group, "relais-" + context.name()),
-                start == Start.EARLIEST)
+                start == Start.EARLIEST,
+                Clock.SYSTEM)
             .run(context);
   }
 

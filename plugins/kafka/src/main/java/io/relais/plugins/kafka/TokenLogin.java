@@ -3,16 +3,19 @@ package io.relais.plugins.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.relais.connectors.Remote;
-import io.relais.connectors.http.Endpoint;
-import io.relais.connectors.http.Requests;
-import io.relais.telemetry.sink.Secret;
+import io.relais.spi.toolkit.ConnectionKeys;
+import io.relais.spi.toolkit.Endpoint;
+import io.relais.spi.toolkit.HttpSender;
+import io.relais.spi.toolkit.Secret;
+import io.relais.spi.toolkit.Toolkit;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.UnsupportedCallbackException;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -31,6 +34,7 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
   static final String SETTINGS = "sasl.relais.settings";
 
   private static final long USUAL_SECONDS = 60;
+  private static final Pattern SECONDS = Pattern.compile("(\\d{1,15})(\\.\\d+)?");
 
   private record Token(
       String value, Set<String> scope, long lifetimeMs, String principalName, Long startTimeMs)
@@ -56,7 +60,7 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
         throw new UnsupportedCallbackException(one);
       }
       try {
-        asked.token(fetch(requireNonNull(kafka).remote(), kafka.keys()));
+        asked.token(fetch(requireNonNull(kafka).access(), kafka.keys()));
       } catch (IOException e) {
         asked.error("no_token", "cannot get a token: " + e.getMessage(), null);
       } catch (InterruptedException _) {
@@ -67,10 +71,10 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
   }
 
   /// The grant of client credentials. [RFC 6749, section 4.4]
-  private static Token fetch(Remote remote, KafkaKeys keys)
+  private static Token fetch(ConnectionKeys access, KafkaKeys keys)
       throws IOException, InterruptedException {
-    String client = requireNonNull(remote.username());
-    String secret = remote.password().read();
+    String client = requireNonNull(access.username());
+    String secret = access.secret().read();
     if (keys.tokenUrl() == null) {
       return token(secret, client, USUAL_SECONDS);
     }
@@ -84,20 +88,22 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
                 ? ""
                 : "&scope=" + URLEncoder.encode(keys.tokenScope(), UTF_8));
     try (var requests =
-        new Requests(new Endpoint(url, List.of(login), keys.tokenCa(), remote.timeout()))) {
-      Requests.Answer answer =
+        Toolkit.get().http(new Endpoint(url, List.of(login), keys.tokenCa(), access.timeout()))) {
+      HttpSender.Response answer =
           requests.post(url, "application/x-www-form-urlencoded", form.getBytes(UTF_8));
-      String value = answer.json().path("access_token").asString("");
+      String value = answer.text("/access_token");
       if (!answer.isSuccess() || value.isEmpty()) {
         throw new IOException(
             requests.describe(answer) + (answer.isSuccess() ? " without an access_token" : ""));
       }
-      return token(value, client, answer.json().path("expires_in").asLong(USUAL_SECONDS));
+      Matcher seconds = SECONDS.matcher(answer.text("/expires_in"));
+      return token(
+          value, client, seconds.matches() ? Long.parseLong(seconds.group(1)) : USUAL_SECONDS);
     }
   }
 
   private static Token token(String value, String client, long seconds) {
-    long now = System.currentTimeMillis();
+    long now = Toolkit.get().clock().millis();
     return new Token(value, Set.of(), now + 1_000 * seconds, client, now);
   }
 

@@ -3,12 +3,13 @@ package io.relais.plugins.ldap;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.Remote;
 import io.relais.connectors.ServerUrl;
 import io.relais.connectors.directory.Directory;
-import io.relais.server.config.Embedded;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +29,8 @@ public record LdapSettings(
             "Filter of that search, with `${dn}` or `${username}`. Without it: `member`, `uniqueMember` or `memberUid` names the user.")
         @Nullable String groupFilter,
     @Key("DN of the service account.") @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
+    @Embedded ConnectionKeys access,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
     implements Directory.Settings {
   private static final String USUAL_FILTER = "(uid=${username})";
 
@@ -100,7 +101,7 @@ public record LdapSettings(
             ? withoutAccount(userDn, baseDn)
             : LdapUsers.Search.parse(
                 requireNonNull(baseDn), requireNonNullElse(filter, USUAL_FILTER));
-    var remote = access.remote(LdapDirectory::url);
+    var remote = Remote.of(access, LdapDirectory::url);
     return new LdapDirectory(
         remote,
         startTls,

@@ -9,6 +9,7 @@ import io.relais.connectors.message.Envelope;
 import io.relais.connectors.message.SourceRecords;
 import io.relais.spi.Message;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.SinkRecord;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
@@ -50,7 +51,7 @@ record Conversion(@Nullable String dot) {
   }
 
   /// @param frameBytes all properties must fit into one frame; 0: it has no limit
-  AMQP.BasicProperties properties(Envelope one, int frameBytes) {
+  AMQP.BasicProperties properties(SinkRecord one, int frameBytes) {
     Message message = one.message();
     Map<String, Object> headers = new LinkedHashMap<>();
     long room =

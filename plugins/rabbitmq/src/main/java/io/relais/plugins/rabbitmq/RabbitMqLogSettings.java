@@ -1,10 +1,12 @@
 package io.relais.plugins.rabbitmq;
 
 import io.relais.cluster.log.LogServer;
-import io.relais.connectors.RemoteKeys;
-import io.relais.server.config.Embedded;
+import io.relais.connectors.LogKeys;
+import io.relais.connectors.Remote;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +17,13 @@ public record RabbitMqLogSettings(
             example = "amqp://127.0.0.1:5672")
         String url,
     @Key(value = "Stream queue in RabbitMQ.", defaultValue = "relais-log") String queue,
-    @Key(RemoteKeys.USERNAME) @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.LOG_TIMEOUT, defaultValue = "5s") Duration timeout)
+    @Key(ConnectionKeys.USERNAME) @Nullable String username,
+    @Embedded ConnectionKeys access,
+    @Key(value = LogKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
     implements LogServer.Settings {
   public RabbitMqLogSettings {
     var violations = new Violations();
-    access.checkForLog(violations, RabbitMq::url);
+    LogKeys.check(access, violations, RabbitMq::url);
     access.checkUsername(violations);
     violations.text("queue", queue);
 
@@ -30,7 +32,7 @@ public record RabbitMqLogSettings(
 
   @Override
   public LogServer server() {
-    return new RabbitMqLog(access.remote(RabbitMq::url), queue);
+    return new RabbitMqLog(Remote.of(access, RabbitMq::url), queue);
   }
 
   @Override

@@ -6,12 +6,12 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.relais.connectors.Watchdog;
-import io.relais.connectors.message.Envelope;
-import io.relais.connectors.message.Packing;
-import io.relais.connectors.message.Template;
 import io.relais.spi.Batch;
 import io.relais.spi.Sink;
-import io.relais.telemetry.sink.Receipts;
+import io.relais.spi.toolkit.Receipts;
+import io.relais.spi.toolkit.RecordFormat;
+import io.relais.spi.toolkit.SinkRecord;
+import io.relais.spi.toolkit.Template;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +36,13 @@ final class RabbitMqSink implements Sink {
 
   private final RabbitMqSinkSettings to;
   private final Template routingKey;
-  private final ConcurrentNavigableMap<Long, Envelope> unconfirmed = new ConcurrentSkipListMap<>();
+  private final ConcurrentNavigableMap<Long, SinkRecord> unconfirmed =
+      new ConcurrentSkipListMap<>();
   private final Set<String> returned = ConcurrentHashMap.newKeySet();
 
-  private final Receipts<Envelope> receipts = new Receipts<>(Envelope::id);
+  private final Receipts<SinkRecord> receipts = new Receipts<>(SinkRecord::id);
   private final Conversion conversion;
-  private @Nullable Rehearsal rehearsal;
+  private @Nullable PublishProbe probe;
   private @Nullable Connection connection;
   private @Nullable Channel channel;
 
@@ -57,7 +58,7 @@ final class RabbitMqSink implements Sink {
 
   @Override
   public boolean needsPoints() {
-    return to.format() == Packing.POINT;
+    return to.format() == RecordFormat.POINT;
   }
 
   @Override
@@ -65,12 +66,12 @@ final class RabbitMqSink implements Sink {
     to.format().write(batch, receipts, this::send, rejections);
   }
 
-  private void send(List<Envelope> all) throws IOException, InterruptedException {
+  private void send(List<SinkRecord> all) throws IOException, InterruptedException {
     returned.clear();
     if (connection == null || !connection.isOpen()) {
       close();
       connection = RabbitMq.connect(to.remote());
-      rehearsal = new Rehearsal(connection, to.exchangeName());
+      probe = new PublishProbe(connection, to.exchangeName());
     }
     try {
       Channel open = channel(connection);
@@ -96,8 +97,8 @@ final class RabbitMqSink implements Sink {
   }
 
   private void onAnswer(long tag, boolean multiple, boolean isAck) {
-    Map<Long, Envelope> answered = unconfirmed.subMap(multiple ? 0 : tag, true, tag, true);
-    for (Envelope one : answered.values()) {
+    Map<Long, SinkRecord> answered = unconfirmed.subMap(multiple ? 0 : tag, true, tag, true);
+    for (SinkRecord one : answered.values()) {
       if (returned.contains(one.id())) {
         receipts.onRefused(
             one,
@@ -109,13 +110,13 @@ final class RabbitMqSink implements Sink {
     answered.clear();
   }
 
-  private String key(Envelope one) {
+  private String key(SinkRecord one) {
     return routingKey.fill(name -> conversion.key(one.value(name)));
   }
 
-  private void publish(Channel open, List<Envelope> all, Runnable onProgress)
+  private void publish(Channel open, List<SinkRecord> all, Runnable onProgress)
       throws IOException, InterruptedException {
-    Rehearsal trial = requireNonNull(rehearsal);
+    PublishProbe trial = requireNonNull(probe);
     List<String> keys = all.stream().map(this::key).toList();
     Map<String, String> refusals =
         trial.refusals(keys.stream().filter(Conversion::isShort).toList(), onProgress);
@@ -123,7 +124,7 @@ final class RabbitMqSink implements Sink {
     long bytes = 0;
 
     for (int i = 0; i < all.size(); i++) {
-      Envelope one = all.get(i);
+      SinkRecord one = all.get(i);
       String key = keys.get(i);
       String refusal =
           Conversion.isShort(key) ? refusals.get(key) : "A routing key has more than 255 bytes";

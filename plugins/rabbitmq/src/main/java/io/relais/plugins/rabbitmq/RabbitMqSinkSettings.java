@@ -3,15 +3,14 @@ package io.relais.plugins.rabbitmq;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.relais.connectors.Remote;
-import io.relais.connectors.RemoteKeys;
-import io.relais.connectors.message.Envelope;
-import io.relais.connectors.message.Packing;
-import io.relais.connectors.message.Template;
-import io.relais.server.config.Embedded;
 import io.relais.server.config.NewKey;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
+import io.relais.spi.toolkit.RecordFormat;
+import io.relais.spi.toolkit.Template;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -34,11 +33,12 @@ public record RabbitMqSinkSettings(
         @Nullable String key,
     @Key(value = "Queue. Use it instead of `exchange` and `key`.", example = "readings")
         @Nullable String queue,
-    @Key(value = Packing.MEANING, defaultValue = "message", example = "message") Packing format,
+    @Key(value = RecordFormat.MEANING, defaultValue = "message", example = "message")
+        RecordFormat format,
     @Key(Conversion.DOT) @NewKey(3) @Nullable String dot,
-    @Key(RemoteKeys.USERNAME) @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    @Key(ConnectionKeys.USERNAME) @Nullable String username,
+    @Embedded ConnectionKeys access,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
     implements Sink.Settings {
   public RabbitMqSinkSettings {
     var violations = new Violations();
@@ -56,7 +56,7 @@ public record RabbitMqSinkSettings(
   }
 
   Remote remote() {
-    return access.remote(RabbitMq::url);
+    return Remote.of(access, RabbitMq::url);
   }
 
   /// Empty: the default exchange, where the routing key names a queue.
@@ -70,7 +70,7 @@ public record RabbitMqSinkSettings(
 
   @Override
   public List<String> levels() {
-    return Envelope.levels(key);
+    return Template.levels(key);
   }
 
   @Override

@@ -7,6 +7,7 @@ import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.relais.connectors.Remote;
 import io.relais.connectors.message.SourceRecords;
+import io.relais.runtime.Clock;
 import io.relais.spi.Source;
 import io.relais.spi.SourceRecord;
 import java.io.IOException;
@@ -21,7 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Reads a queue of RabbitMQ, and acknowledges each message after Relais has it.
-record RabbitMqSource(Remote remote, String queue, Conversion conversion) implements Source {
+record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock clock)
+    implements Source {
   private static final int PREFETCH_BYTES = 64 << 20;
   private static final int PREFETCH_MAX = 500;
   private static final long POLL_MILLIS = 250;
@@ -58,7 +60,7 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion) implem
       throws IOException, InterruptedException {
     Channel channel = connection.createChannel();
     try {
-      Instant now = Instant.now();
+      Instant now = clock.instant();
       Inbox inbox = consume(channel, offset.arguments(), context);
       offset.onConsuming(now);
       return inbox;

@@ -1,11 +1,13 @@
 package io.relais.plugins.rabbitmq;
 
-import io.relais.connectors.RemoteKeys;
-import io.relais.server.config.Embedded;
+import io.relais.connectors.Remote;
+import io.relais.runtime.Clock;
 import io.relais.server.config.NewKey;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Source;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +19,9 @@ public record RabbitMqSourceSettings(
         String url,
     @Key("Queue in RabbitMQ.") String queue,
     @Key(Conversion.DOT) @NewKey(3) @Nullable String dot,
-    @Key(RemoteKeys.USERNAME) @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    @Key(ConnectionKeys.USERNAME) @Nullable String username,
+    @Embedded ConnectionKeys access,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
     implements Source.Settings {
   public RabbitMqSourceSettings {
     var violations = new Violations();
@@ -38,7 +40,8 @@ public record RabbitMqSourceSettings(
 
   @Override
   public Source open() {
-    return new RabbitMqSource(access.remote(RabbitMq::url), queue, new Conversion(dot));
+    return new RabbitMqSource(
+        Remote.of(access, RabbitMq::url), queue, new Conversion(dot), Clock.SYSTEM);
   }
 
   @Override

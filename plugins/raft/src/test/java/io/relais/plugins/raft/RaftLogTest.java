@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -58,6 +59,10 @@ class RaftLogTest {
   private static final Duration ELECTION = Duration.ofMillis(300);
   private static final UUID CLUSTER = UUID.randomUUID();
   private static final List<String> ALL = List.of("n1", "n2", "n3");
+
+  /// Below those that the system hands out, so that nobody takes the port of a stopped node.
+  private static final AtomicInteger PORTS =
+      new AtomicInteger(12_000 + (int) (ProcessHandle.current().pid() % 30) * 100);
 
   /// What a node has on disk besides its log.
   private record Checkpoint(Position at, List<String> entries) {
@@ -118,18 +123,18 @@ class RaftLogTest {
   private volatile String stuck = ""; // the node that applies nothing
 
   @BeforeEach
-  void start() throws IOException {
-    List<ServerSocket> free = new ArrayList<>();
-    for (String node : List.of("n1", "n2", "n3", "n4")) {
-      var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      free.add(socket);
-      addresses.put(
-          node, new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort()));
-    }
-    for (ServerSocket socket : free) {
-      socket.close();
-    }
+  void start() {
+    List.of("n1", "n2", "n3", "n4").forEach(node -> addresses.put(node, freeAddress()));
     ALL.forEach(node -> open(node, ALL));
+  }
+
+  private static InetSocketAddress freeAddress() {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), PORTS.getAndIncrement());
+    try (var _ = new ServerSocket(address.getPort(), 1, address.getAddress())) {
+      return address;
+    } catch (IOException inUse) {
+      return freeAddress();
+    }
   }
 
   private Consensus.Settings settings(String node, Path in, List<String> founders) {
@@ -184,12 +189,29 @@ class RaftLogTest {
     return replica == null ? List.of() : replica.entries();
   }
 
+  /// Only the first election after a start comes soon. If its votes are split, the next would come
+  /// after the whole timeout, so the nodes start again.
+  private void restartWithLongTimeout(List<String> nodes, List<String> founders) {
+    election = Duration.ofMinutes(2);
+    await(
+        () -> {
+          closeAll();
+          logs.clear();
+          nodes.forEach(node -> open(node, founders));
+          long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
+          await(() -> agreeOnLeader() || System.nanoTime() > end);
+          return agreeOnLeader();
+        });
+  }
+
+  private boolean agreeOnLeader() {
+    return logs.values().stream().map(RaftLog::leader).distinct().count() == 1
+        && logs.containsKey(String.valueOf(logs.values().iterator().next().leader()));
+  }
+
   /// @return who leads, as all nodes that are up agree
   private String leader() {
-    await(
-        () ->
-            logs.values().stream().map(RaftLog::leader).distinct().count() == 1
-                && logs.containsKey(String.valueOf(logs.values().iterator().next().leader())));
+    await(this::agreeOnLeader);
     String leader = logs.values().iterator().next().leader();
     return Objects.requireNonNull(leader);
   }
@@ -250,10 +272,7 @@ class RaftLogTest {
 
   @Test
   void all_nodes_learn_of_a_commit_long_before_the_next_heartbeat() {
-    closeAll();
-    logs.clear();
-    election = Duration.ofMinutes(2); // a heartbeat each minute
-    ALL.forEach(node -> open(node, ALL));
+    restartWithLongTimeout(ALL, ALL); // a heartbeat each minute
     long begin = System.nanoTime();
 
     for (int i = 0; i < 10; i++) {
@@ -344,10 +363,7 @@ class RaftLogTest {
     stop(follower);
     add("a"); // so only the leader can be elected again
     await(() -> entries(leader).contains("a"));
-    closeAll();
-    logs.clear();
-    election = Duration.ofMinutes(1); // it still leads when it has lost its majority
-    both.forEach(node -> open(node, List.of()));
+    restartWithLongTimeout(both, List.of()); // it still leads when it has lost its majority
     add("b");
     stop(follower);
     beginChange(leader, both);

@@ -1,11 +1,12 @@
 package io.relais.plugins.redis;
 
-import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.Remote;
 import io.relais.connectors.directory.Directory;
-import io.relais.connectors.directory.HashConfiguration;
-import io.relais.server.config.Embedded;
+import io.relais.server.config.HashConfiguration;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,8 @@ public record RedisDirectorySettings(
         RedisDirectory.Layout layout,
     @Key("How the passwords in Redis are hashed.") HashConfiguration hash,
     @Key("User that Relais connects as.") @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
+    @Embedded ConnectionKeys access,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
     implements Directory.Settings {
 
   public RedisDirectorySettings {
@@ -41,7 +42,7 @@ public record RedisDirectorySettings(
 
   @Override
   public Directory directory() {
-    return new RedisDirectory(access.remote(Redis::url), key, layout, hash.format());
+    return new RedisDirectory(Remote.of(access, Redis::url), key, layout, hash.format());
   }
 
   @Override

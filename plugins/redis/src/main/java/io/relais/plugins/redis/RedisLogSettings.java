@@ -1,10 +1,12 @@
 package io.relais.plugins.redis;
 
 import io.relais.cluster.log.LogServer;
-import io.relais.connectors.RemoteKeys;
-import io.relais.server.config.Embedded;
+import io.relais.connectors.LogKeys;
+import io.relais.connectors.Remote;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +21,13 @@ public record RedisLogSettings(
             value = "How many replicas must confirm an entry, up to 15. Use 0 if there are none.",
             defaultValue = "1")
         int replicas,
-    @Key(RemoteKeys.USERNAME) @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.LOG_TIMEOUT, defaultValue = "5s") Duration timeout)
+    @Key(ConnectionKeys.USERNAME) @Nullable String username,
+    @Embedded ConnectionKeys access,
+    @Key(value = LogKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
     implements LogServer.Settings {
   public RedisLogSettings {
     var violations = new Violations();
-    access.checkForLog(violations, Redis::url);
+    LogKeys.check(access, violations, Redis::url);
     violations.text("stream", stream);
     violations.range("replicas", replicas, 0, 15);
     violations.throwIfAny();
@@ -33,7 +35,7 @@ public record RedisLogSettings(
 
   @Override
   public LogServer server() {
-    return new RedisLog(access.remote(Redis::url), stream, replicas);
+    return new RedisLog(Remote.of(access, Redis::url), stream, replicas);
   }
 
   @Override

@@ -3,12 +3,12 @@ package io.relais.plugins.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.connectors.Watchdog;
-import io.relais.connectors.message.Envelope;
-import io.relais.connectors.message.Packing;
-import io.relais.connectors.message.Template;
 import io.relais.spi.Batch;
 import io.relais.spi.Sink;
-import io.relais.telemetry.sink.Receipts;
+import io.relais.spi.toolkit.Receipts;
+import io.relais.spi.toolkit.RecordFormat;
+import io.relais.spi.toolkit.SinkRecord;
+import io.relais.spi.toolkit.Template;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.LinkedHashMap;
@@ -43,7 +43,7 @@ final class RedisSink implements Sink {
   private static final Pattern REFUSAL =
       Pattern.compile("WRONGTYPE|NOPERM.*\\bkeys?\\b|ERR.*(exhausted|too large|exceeds maximum)");
 
-  private final Receipts<Envelope> receipts = new Receipts<>(Envelope::id);
+  private final Receipts<SinkRecord> receipts = new Receipts<>(SinkRecord::id);
   private final RedisSinkSettings to;
   private final Template stream;
   private @Nullable Jedis redis;
@@ -55,7 +55,7 @@ final class RedisSink implements Sink {
 
   @Override
   public boolean needsPoints() {
-    return to.format() == Packing.POINT;
+    return to.format() == RecordFormat.POINT;
   }
 
   @Override
@@ -63,7 +63,7 @@ final class RedisSink implements Sink {
     to.format().write(batch, receipts, this::send, rejections);
   }
 
-  private void send(List<Envelope> all) throws IOException, InterruptedException {
+  private void send(List<SinkRecord> all) throws IOException, InterruptedException {
     for (int from = 0, below; from < all.size(); from = below) {
       long bytes = all.get(from).bytes();
       for (below = from + 1;
@@ -76,7 +76,7 @@ final class RedisSink implements Sink {
   }
 
   /// @param isLarge whether it is one entry that may be above a limit
-  private void sendPart(List<Envelope> part, boolean isLarge)
+  private void sendPart(List<SinkRecord> part, boolean isLarge)
       throws IOException, InterruptedException {
     for (int hangUps = 0; hangUps < HANG_UPS_MAX; hangUps++) {
       if (redis == null) {
@@ -105,7 +105,7 @@ final class RedisSink implements Sink {
         : String.valueOf(e.getMessage()).contains("Protocol error");
   }
 
-  private void add(Pipeline pipeline, List<Envelope> part) {
+  private void add(Pipeline pipeline, List<SinkRecord> part) {
     XAddParams trimming =
         to.maxLength() == 0
             ? new XAddParams()
@@ -115,7 +115,7 @@ final class RedisSink implements Sink {
     List<Object> answers = pipeline.syncAndReturnAll();
     JedisDataException failure = null;
     for (int i = 0; i < answers.size(); i++) {
-      Envelope one = part.get(i);
+      SinkRecord one = part.get(i);
       if (!(answers.get(i) instanceof JedisDataException e)) {
         receipts.onStored(one);
       } else if (REFUSAL.matcher(String.valueOf(e.getMessage())).lookingAt()) {
@@ -132,7 +132,7 @@ final class RedisSink implements Sink {
   }
 
   @SuppressWarnings("ArrayAsKeyOfSetOrMap") // Jedis only iterates over it
-  private static Map<byte[], byte[]> fields(Envelope one) {
+  private static Map<byte[], byte[]> fields(SinkRecord one) {
     Map<byte[], byte[]> fields = new LinkedHashMap<>();
     one.headers().stream()
         .filter(header -> !header.name().equals(PAYLOAD))

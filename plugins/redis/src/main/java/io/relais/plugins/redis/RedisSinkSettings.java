@@ -1,15 +1,14 @@
 package io.relais.plugins.redis;
 
 import io.relais.connectors.Remote;
-import io.relais.connectors.RemoteKeys;
-import io.relais.connectors.message.Envelope;
-import io.relais.connectors.message.Packing;
-import io.relais.connectors.message.Template;
-import io.relais.server.config.Embedded;
 import io.relais.server.config.NewKey;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Sink;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
+import io.relais.spi.toolkit.RecordFormat;
+import io.relais.spi.toolkit.Template;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,10 +31,11 @@ public record RedisSinkSettings(
             defaultValue = "0",
             example = "100000")
         long maxLength,
-    @Key(value = Packing.MEANING, defaultValue = "message", example = "message") Packing format,
-    @Key(RemoteKeys.USERNAME) @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    @Key(value = RecordFormat.MEANING, defaultValue = "message", example = "message")
+        RecordFormat format,
+    @Key(ConnectionKeys.USERNAME) @Nullable String username,
+    @Embedded ConnectionKeys access,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
     implements Sink.Settings {
   public RedisSinkSettings {
     var violations = new Violations();
@@ -46,12 +46,12 @@ public record RedisSinkSettings(
   }
 
   Remote remote() {
-    return access.remote(Redis::url);
+    return Remote.of(access, Redis::url);
   }
 
   @Override
   public List<String> levels() {
-    return Envelope.levels(stream);
+    return Template.levels(stream);
   }
 
   @Override

@@ -1,11 +1,12 @@
 package io.relais.plugins.redis;
 
-import io.relais.connectors.RemoteKeys;
+import io.relais.connectors.Remote;
 import io.relais.connectors.message.Start;
-import io.relais.server.config.Embedded;
+import io.relais.spi.Embedded;
 import io.relais.spi.Key;
 import io.relais.spi.Source;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +21,9 @@ public record RedisSourceSettings(
     @Key("Consumer group. Without it: `relais-` and the name of the source.")
         @Nullable String group,
     @Key(value = "Where a new consumer group begins.", defaultValue = "latest") Start start,
-    @Key(RemoteKeys.USERNAME) @Nullable String username,
-    @Embedded RemoteKeys access,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
+    @Key(ConnectionKeys.USERNAME) @Nullable String username,
+    @Embedded ConnectionKeys access,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
     implements Source.Settings {
   public RedisSourceSettings {
     var violations = new Violations();
@@ -41,7 +42,7 @@ public record RedisSourceSettings(
   public Source open() {
     return context ->
         new RedisSource(
-                access.remote(Redis::url),
+                Remote.of(access, Redis::url),
                 stream,
                 Objects.requireNonNullElse(group, "relais-" + context.name()),
                 start == Start.EARLIEST)

@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Sink;
-import io.relais.telemetry.sink.Sieve;
+import io.relais.spi.toolkit.Bisector;
+import io.relais.spi.toolkit.Toolkit;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.sql.Connection;
@@ -45,7 +46,7 @@ public final class PostgresSink implements Sink {
 
   private final PostgresSinkSettings destination;
   private final boolean isVerified;
-  private final Sieve<Point> sieve = Sieve.ofPoints(PART_BYTES);
+  private final Bisector<Point> bisector = Bisector.ofPoints(PART_BYTES);
   private final ExecutorService driver =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("relais-postgresql").factory());
   private @Nullable Connection connection;
@@ -58,11 +59,11 @@ public final class PostgresSink implements Sink {
 
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
-    Sieve.write(
-        sieve, batch, part -> call(open -> insert(open, batch.measurement(), part)), rejections);
+    Bisector.writePoints(
+        bisector, batch, part -> call(open -> insert(open, batch.measurement(), part)), rejections);
   }
 
-  private Sieve.Outcome insert(Connection open, String measurement, List<Point> points)
+  private Bisector.Outcome insert(Connection open, String measurement, List<Point> points)
       throws SQLException {
     PostgresTable table = PostgresTable.open(open, destination.schema(), measurement);
     try {
@@ -72,7 +73,7 @@ public final class PostgresSink implements Sink {
         throw e;
       }
       open.rollback();
-      return new Sieve.Refused("PostgreSQL: " + e.getMessage(), false);
+      return new Bisector.Refused("PostgreSQL: " + e.getMessage(), Bisector.Fault.SOME_ITEMS);
     }
   }
 
@@ -119,7 +120,7 @@ public final class PostgresSink implements Sink {
           "%s did not answer within %d ms".formatted(destination.address(), timeoutMillis), e);
     } catch (ExecutionException e) {
       String reason = String.valueOf(Objects.requireNonNull(e.getCause()).getMessage());
-      throw new IOException(destination.address() + ": " + Sieve.oneLine(reason), e);
+      throw new IOException(destination.address() + ": " + Toolkit.oneLine(reason), e);
     } finally {
       pending.cancel(true);
     }

@@ -1,13 +1,13 @@
 package io.relais.plugins.sql;
 
 import io.relais.broker.access.Loopback;
-import io.relais.connectors.RemoteKeys;
 import io.relais.formats.Urls;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Sink;
 import io.relais.spi.Violations;
-import io.relais.telemetry.sink.Secret;
+import io.relais.spi.toolkit.ConnectionKeys;
+import io.relais.spi.toolkit.Secret;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -24,12 +24,12 @@ public record PostgresSinkSettings(
         String url,
     @Key("Database.") String database,
     @Key(value = "Schema of the tables.", defaultValue = "public") String schema,
-    @Key(RemoteKeys.USERNAME) String username,
+    @Key(ConnectionKeys.USERNAME) String username,
     @Key(value = "Password of the user.", secret = true) @Nullable String password,
-    @Key(value = RemoteKeys.PASSWORD_FILE, mustExist = true, setBy = SetBy.FILE)
+    @Key(value = ConnectionKeys.PASSWORD_FILE, mustExist = true, setBy = SetBy.FILE)
         @Nullable Path passwordFile,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "30s") Duration timeout,
-    @Key(value = RemoteKeys.CA, mustExist = true) @Nullable Path ca,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout,
+    @Key(value = ConnectionKeys.CA, mustExist = true) @Nullable Path ca,
     @Key(
             value =
                 "Allows a connection to another machine without verified TLS, although anybody on the way can read the data.",
@@ -44,7 +44,7 @@ public record PostgresSinkSettings(
     violations.text("database", database);
     violations.text("schema", schema);
     violations.text("password", password);
-    new RemoteKeys(url, username, password, passwordFile, ca, null, null, insecure, timeout)
+    new ConnectionKeys(url, username, password, passwordFile, ca, null, null, insecure, timeout)
         .checkWithoutUrl(violations);
     violations.throwIfAny();
   }

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.spi.Point;
 import io.relais.spi.Point.Field;
-import io.relais.telemetry.sink.Sieve;
+import io.relais.spi.toolkit.Bisector;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -152,7 +152,7 @@ final class PostgresTable {
     }
   }
 
-  Sieve.Stored insert(List<Point> points) throws SQLException {
+  Bisector.Stored insert(List<Point> points) throws SQLException {
     preferNumbers(points);
     int incomplete = 0;
     var rows = new StringWriter();
@@ -178,7 +178,7 @@ final class PostgresTable {
         """
             .formatted(table, names),
         rows.toString());
-    return new Sieve.Stored(
+    return new Bisector.Stored(
         incomplete,
         "The table %s has no column for '%s'; Relais adds columns only up to %d"
             .formatted(table, unplaced, COLUMNS_MAX));

@@ -1,11 +1,11 @@
 package io.relais.plugins.sql;
 
 import io.relais.connectors.Remote;
-import io.relais.connectors.RemoteKeys;
 import io.relais.connectors.directory.Directory;
-import io.relais.connectors.directory.HashConfiguration;
+import io.relais.server.config.HashConfiguration;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -21,17 +21,17 @@ public record SqlDirectorySettings(
     @Key("How the passwords in the database are hashed.") HashConfiguration hash,
     @Key("User that Relais connects as.") String username,
     @Key(value = "Password of that user.", secret = true) @Nullable String password,
-    @Key(value = RemoteKeys.PASSWORD_FILE, mustExist = true) @Nullable Path passwordFile,
-    @Key(value = RemoteKeys.CA, mustExist = true) @Nullable Path ca,
-    @Key(value = RemoteKeys.INSECURE, defaultValue = "false") boolean insecure,
-    @Key(value = RemoteKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
+    @Key(value = ConnectionKeys.PASSWORD_FILE, mustExist = true) @Nullable Path passwordFile,
+    @Key(value = ConnectionKeys.CA, mustExist = true) @Nullable Path ca,
+    @Key(value = ConnectionKeys.INSECURE, defaultValue = "false") boolean insecure,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
     implements Directory.Settings {
 
   public SqlDirectorySettings {
     Violations violations = new Violations();
     violations.parses("url", () -> SqlDirectory.url(url));
     violations.parses("query", () -> SqlQuery.parse(query));
-    new RemoteKeys(url, username, password, passwordFile, ca, null, null, insecure, timeout)
+    new ConnectionKeys(url, username, password, passwordFile, ca, null, null, insecure, timeout)
         .checkWithoutUrl(violations);
     violations.throwIfAny();
   }
@@ -44,8 +44,10 @@ public record SqlDirectorySettings(
   @Override
   public Directory directory() {
     Remote remote =
-        new RemoteKeys(url, username, password, passwordFile, ca, null, null, insecure, timeout)
-            .remote(SqlDirectory::url);
+        Remote.of(
+            new ConnectionKeys(
+                url, username, password, passwordFile, ca, null, null, insecure, timeout),
+            SqlDirectory::url);
     boolean isVerified = ca != null || (!insecure && remote.url().isExposed());
     return new SqlDirectory(remote, isVerified, SqlQuery.parse(query), hash.format());
   }

@@ -88,7 +88,7 @@ class LanTest {
           "relais ctl users add NAME --url http://127.0.0.1:",
           "Refused 'lamp' from 127.0.0.1",
           "there are no users yet",
-          "did not send an MQTT CONNECT");
+          "it sent TLS to a listener with plain MQTT");
       assertThat(node.output()).doesNotContain("secret-", "'tool'");
     }
     Files.writeString(password, "as if the first start had generated it");

@@ -3,7 +3,11 @@ package io.relais.systemtests.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.admin.account.Accounts;
 import io.relais.api.Json;
+import io.relais.api.Role;
+import io.relais.broker.access.HashAlgorithm;
+import io.relais.broker.control.DocumentCollection;
 import io.relais.systemtests.EmbeddedRelais;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,6 +19,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -22,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 /// A client of the API that returns answers unchanged.
 public final class Api implements AutoCloseable {
   public static final String PASSWORD = "a password of tests";
+  private static final String QUICK_HASH = HashAlgorithm.SHA512_PBKDF2.hash(PASSWORD);
 
   /// @param json null: no body, or none of JSON
   public record Answer(int status, HttpHeaders headers, String body, @Nullable JsonNode json) {
@@ -61,13 +67,13 @@ public final class Api implements AutoCloseable {
     this.base = URI.create("http://127.0.0.1:" + at.getPort());
   }
 
-  /// Signed in as the first administrator, whose password was changed. Closes with the node.
+  /// Signed in as the first administrator. If there is none yet, it gets a quick hash of
+  /// [#PASSWORD], because Argon2id would cost more than most tests. Closes with the node.
   public static Api ready(EmbeddedRelais relais) {
-    Api api = relais.closing(new Api(relais.api()));
-    api.token = api.post("/api/v1/session", signIn("admin", "public")).is(200).text("token");
-    api.put("/api/v1/session/password", json("{'current': 'public', 'new': '" + PASSWORD + "'}"))
-        .is(204);
-    return api;
+    var administrator = new Accounts.Stored(Role.ADMINISTRATOR, QUICK_HASH, Instant.now());
+    new DocumentCollection<>(relais.administration(), "accounts", Accounts.Stored.class)
+        .create(Accounts.FIRST, administrator);
+    return ready(relais, PASSWORD);
   }
 
   /// Signs in as the first administrator, with this password. Closes with the node.

@@ -495,6 +495,7 @@ class CtlTest {
   }
 
   @Test
+  @Tag("slow")
   void sub_escapes_commands_for_a_terminal_but_not_for_a_pipe() throws IOException {
     String where = " -h 127.0.0.1 -t kept -p " + relais.tcp().getPort();
     Commands.run(("mosquitto_pub -q 1 -r -m \033[2J" + where).split(" "));
@@ -503,5 +504,27 @@ class CtlTest {
 
     assertThat(Commands.run("script", "-qec", "sh " + line, "/dev/null")).contains("\\u001b[2J");
     assertThat(Commands.run("sh", line.toString())).contains("\033[2J");
+  }
+
+  @Test
+  @Tag("slow")
+  void removing_a_key_names_those_that_it_has_created() throws IOException {
+    Api api = Api.ready(relais);
+    var admin = Map.of("RELAIS_KEY", String.valueOf(api.token()));
+    List<String> ids = new ArrayList<>();
+    Api creator = api;
+    for (String name : List.of("first", "second", "third")) {
+      Api.Answer key =
+          creator.post(
+              "/api/v1/keys", Api.json("{'name': '" + name + "', 'role': 'administrator'}"));
+      ids.add(key.text("id"));
+      creator = relais.closing(api.as(key.text("key")));
+    }
+
+    assertThat(ctl(admin, "keys", "remove", ids.get(0)).err())
+        .contains("still work", "second", "third");
+    assertThat(ctl(admin, "keys", "remove", "--revoke-keys", ids.get(1)).err())
+        .contains("removed too: third");
+    creator.get("/api/v1/session").is(401);
   }
 }

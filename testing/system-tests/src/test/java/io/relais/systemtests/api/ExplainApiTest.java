@@ -213,4 +213,31 @@ class ExplainApiTest {
     api.post("/api/v1/explain/publish", json("{'topic': 'a', 'address': 'here'}"))
         .isWrongAt("address");
   }
+
+  @Test
+  void a_filter_that_nearly_matches_is_named_with_its_client() {
+    MqttSocket valve = clients.open(MQTT_5);
+    valve.connect("valve");
+    valve.subscribe("plant/Lyon/#", 1);
+    String expected = "'valve' subscribes to 'plant/Lyon/#', which differs in upper and lower case";
+
+    Api.Answer alone = explain("publish", "{'topic': 'plant/lyon/valve'}");
+    clients.connected(MQTT_5).subscribe("#", 0);
+
+    assertThat(alone.text("outcome")).isEqualTo("no-subscriber");
+    assertThat(alone.body()).contains(expected);
+    assertThat(explain("publish", "{'topic': 'plant/lyon/valve'}").body()).contains(expected);
+    assertThat(explain("publish", "{'topic': 'plant/Lyon/valve'}").body())
+        .doesNotContain("near-miss");
+  }
+
+  @Test
+  void a_topic_that_nearly_matches_is_named_with_its_publisher() {
+    MqttSocket control = clients.open(MQTT_5);
+    control.connect("control");
+    control.publish("/plant/valve", "open", 1);
+
+    assertThat(explain("subscribe", "{'filter': 'plant/#'}").body())
+        .contains("'control' publishes to '/plant/valve', which differs by a slash");
+  }
 }

@@ -381,7 +381,7 @@ class InsightApiTest {
         .extracting(one -> one.get("packetId").intValue())
         .containsExactly(first, second);
     assertThat(both.getFirst().get("qos").intValue()).isEqualTo(1);
-    assertThat(both.getFirst().get("topic").isNull()).isEqualTo(!persistent);
+    assertThat(both.getFirst().get("topic").stringValue()).isEqualTo("plant/1");
     Api.Answer page = api.get(path + "?limit=1").is(200);
     assertThat(items(path + "?cursor=" + page.text("next"))).hasSize(1);
     client.sendPuback(first).sendPubcomp(second).sendPing();

@@ -22,9 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Writes `docs/metrics.md` from what a node with one of everything shows to Prometheus.
 class MetricsPageTest {
   private static final Path PAGE = Path.of("../../docs/metrics.md");
-  private static final String WRITE =
-      "./mvnw -pl testing/system-tests -am test -Dtest=MetricsPageTest"
-          + " -Dsurefire.failIfNoSpecifiedTests=false -Drelais.write=true";
+  private static final String WRITE = "./relais test MetricsPageTest -Drelais.write=true";
   private static final Pattern METRIC = Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\1 (\\w+)");
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
 

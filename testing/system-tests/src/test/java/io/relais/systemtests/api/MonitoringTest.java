@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -53,6 +54,7 @@ class MonitoringTest {
   }
 
   @Test
+  @Tag("slow")
   void promtool_finds_nothing_wrong_with_the_metrics_and_the_alert_rules() throws Exception {
     Path scraped = Files.writeString(folder.resolve("metrics"), metrics());
 

@@ -29,9 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// and answers have the shape that it gives them.
 class OpenApiTest {
   private static final Path COPY = Path.of("../../admin/dashboard", "openapi.json");
-  private static final String WRITE =
-      "./mvnw -pl testing/system-tests -am test -Dtest=OpenApiTest"
-          + " -Dsurefire.failIfNoSpecifiedTests=false -Drelais.write=true";
+  private static final String WRITE = "./relais test OpenApiTest -Drelais.write=true";
 
   /// A line for each value, so that changes can be read.
   private static final DefaultPrettyPrinter LINES =

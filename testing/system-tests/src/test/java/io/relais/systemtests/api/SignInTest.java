@@ -229,11 +229,13 @@ class SignInTest {
 
       Api.Answer answer = api.post(SESSION, signIn("admin", PASSWORD));
 
-      // On a busy machine, 60 hashes take longer than a call waits. That is no refusal.
-      if (answer.status() == 503 && answer.body().contains("did not answer within")) {
-        answer = api.post(SESSION, signIn("admin", PASSWORD));
-      }
       answer.is(200);
+      for (Socket socket : strangers) {
+        socket.setSoTimeout(180_000);
+        assertThat(socket.getInputStream().readNBytes(12))
+            .asString(UTF_8)
+            .isEqualTo("HTTP/1.1 401");
+      }
     } finally {
       for (Socket socket : strangers) {
         socket.close();

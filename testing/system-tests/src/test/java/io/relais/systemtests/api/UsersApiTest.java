@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -356,6 +357,7 @@ class UsersApiTest {
   }
 
   @Test
+  @Tag("slow")
   void what_mosquitto_passwd_wrote_is_checked_as_it_is_and_becomes_argon2id_only_on_request()
       throws IOException, InterruptedException {
     Path file = folder.resolve("passwords");

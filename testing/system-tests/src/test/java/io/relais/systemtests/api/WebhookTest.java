@@ -7,10 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.relais.broker.Tap;
-import io.relais.broker.webhook.Webhook;
-import io.relais.broker.webhook.WebhookEvent;
-import io.relais.broker.webhook.WebhookSettings;
+import io.relais.features.webhooks.Webhook;
+import io.relais.features.webhooks.WebhookSettings;
 import io.relais.formats.tls.ClientTls;
+import io.relais.runtime.Clock;
+import io.relais.server.config.WebhookEvent;
 import io.relais.storage.Message;
 import io.relais.systemtests.clients.Certificates;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -83,7 +83,7 @@ class WebhookTest {
                 1,
                 Duration.ofMillis(1),
                 ca),
-            InstantSource.system());
+            Clock.SYSTEM);
     open.add(made);
     made.start((filter, tap) -> taps.add(tap));
     return made;

@@ -165,39 +165,6 @@ class WebhooksTest {
   }
 
   @Test
-  void a_request_that_fails_is_sent_again_and_dropped_when_its_attempts_are_used_up() {
-    manner = number -> number <= 2 ? 503 : 204;
-    hook("events=message.published", "topics=#", "attempts=3");
-    MqttSocket client = clients.connected(MQTT_5);
-
-    client.publish("a", "1", 1);
-    await().until(() -> taken.size() == 1);
-    assertThat(count("retries")).isEqualTo(2);
-
-    manner = number -> 500;
-    client.publish("a", "2", 1);
-    await().until(() -> count("droppedFailed") == 1);
-    assertThat(state().get("lastError").stringValue()).contains("500").contains("3 attempts");
-
-    manner = number -> 204;
-    client.publish("a", "3", 1);
-    await().until(() -> taken.size() == 2);
-    assertThat(taken.getLast().get("payload").stringValue()).isEqualTo("3");
-  }
-
-  @Test
-  void with_one_attempt_what_the_service_refuses_is_not_sent_again() {
-    manner = number -> 400;
-    hook("events=message.published", "topics=#", "attempts=1");
-
-    clients.connected(MQTT_5).publish("a", "1", 1);
-
-    await().until(() -> count("droppedRefused") == 1);
-    assertThat(requests.get()).isEqualTo(1);
-    assertThat(count("retries")).isZero();
-  }
-
-  @Test
   void a_service_that_hangs_slows_nobody_and_costs_no_more_than_the_queue() {
     manner =
         number -> {

@@ -13,6 +13,8 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.relais.broker.MessageCopier;
+import io.relais.node.FeatureFactory;
 import io.relais.spi.Plugin;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,6 +38,7 @@ class ConventionsTest {
           "io.relais.cli.Main",
           "io.relais.cli.ShellFiles",
           "io.relais.cli.Training",
+          "io.relais.node.NodeToolkit",
           "io.relais.plugins.raft.NoMetrics",
           "io.relais.server.log.StderrLog");
 
@@ -103,8 +106,10 @@ class ConventionsTest {
     Set<JavaClass> used = new HashSet<>();
     Deque<JavaClass> open = new ArrayDeque<>();
     ENTRY_POINTS.forEach(name -> open.add(Product.CLASSES.get(name)));
-    ServiceLoader.load(Plugin.class).forEach(one -> open.add(Product.CLASSES.get(one.getClass())));
-
+    for (Class<?> service : List.of(Plugin.class, FeatureFactory.class, MessageCopier.class)) {
+      ServiceLoader.load(service)
+          .forEach(provider -> open.add(Product.CLASSES.get(provider.getClass())));
+    }
     while (!open.isEmpty()) {
       JavaClass type = open.pop();
       if (type.getName().startsWith("io.relais.") && used.add(type)) {

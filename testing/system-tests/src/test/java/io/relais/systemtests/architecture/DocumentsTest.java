@@ -64,6 +64,7 @@ class DocumentsTest {
       strings = {
         "ARCHITECTURE.md",
         "CONTRIBUTING.md",
+        "docs/internals/cluster.md",
         "docs/internals/concurrency.md",
         "docs/internals/vocabulary.md"
       })

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.systemtests.clients.NodePackage;
 import io.relais.systemtests.clients.Tool;
+import io.relais.testkit.Commands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileVisitResult;
@@ -18,11 +19,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// ESLint checks TypeScript and JavaScript, and shellcheck checks shell scripts: every file that is
 /// not listed as exempt.
+@Tag("slow")
 class LintTest {
   private static final Pattern SCRIPT = Pattern.compile(".*\\.([cm]?[jt]s|[jt]sx)");
   private static final Pattern SHELL = Pattern.compile(".*\\.(sh|bash)");
@@ -32,12 +35,12 @@ class LintTest {
 
   @Test
   void new_files_pass_their_linter() throws IOException {
-    assertThat(findings(Product.ROOT)).isEmpty();
+    assertThat(findings(Commands.inRepository(""))).isEmpty();
   }
 
   @Test
   void exempt_files_exist() throws IOException {
-    assertThat(exempt()).allMatch(file -> Files.exists(Product.ROOT.resolve(file)));
+    assertThat(exempt()).allMatch(file -> Files.exists(Commands.inRepository(file)));
   }
 
   @Test

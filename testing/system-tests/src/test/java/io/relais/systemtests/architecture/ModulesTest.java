@@ -8,14 +8,22 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import io.relais.formats.tls.ServerDefaults;
+import io.relais.server.config.BridgeConfiguration;
+import io.relais.server.config.HistoryConfiguration;
 import io.relais.storage.State;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,35 +31,53 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Which module may know which: the table of ARCHITECTURE.md.
 class ModulesTest {
-  /// The package `server.config` is in the module `node`, and `broker.webhook` in `connectors`.
-  /// Released programs know them by these names.
+  /// The package `server.config` is in the module `node`. Released programs know it by this name.
   private static final String[] KERNEL = {
     "protocol",
     "formats",
+    "runtime",
     "spi",
     "api",
     "storage",
     "cluster",
     "broker",
     "telemetry",
+    "rest",
     "connectors",
     "node",
     "server.config"
   };
+
+  /// They are in the modules of their subtypes, under the names that released programs know.
+  private static final DescribedPredicate<HasName> RELEASED_SUPERTYPES =
+      name(BridgeConfiguration.class.getName()).or(name(HistoryConfiguration.class.getName()));
 
   private static final Map<String, List<String>> MAY_USE =
       Map.ofEntries(
           mayUse("protocol"),
           mayUse("formats"),
           mayUse("spi"),
+          mayUse("runtime", "formats"),
           mayUse("api"),
           mayUse("storage", "protocol", "spi"),
-          mayUse("cluster", "protocol", "storage"),
-          mayUse("broker", "api", "formats", "protocol", "storage", "cluster"),
-          mayUse("telemetry", "spi", "formats", "protocol", "storage", "cluster"),
+          mayUse("cluster", "runtime", "protocol", "storage"),
+          mayUse("broker", "runtime", "api", "formats", "protocol", "storage", "cluster"),
+          mayUse("telemetry", "runtime", "spi", "formats", "protocol", "storage", "cluster"),
           mayUse(
               "connectors",
+              "runtime",
               "spi",
+              "formats",
+              "protocol",
+              "storage",
+              "cluster",
+              "broker",
+              "telemetry"),
+          mayUse(
+              "rest",
+              "api",
+              "spi",
+              "runtime",
               "formats",
               "protocol",
               "storage",
@@ -60,6 +86,7 @@ class ModulesTest {
               "telemetry"),
           mayUse("node", KERNEL),
           mayUse("plugins", KERNEL),
+          mayUse("features", KERNEL),
           mayUse("admin", KERNEL),
           mayUse(
               "server",
@@ -99,11 +126,11 @@ class ModulesTest {
         noClasses()
             .that()
             .resideInAPackage("io.relais." + module + "..")
-            .and()
-            .resideOutsideOfPackage("io.relais.broker.webhook")
             .should()
             .dependOnClassesThat(
-                resideInAPackage("io.relais..").and(not(resideInAnyPackage(packages))));
+                resideInAPackage("io.relais..")
+                    .and(not(resideInAnyPackage(packages)))
+                    .and(not(RELEASED_SUPERTYPES)));
 
     rule.check(Product.CLASSES);
   }
@@ -119,6 +146,7 @@ class ModulesTest {
             .dependOnClassesThat()
             .resideInAnyPackage(
                 "io.relais.plugins..",
+                "io.relais.features..",
                 "io.relais.admin..",
                 "org.rocksdb..",
                 "org.apache..",
@@ -134,6 +162,34 @@ class ModulesTest {
                 "ch.qos..");
 
     rule.check(Product.CLASSES);
+  }
+
+  @Test
+  void the_broker_and_the_wiring_of_a_node_name_no_feature() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "io.relais.broker..", "io.relais.node..", "io.relais.rest..", "io.relais.admin")
+        .and()
+        .doNotHaveSimpleName(
+            "SourceOpener") // the released keys of its HTTP headers are those of webhooks
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(".*\\.(Acme|Oidc|Webhook|Telemetry|Sparkplug|Birth|Alarms)\\w*")
+        .check(Product.CLASSES);
+  }
+
+  @Test
+  void no_module_of_the_kernel_needs_one_of_another_folder() throws IOException {
+    Pattern artifact = Pattern.compile("<artifactId>relais-([\\w-]+)<");
+    try (Stream<Path> modules = Files.list(Product.ROOT.resolve("core"))) {
+      for (Path pom :
+          modules.map(module -> module.resolve("pom.xml")).filter(Files::exists).toList()) {
+        assertThat(artifact.matcher(Files.readString(pom)).results().map(match -> match.group(1)))
+            .as("%s", pom)
+            .allMatch(name -> Files.exists(Product.ROOT.resolve("core/" + name + "/pom.xml")));
+      }
+    }
   }
 
   @Test
@@ -180,7 +236,12 @@ class ModulesTest {
 
   @Test
   void packages_form_no_cycles() {
-    var rule = slices().matching("io.relais.(**)").should().beFreeOfCycles();
+    var rule =
+        slices()
+            .matching("io.relais.(**)")
+            .should()
+            .beFreeOfCycles()
+            .ignoreDependency(DescribedPredicate.alwaysTrue(), RELEASED_SUPERTYPES);
 
     rule.check(Product.CLASSES);
   }
@@ -243,7 +304,8 @@ class ModulesTest {
             .orShould()
             .dependOnClassesThat()
             .haveNameMatching(
-                "java\\.time\\.(Clock|Instant)|java\\.util\\.(Random|UUID)|java\\.security\\..*"
+                "java\\.time\\.(Clock|Instant)|java\\.util\\.(Random|UUID)"
+                    + "|java\\.security\\.(?!MessageDigest$|NoSuchAlgorithmException$).*"
                     + "|java\\.util\\.concurrent\\.ThreadLocalRandom");
 
     rule.because("the same commands at the same log times give the same state on every node")

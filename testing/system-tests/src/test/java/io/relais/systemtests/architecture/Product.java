@@ -2,7 +2,6 @@ package io.relais.systemtests.architecture;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +12,7 @@ import java.nio.file.Path;
 /// Owner: immutable; imported once, since that takes most of the time of these tests.
 final class Product {
   static final JavaClasses CLASSES =
-      new ClassFileImporter()
-          .withImportOption(new ImportOption.DoNotIncludeTests())
-          .withImportOption(Product::isProgram)
-          .importPackages("io.relais");
+      new ClassFileImporter().withImportOption(Product::isProgram).importPackages("io.relais");
 
   /// Maven runs the tests of a module in its folder.
   static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
@@ -36,6 +32,7 @@ final class Product {
         && !location.contains("/io/relais/lab/")
         && !location.contains("/io/relais/systemtests/")
         && !location.contains("/io/relais/benchmarks/")
+        && !location.contains("/test-classes/")
         && !location.contains("-tests.jar");
   }
 }

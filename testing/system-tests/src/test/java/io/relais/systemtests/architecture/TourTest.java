@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.testkit.Commands;
 import io.relais.testkit.RelaisProcess;
 import io.relais.testkit.ServerProcess;
 import io.relais.testkit.UsualPorts;
@@ -54,7 +55,7 @@ class TourTest {
         exec '%s' "$@"
         """
             .formatted(
-                Product.ROOT.toAbsolutePath().resolve("relais"),
+                Commands.inRepository("relais"),
                 String.join("' '", RelaisProcess.command(List.of())));
     Files.setPosixFilePermissions(
         Files.writeString(folder.resolve("relais"), script),
@@ -94,7 +95,7 @@ class TourTest {
   private static List<String> commandsOf(String page) throws IOException {
     List<String> commands = new ArrayList<>();
     BLOCK
-        .matcher(Files.readString(Product.ROOT.resolve(page)))
+        .matcher(Files.readString(Commands.inRepository(page)))
         .results()
         .flatMap(block -> COMMAND.matcher(block.group(1)).results())
         .forEach(command -> commands.add(command.group()));

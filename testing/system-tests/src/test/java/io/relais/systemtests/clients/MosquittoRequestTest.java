@@ -16,9 +16,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 
 /// mosquitto_rr asks, a client by hand answers.
 @AgainstBroker
+@Tag("slow")
 class MosquittoRequestTest {
   @EachVersion
   void a_request_gets_its_answer(ProtocolVersion version, Clients clients) throws Exception {

@@ -6,20 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.cluster.ClusterSettings;
+import io.relais.server.config.HostPort;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Nodes that run, on a network that is slow or lets only one of their ports through.
 @Tag("slow")
@@ -28,24 +29,29 @@ class BadNetworkTest {
 
   private final Map<String, Cable> firstPorts = new TreeMap<>();
   private final List<Cable> cables = new ArrayList<>();
-  private final LoopbackCluster cluster;
 
-  BadNetworkTest(@TempDir Path home) throws Exception {
-    Map<String, Integer> binds = new TreeMap<>();
-    cluster =
-        new LoopbackCluster(
-            home,
-            name ->
-                List.of("cluster.bind=127.0.0.1:" + binds.get(name), "limits.payload-bytes=16MiB"));
+  /// Processes, because a garbage collection of this JVM stops all its nodes, and causes an
+  /// election.
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+
+  @BeforeEach
+  void start() {
     for (String name : ALL) {
+      int port = HostPort.parse(cluster.address(name)).port();
       int bind = ServerProcess.freePort();
       int above = ClusterSettings.LOG_PORT_OFFSET;
-      binds.put(name, bind);
-      firstPorts.put(name, new Cable(cluster.port(name), bind));
-      cables.add(new Cable(cluster.port(name) + above, bind + above));
+      firstPorts.put(name, new Cable(port, bind));
+      cables.add(new Cable(port + above, bind + above));
+      cluster.launch(
+          name,
+          Map.of(),
+          List.of(
+              cluster.members(ALL),
+              "cluster.bind=127.0.0.1:" + bind,
+              "limits.payload-bytes=16MiB"));
     }
     cables.addAll(firstPorts.values());
-    cluster.start(ALL);
+    cluster.awaitReady(ALL);
     await()
         .atMost(PATIENCE)
         .until(
@@ -56,8 +62,7 @@ class BadNetworkTest {
 
   @AfterEach
   void close() throws IOException {
-    cables.forEach(cable -> cable.isBlocked = false);
-    cluster.close();
+
     for (Cable cable : cables) {
       cable.close();
     }
@@ -80,23 +85,14 @@ class BadNetworkTest {
   void a_large_message_crosses_a_slow_network_once() {
     cables.forEach(cable -> cable.bytesPerSecond = 20_000_000 / 8);
 
-    // A machine that stalls for a second causes an election, after which entries are sent again.
-    // A message that is repeated because the network is slow would be so in every attempt.
-    long carried = mebibytesCarriedForALargeMessage();
-    for (int again = 0; again < 3 && carried > 46; again++) {
-      carried = mebibytesCarriedForALargeMessage();
-    }
-
-    assertThat(carried).as("to the leader, and to each follower").isBetween(30L, 46L);
-  }
-
-  private long mebibytesCarriedForALargeMessage() {
     MqttSocket publisher = cluster.connect("n2", "publisher", how -> how);
     cables.forEach(cable -> cable.carried.set(0));
     publisher.publishRetained("large", "x".repeat(15 * MEBIBYTE), 1);
     for (String name : ALL) { // each answers only when it has the large one
       cluster.connect(name, "next", how -> how).publishRetained("small", "y", 1);
     }
-    return cables.stream().mapToLong(cable -> cable.carried.get()).sum() / MEBIBYTE;
+
+    long carried = cables.stream().mapToLong(cable -> cable.carried.get()).sum() / MEBIBYTE;
+    assertThat(carried).as("MiB to the leader, and to each follower").isBetween(30L, 46L);
   }
 }

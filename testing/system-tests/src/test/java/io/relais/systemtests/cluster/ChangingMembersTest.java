@@ -211,6 +211,7 @@ class ChangingMembersTest {
 
   @Test
   void nodes_that_are_drained_together_leave_one_for_the_clients() {
+    cluster.embed();
     cluster.create("n1", "n2");
     Map<String, Api> apis = Map.of("n1", cluster.api("n1"), "n2", cluster.api("n2"));
     for (int round = 0; round < 10; round++) {

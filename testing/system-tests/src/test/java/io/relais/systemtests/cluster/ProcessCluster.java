@@ -8,6 +8,8 @@ import io.relais.protocol.Packet;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.DataDirectory;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.WarmProgram;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Clients;
 import io.relais.testkit.Connecting;
@@ -25,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -36,21 +40,28 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/// Nodes as the processes that users start, with their clients and their API.
+/// Nodes as the processes that users start, with their clients and their API. A test that needs no
+/// process can [#embed] them.
 ///
 /// Owner: the test's thread. Register it with `@RegisterExtension`.
 public final class ProcessCluster implements AfterEachCallback, TestExecutionExceptionHandler {
   public static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Map<String, String> FIRST_PASSWORD =
+      Map.of("RELAIS_ADMIN_PASSWORD", Api.PASSWORD);
   private static final Pattern API = Pattern.compile("http://127.0.0.1:(\\d+)");
 
   private final Path home;
   private final Map<String, String> addresses = new TreeMap<>();
 
   private final Map<String, RelaisProcess> nodes = new TreeMap<>();
+  private final Map<String, CompletableFuture<EmbeddedRelais>> embedded = new TreeMap<>();
   private final Map<String, Api> apis = new TreeMap<>();
   private final List<AutoCloseable> opened = new ArrayList<>();
   private List<String> shared = List.of();
   private @Nullable Path launcher;
+  private boolean embeds;
+  private @Nullable String token;
+  private @Nullable WarmProgram commands;
 
   public ProcessCluster() {
     try {
@@ -79,6 +90,12 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     launcher = command;
   }
 
+  /// Lets [#start] run nodes in this JVM, which costs far less. They have no [#node], and cannot be
+  /// killed.
+  public void embed() {
+    embeds = true;
+  }
+
   /// The setting for a cluster of these nodes.
   String members(String... names) {
     return Stream.of(names)
@@ -87,8 +104,38 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   }
 
   public void create(String... names) {
-    Stream.of(names).forEach(name -> launch(name, names));
+    start(withMembers(names), names);
+  }
+
+  /// Starts nodes, and waits for them.
+  public void start(List<String> settings, String... names) {
+    for (String name : names) {
+      if (embeds) {
+        String[] all = ofNode(name, settings).toArray(String[]::new);
+        embedded.put(
+            name,
+            CompletableFuture.supplyAsync(
+                    () -> EmbeddedRelais.start(all), Thread.ofPlatform()::start)
+                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        apis.remove(name);
+      } else {
+        // Each node that knows the password would hash it.
+        launchProcess(name, name.equals(names[0]) ? FIRST_PASSWORD : Map.of(), settings);
+      }
+    }
     awaitReady(names);
+    if (!embeds) {
+      Stream.of(names).skip(1).forEach(this::awaitAccount);
+    }
+  }
+
+  private void awaitAccount(String name) {
+    try (Api api = Api.at(new InetSocketAddress(apiPort(name)), null)) {
+      await()
+          .pollDelay(Duration.ZERO)
+          .atMost(PATIENCE)
+          .until(() -> !api.get("/api/v1/session/first").is(200).get("known").asBoolean());
+    }
   }
 
   /// Starts a node that needs no others, and waits for it.
@@ -99,15 +146,18 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
 
   /// Starts a node without waiting for it.
   public ServerProcess launch(String name, String... members) {
-    return launch(
-        name, Map.of(), Stream.concat(Stream.of(members(members)), shared.stream()).toList());
+    return launch(name, Map.of(), withMembers(members));
   }
 
   public ServerProcess launch(String name, Map<String, String> variables, List<String> settings) {
     Map<String, String> environment = new TreeMap<>(variables);
-    environment.put("RELAIS_ADMIN_PASSWORD", Api.PASSWORD);
-    List<String> all = new ArrayList<>(settings);
-    all.addAll(0, List.of("node.id=" + name, "store=disk", "data=" + home.resolve(name)));
+    environment.putAll(FIRST_PASSWORD);
+    return launchProcess(name, environment, settings);
+  }
+
+  private ServerProcess launchProcess(
+      String name, Map<String, String> environment, List<String> settings) {
+    List<String> all = ofNode(name, settings);
     RelaisProcess node =
         launcher == null
             ? RelaisProcess.launch(environment, all.toArray(String[]::new))
@@ -118,8 +168,29 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return node.process();
   }
 
+  private List<String> withMembers(String... members) {
+    return Stream.concat(Stream.of(members(members)), shared.stream()).toList();
+  }
+
+  private List<String> ofNode(String name, List<String> settings) {
+    return Stream.concat(
+            Stream.of("node.id=" + name, "store=disk", "data=" + home.resolve(name)),
+            settings.stream())
+        .toList();
+  }
+
   public void awaitReady(String... names) {
-    Stream.of(names).forEach(name -> awaitOutput(name, "Relais is ready"));
+    for (String name : names) {
+      if (embeds) {
+        var _ = embedded(name);
+      } else {
+        awaitOutput(name, "Relais is ready");
+      }
+    }
+  }
+
+  private EmbeddedRelais embedded(String name) {
+    return Objects.requireNonNull(embedded.get(name)).join();
   }
 
   void awaitOutput(String name, String words) {
@@ -137,10 +208,24 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     node(name).process().awaitEnd(PATIENCE);
   }
 
-  MqttSocket open(String name, ProtocolVersion version) {
-    var clients = new Clients(node(name));
+  /// As SIGTERM does.
+  public void stop(String name) {
+    if (embeds) {
+      embedded(name).close();
+    } else {
+      node(name).process().terminate();
+    }
+  }
+
+  /// They close with the test.
+  public Clients clients(String name) {
+    var clients = new Clients(embeds ? embedded(name) : node(name));
     opened.add(clients);
-    return clients.open(version).patience(PATIENCE);
+    return clients;
+  }
+
+  MqttSocket open(String name, ProtocolVersion version) {
+    return clients(name).open(version).patience(PATIENCE);
   }
 
   /// An MQTT 5 client. It tries again while the nodes elect a leader.
@@ -170,6 +255,9 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   }
 
   private int apiPort(String name) {
+    if (embeds) {
+      return embedded(name).api().getPort();
+    }
     return Integer.parseInt(
         API.matcher(node(name).process().awaitReady())
             .results()
@@ -183,14 +271,22 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return "http://127.0.0.1:" + apiPort(name);
   }
 
-  public Api api(String name) {
-    return apis.computeIfAbsent(
-        name,
-        _ -> {
-          Api api = Api.ready(new InetSocketAddress(apiPort(name)));
-          opened.add(api);
-          return api;
-        });
+  public synchronized Api api(String name) {
+    return apis.computeIfAbsent(name, _ -> embeds ? Api.ready(embedded(name)) : signIn(name));
+  }
+
+  /// Keeps the session of another node or an earlier start if it is valid, because a password costs
+  /// a second.
+  private Api signIn(String name) {
+    var address = new InetSocketAddress(apiPort(name));
+    Api api = Api.at(address, token);
+    opened.add(api);
+    if (token == null || api.get("/api/v1/session").status() != 200) {
+      api = Api.ready(address);
+      opened.add(api);
+      token = api.token();
+    }
+    return api;
   }
 
   /// A field of all nodes, as this one tells it.
@@ -222,16 +318,16 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
 
   /// Runs a command of `relais` that must succeed.
   public String run(String... arguments) {
-    try (var command =
-        ServerProcess.start(
-            "relais",
-            RelaisProcess.command(List.of(), arguments),
-            home,
-            Map.of("RELAIS_PASSWORD", Api.PASSWORD),
-            _ -> false)) {
-      int code = command.awaitEnd(PATIENCE);
-      assertThat(code).as(command.output()).isZero();
-      return command.output();
+    try {
+      if (commands == null) {
+        commands = new WarmProgram(home, Map.of("RELAIS_PASSWORD", Api.PASSWORD), null);
+        opened.add(commands);
+      }
+      WarmProgram.Ended ended = commands.run(List.of(arguments), PATIENCE);
+      assertThat(ended.code()).as(ended.output()).isZero();
+      return ended.output();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -250,6 +346,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     for (AutoCloseable one : opened) {
       one.close();
     }
+    embedded.keySet().parallelStream().forEach(this::stop);
     DataDirectory.delete(home);
   }
 }

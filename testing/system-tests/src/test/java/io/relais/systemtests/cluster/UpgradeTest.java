@@ -45,10 +45,13 @@ class UpgradeTest {
   private int published;
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2})
+  @ValueSource(ints = {1, 2, 3})
   void nothing_is_lost_and_the_way_back_is_open_until_the_upgrade_is_finalized(int format)
       throws IOException {
-    Path previous = format == 2 ? PREVIOUS : null;
+    Path previous = format == 3 ? PREVIOUS : null;
+    if (previous == null) {
+      cluster.embed();
+    }
     create(format, previous);
     cluster.connect("n1", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();
     Map<String, String> roles = cluster.status("n1", "role");
@@ -65,14 +68,14 @@ class UpgradeTest {
       refusesWhatOldNodesCannotRead(cluster.api(first));
       refusesNewKeysThatChangeNothing(cluster.api(first));
     }
-    assertThat(change(cluster.api(first), REPUBLISH).body())
-        .contains("relais ctl cluster finalize");
+    String newKey = format == 3 ? "'mqtt.subscription-identifiers': 'separate'" : REPUBLISH;
+    assertThat(change(cluster.api(first), newKey).body()).contains("relais ctl cluster finalize");
     cluster.api(first).put("/api/v1/rules/old", Api.json("{'filter': 'old/+'}")).is(204);
     cluster.connect(first, "edge", how -> how).publish("spBv1.0/g/NBIRTH/e", "\u0018\u0000", 1);
     restart(first, previous);
     restart(first, null);
     restart(order.get(1), null);
-    cluster.node(order.getLast()).process().terminate();
+    cluster.stop(order.getLast());
     await()
         .atMost(PATIENCE)
         .untilAsserted(
@@ -88,9 +91,9 @@ class UpgradeTest {
 
     for (String name : ALL) {
       await().atMost(PATIENCE).until(() -> subscribeToQueue(name) == ReasonCode.granted(1));
-      assertThat(storeFormat(name)).hasContent("relais store format 6");
+      assertThat(storeFormat(name)).hasContent("relais store format 7");
     }
-    change(cluster.api(first), REPUBLISH).is(200);
+    change(cluster.api(first), newKey).is(200);
     restart(first, null);
     MqttSocket keeper = cluster.connect(first, "keeper", Connecting::persistent);
     for (int number = 0; number < published; number++) {
@@ -140,15 +143,14 @@ class UpgradeTest {
     if (build != null) {
       return;
     }
-    Stream.of(ALL).forEach(cluster::kill);
+    Stream.of(ALL).forEach(cluster::stop);
     for (String name : ALL) {
       Path membership = cluster.home().resolve(name + "/log/cluster");
       Files.writeString(
           membership,
-          Files.readString(membership).replace("\n0 3\n", format == 1 ? "\n0\n" : "\n0 2\n"));
-      if (format == 1) {
-        Files.writeString(storeFormat(name), "relais store format 5\n");
-      }
+          Files.readString(membership)
+              .replace("\n0 4\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
+      Files.writeString(storeFormat(name), "relais store format " + (format == 1 ? 5 : 6) + "\n");
     }
     cluster.create(ALL);
   }
@@ -157,10 +159,9 @@ class UpgradeTest {
   ///
   /// @param build null: this one
   private void restart(String name, @Nullable Path build) {
-    cluster.node(name).process().terminate();
+    cluster.stop(name);
     cluster.useBuild(build);
-    cluster.launch(name, ALL);
-    cluster.awaitReady(name);
+    cluster.start(List.of(cluster.members(ALL)), name);
     for (String node : ALL) {
       MqttSocket publisher = cluster.connect(node, "publisher", how -> how);
       for (int i = 0; i < 5; i++) {

@@ -13,9 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// Holds the statements of the standards, the tests and the marks in code together.
 class ConformanceLedgerTest {
-  static final String WRITE =
-      "./mvnw -pl testing/system-tests -am test -Dtest=ConformanceLedgerTest"
-          + " -Dsurefire.failIfNoSpecifiedTests=false -Drelais.write=true";
+  static final String WRITE = "./relais test ConformanceLedgerTest -Drelais.write=true";
 
   private static Ledger ledger;
 

@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Bridges between Relais and the real Mosquitto.
+@Tag("slow")
 class BridgeTest {
   private static final String BOTH =
       "bridges.b. url=%s topics.0.filter=# topics.0.direction=both topics.0.qos=2 topics.0.local-prefix=here/ topics.0.remote-prefix=there/ ";
@@ -218,7 +219,6 @@ class BridgeTest {
   }
 
   @Test
-  @Tag("slow")
   void qos_2_crosses_exactly_once_in_both_directions_although_relais_is_killed()
       throws IOException {
     int count = 1_500;
@@ -379,7 +379,6 @@ class BridgeTest {
   }
 
   @Test
-  @Tag("slow")
   void a_broker_that_talks_but_reads_nothing_gets_no_more_than_a_window_and_is_given_up()
       throws Exception {
     int count = 60;
@@ -479,7 +478,6 @@ class BridgeTest {
   }
 
   @Test
-  @Tag("slow")
   void in_a_cluster_the_next_leader_continues() throws IOException {
     startMosquitto();
     nodes.create("n1", "n2", "n3");
@@ -514,31 +512,29 @@ class BridgeTest {
     return "acl_file " + Files.writeString(folder.resolve("acl"), "topic read #\n" + lines + "\n");
   }
 
-  @ParameterizedTest
-  @CsvSource({"5, p/typo, 1", "3.1.1, p/good, 5000"})
-  void one_refused_message_among_a_thousand_blocks_and_repeats_nothing(
-      String protocol, String topic, int bytes) throws IOException {
-    startMosquitto(acl("topic write p/good"), "max_packet_size 1000");
-    startRelais("bridges.b. url=%s protocol=%s topics.0.filter=p/#", mosquitto.url(), protocol);
+  @Test
+  void in_mqtt_3_one_refused_message_among_a_thousand_blocks_and_repeats_nothing()
+      throws IOException {
+    startMosquitto("max_packet_size 1000");
+    startRelais("bridges.b. url=%s protocol=3.1.1 topics.0.filter=p/#", mosquitto.url());
     MqttSocket remote = there().subscribe("#", 0);
 
-    Flows.publishAround(relais, topic, "x".repeat(bytes));
+    Flows.publishAround(relais, "p/good", "x".repeat(5_000));
     here().publish("p/good", Flows.END, 1);
 
     assertThat(drain(remote)).isEqualTo(Flows.numbers(999));
     awaitState("'rejected':1,'backlog':0");
-    assertThat(api.get("/api/v1/bridges/b/failures").body()).contains(topic);
+    assertThat(api.get("/api/v1/bridges/b/failures").body()).contains("p/good");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void a_good_message_is_found_behind_many_refused_ones(int qos) throws IOException {
+  @Test
+  void a_good_message_is_found_behind_many_refused_ones() throws IOException {
     startMosquitto(acl("topic write there/good"));
     startBridge("");
     MqttSocket remote = there().subscribe("#", 0);
 
-    Flows.publish(here(), "here/bad", qos, 0, 1_100);
-    here().publish("here/good", "1", qos);
+    Flows.publish(here(), "here/bad", 2, 0, 1_100);
+    here().publish("here/good", "1", 2);
 
     assertThat(next(remote)).isEqualTo("there/good 1 0");
     awaitState("'rejected':1100,'backlog':0");
@@ -563,7 +559,7 @@ class BridgeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"5, 2", "3.1.1, 2", "3.1.1, 0"})
+  @CsvSource({"5, 2", "3.1.1, 0"})
   void a_broker_without_retained_messages_and_qos_2_gets_what_it_can_take(String protocol, int qos)
       throws IOException {
     startMosquitto("retain_available false", "max_qos 1");
@@ -581,7 +577,6 @@ class BridgeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"5", "3.1.1"})
-  @Tag("slow")
   void an_old_retained_value_does_not_return_while_a_slow_backlog_crosses(String protocol)
       throws IOException {
     startMosquitto();

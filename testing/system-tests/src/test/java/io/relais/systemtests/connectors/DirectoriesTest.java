@@ -57,6 +57,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.Jedis;
 
 /// Users in the real PostgreSQL, MariaDB, Redis and OpenLDAP. All have the password `secret`.
+@Tag("slow")
 class DirectoriesTest {
   /// SHA-256 of the password and the salt `pepper`.
   private static final String HASH =
@@ -438,7 +439,6 @@ class DirectoriesTest {
 
   @ParameterizedTest
   @EnumSource(names = "LDAP_DIRECT", mode = EnumSource.Mode.EXCLUDE)
-  @Tag("slow")
   void logins_fail_closed_while_the_server_is_dead_and_then_work_again(Kind kind) throws Exception {
     Map<String, Boolean> seen = new ConcurrentHashMap<>();
     var isOver = new AtomicBoolean();
@@ -563,7 +563,6 @@ class DirectoriesTest {
   }
 
   @Test
-  @Tag("slow")
   void relais_starts_without_its_server_and_has_an_alarm_until_it_is_back() {
     slapd.kill();
     try (var relais = relais(Kind.LDAP_DIRECT)) {
@@ -638,7 +637,6 @@ class DirectoriesTest {
   }
 
   @Test
-  @Tag("slow")
   void a_mysql_without_tls_is_still_usable(@TempDir Path data) throws IOException {
     try (var plain =
             RealServer.mariaDb(data, "CREATE USER plain IDENTIFIED BY 'plain';\n", "skip-ssl");

@@ -196,10 +196,8 @@ final class Flows {
   static void runSource(Path data, String source, String part) {
     try (var relais =
         EmbeddedRelais.start(
-            keys(
-                "admin.password=of-the-test store=disk data=%s telemetry.sources.s. to=a %s",
-                data, source))) {
-      awaitState(Api.ready(relais, "of-the-test"), "sources", part);
+            keys("store=disk data=%s telemetry.sources.s. to=a %s", data, source))) {
+      awaitState(Api.ready(relais), "sources", part);
     }
   }
 }

@@ -32,6 +32,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.StreamEntryID;
 
 /// Sinks and sources with the real Redis.
+@Tag("slow")
 class RedisTest {
   @TempDir static Path folder;
   private static final int SECURE_PORT = ServerProcess.freePort();
@@ -65,7 +66,6 @@ class RedisTest {
   }
 
   @Test
-  @Tag("slow")
   void nothing_is_lost_when_redis_and_relais_are_killed() {
     RoundTrip.assertThatNothingIsLost(
         nodes, server, "type=redis stream=trip username=plant password=secret");
@@ -155,7 +155,6 @@ class RedisTest {
   }
 
   @Test
-  @Tag("slow")
   void entries_that_are_larger_than_the_heap_are_rejected() {
     try (var redis = new Jedis("127.0.0.1", server.port(), 60_000)) {
       for (int i = 0; i < 10; i++) {

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 final class Chromium implements BeforeAllCallback {
   private static final List<Path> WHERE =
       List.of(
+          // The same engine without the windows around it, which cost more than most pages.
+          Path.of("/usr/bin/chromium-headless-shell"),
           Path.of("/usr/bin/chromium"),
           Path.of("/usr/bin/chromium-browser"),
           Path.of("/usr/bin/google-chrome"));

@@ -55,6 +55,33 @@ class DevicesPageTest {
     }
   }
 
+  @Test
+  void a_stuck_message_and_the_keys_of_a_key_are_named() {
+    MqttSocket device = connect("esp").subscribe("#", 1);
+    MqttSocket publisher = connect("control").publish("firmware", "x".repeat(300), 1);
+    device.expectPublish();
+    for (int i = 0; i < 100; i++) {
+      publisher.publish("small", "x", 1);
+      device.receive();
+    }
+    String maker =
+        api.post("/api/v1/keys", json("{'name': 'maker', 'role': 'administrator'}")).text("key");
+    relais
+        .closing(api.as(maker))
+        .post("/api/v1/keys", json("{'name': 'gateway', 'role': 'viewer'}"))
+        .is(201);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator main = visitor.turn("/clients/esp").page().locator("main");
+      assertThat(main).containsText("does not acknowledge a message to firmware");
+
+      visitor.turn("/keys").button("Remove the key maker").click();
+      assertThat(visitor.dialog()).containsText("gateway");
+      visitor.dialog().getByText("Revoke these keys too").click();
+      visitor.dialog().locator("button:text-is('Remove'), button:has(:text-is('Remove'))").click();
+      assertThat(main).containsText("There are no API keys");
+    }
+  }
+
   private MqttSocket connect(String id) {
     MqttSocket client = clients.open(MQTT_3_1_1);
     client.connect(id);

@@ -14,14 +14,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What holds for every page: it is there, says all it says in each language, fits a phone, and can
 /// be used without seeing it.
@@ -138,54 +140,63 @@ class EveryPageTest {
     relais.close();
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "light, 'wcag2a wcag2aa wcag21a wcag21aa best-practice'",
-    "dark, 'color-contrast link-in-text-block'",
-  })
-  void no_page_breaks_a_rule_of_accessibility(String colours, String rules) throws IOException {
-    String axe = Files.readString(AXE);
-    try (Visitor visitor =
-        Visitor.of(relais.api(), "en-GB", scheme(colours), 1_440, 900).signedIn()) {
-      List<String> broken = new ArrayList<>();
-      visitor.page().evaluate(axe);
+  @Test
+  void every_page_is_there_in_english_and_breaks_no_rule_of_accessibility() throws IOException {
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      List<String> wrong = new ArrayList<>();
+      visitor.page().evaluate(Files.readString(AXE));
       for (String path : PAGES) {
-        visitor.turn(path);
-        settle(visitor.page());
-        Object found =
+        wrong.addAll(visit(visitor, path, "en-GB"));
+        wrong.addAll(
+            violations(
+                visitor.page(),
+                ColorScheme.LIGHT,
+                "wcag2a wcag2aa wcag21a wcag21aa best-practice"));
+        wrong.addAll(
+            violations(visitor.page(), ColorScheme.DARK, "color-contrast link-in-text-block"));
+      }
+
+      assertThat(wrong).isEmpty();
+    }
+  }
+
+  private static List<String> violations(Page page, ColorScheme colours, String rules) {
+    page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(colours));
+    page.locator("html[data-theme=" + colours.name().toLowerCase(Locale.ROOT) + "]").waitFor();
+    Object found =
+        page.evaluate(
+            """
+            async rules => {
+              await new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn)));
+              const found = await axe.run(document, { runOnly: rules.split(' '), resultTypes: ['violations'] });
+              return found.violations.map((one) => one.id + ': ' + one.nodes.slice(0, 3)
+                .map((node) => node.target.join(' ') + ' ' + node.failureSummary).join(' | '));
+            }
+            """,
+            rules);
+    return ((List<?>) found).stream().map(text -> page.url() + " " + colours + " " + text).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fr-FR", "es-ES"})
+  void every_page_is_there_in_the_other_languages_and_fits_a_phone(String locale) {
+    try (Visitor visitor =
+        Visitor.of(relais.api(), locale, ColorScheme.LIGHT, 360, 740).signedIn()) {
+      assertThat(PAGES.stream().flatMap(path -> visit(visitor, path, locale).stream())).isEmpty();
+    }
+  }
+
+  /// @return what is wrong with the page
+  private static List<String> visit(Visitor visitor, String path, String locale) {
+    List<String> wrong = new ArrayList<>();
+    visitor.turn(path);
+    settle(visitor.page());
+    Map<?, ?> seen =
+        (Map<?, ?>)
             visitor
                 .page()
                 .evaluate(
                     """
-                    async rules => (await axe.run(document, {
-                      runOnly: rules.split(' '),
-                    })).violations.map((one) => one.id + ': ' + one.nodes.slice(0, 3)
-                      .map((node) => node.target.join(' ') + ' ' + node.failureSummary).join(' | '))
-                    """,
-                    rules);
-        for (Object violation : (List<?>) found) {
-          broken.add(path + " " + violation);
-        }
-      }
-      assertThat(broken).isEmpty();
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"en-GB, 1440", "fr-FR, 360", "es-ES, 360"})
-  void every_page_is_there_in_each_language_and_fits_the_window(String locale, int width) {
-    try (Visitor visitor =
-        Visitor.of(relais.api(), locale, ColorScheme.LIGHT, width, 740).signedIn()) {
-      List<String> wrong = new ArrayList<>();
-      for (String path : PAGES) {
-        visitor.turn(path);
-        settle(visitor.page());
-        Map<?, ?> seen =
-            (Map<?, ?>)
-                visitor
-                    .page()
-                    .evaluate(
-                        """
                         () => ({
                           wide: document.documentElement.scrollWidth - innerWidth,
                           lang: document.documentElement.lang,
@@ -194,31 +205,25 @@ class EveryPageTest {
                           text: document.body.innerText,
                         })
                         """);
-        String text = String.valueOf(seen.get("text"));
-        if (seen.get("wide") instanceof Integer wide && wide > 0) {
-          wrong.add(path + " is wider than the window by " + seen.get("wide"));
-        }
-        if (!locale.startsWith(String.valueOf(seen.get("lang")))) {
-          wrong.add(path + " is in " + seen.get("lang"));
-        }
-        if (!Integer.valueOf(1).equals(seen.get("h1"))) {
-          wrong.add(path + " has not one heading of level 1 but " + seen.get("h1"));
-        }
-        for (String hole : List.of("undefined", "NaN", "[object", "Infinity", "function")) {
-          if (text.contains(hole)) {
-            wrong.add(path + " says " + hole);
-          }
-        }
-        if (text.contains("This page has crashed")) {
-          wrong.add(path + " broke: " + text);
-        }
-      }
-      assertThat(wrong).isEmpty();
+    String text = String.valueOf(seen.get("text"));
+    if (seen.get("wide") instanceof Integer wide && wide > 0) {
+      wrong.add(path + " is wider than the window by " + seen.get("wide"));
     }
-  }
-
-  private static ColorScheme scheme(String name) {
-    return name.equals("dark") ? ColorScheme.DARK : ColorScheme.LIGHT;
+    if (!locale.startsWith(String.valueOf(seen.get("lang")))) {
+      wrong.add(path + " is in " + seen.get("lang"));
+    }
+    if (!Integer.valueOf(1).equals(seen.get("h1"))) {
+      wrong.add(path + " has not one heading of level 1 but " + seen.get("h1"));
+    }
+    for (String hole : List.of("undefined", "NaN", "[object", "Infinity", "function")) {
+      if (text.contains(hole)) {
+        wrong.add(path + " says " + hole);
+      }
+    }
+    if (text.contains("This page has crashed")) {
+      wrong.add(path + " broke: " + text);
+    }
+    return wrong;
   }
 
   /// What a page asks for first was answered.

@@ -13,12 +13,14 @@ import io.relais.systemtests.api.Api;
 import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The usual tasks on the dashboard, from the first click to the result.
 @ExtendWith(Chromium.class)
+@Tag("slow")
 class JourneysTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();

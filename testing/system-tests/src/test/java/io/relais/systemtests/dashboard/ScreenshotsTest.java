@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Pictures of the dashboard beside a plant that runs. In CI those that the documents show, to see
 /// that they still can be taken; by hand with
 ///
-///     ./relais test -pl testing/system-tests -am -Dtest=ScreenshotsTest -Dsurefire.failIfNoSpecifiedTests=false -Drelais.screenshots=docs/images
+///     ./relais test ScreenshotsTest -Drelais.screenshots=docs/images
 ///
 /// into a folder, counted from the repository's root, and with `-Drelais.screenshots.all=true` every
 /// page in both themes, three languages and two widths.
@@ -33,6 +33,7 @@ class ScreenshotsTest {
   private static final Path FOLDER =
       ROOT.resolve(
           System.getProperty("relais.screenshots", "testing/system-tests/target/screenshots"));
+  private static final boolean ARE_KEPT = System.getProperty("relais.screenshots") != null;
   private static final boolean ALL = Boolean.getBoolean("relais.screenshots.all");
 
   /// What the documents show.
@@ -104,12 +105,14 @@ class ScreenshotsTest {
     }
   }
 
-  /// @param liveSeconds how long it shows live values before
+  /// @param liveSeconds how long it shows live values before, if somebody will look at the picture
   private static void take(Visitor visitor, String path, int liveSeconds, Path to) {
     visitor.turn(path);
     EveryPageTest.settle(visitor.page());
     assertThat(visitor.page().locator(".live .dot")).hasClass("dot dot-good");
-    visitor.page().waitForTimeout(1_000 * liveSeconds);
+    if (ARE_KEPT) {
+      visitor.page().waitForTimeout(1_000 * liveSeconds);
+    }
     if (path.equals(SHOWN.get("history"))) {
       visitor.page().locator(".u-over").first().hover();
     }

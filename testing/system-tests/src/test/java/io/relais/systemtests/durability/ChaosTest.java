@@ -33,7 +33,12 @@ class ChaosTest {
 
   @Test
   void a_kill_loses_nothing_that_was_acknowledged() {
-    rounds(ROUNDS, Crash.KILL, Crash.KILL, Crash.KILL, Crash.KILL_AT_START);
+    rounds(
+        Integer.getInteger("relais.chaos.rounds", 4),
+        Crash.KILL,
+        Crash.KILL,
+        Crash.KILL,
+        Crash.KILL_AT_START);
   }
 
   @Test

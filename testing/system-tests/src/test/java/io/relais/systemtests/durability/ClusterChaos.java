@@ -292,6 +292,9 @@ final class ClusterChaos implements AutoCloseable {
       InetSocketAddress to = any(own);
       // On the same node, so that what it sees acknowledged is behind what they did.
       boolean stands = witness.resume(to);
+      if (!stands) {
+        pause(own, 50);
+      }
       while (stands && !over) {
         stands = own.nextInt(5) > 0 && leavers.come(to, own, witness);
         pause(own, 60);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,45 +36,43 @@ class ClusterChaosTest {
   @Test
   void nodes_that_share_a_log_in_memory_lose_nothing() throws Exception {
     rounds(
-        Integer.getInteger("relais.chaos.rounds", 5),
         EmbeddedNodes::new,
         Duration.ofSeconds(20),
-        Event.KILL_ONE,
-        Event.CUT_OFF,
-        Event.GIVE_UP,
-        Event.KILL_LEADER,
-        Event.KILL_ALL,
-        Event.CALM);
+        List.of(
+            Event.KILL_ONE,
+            Event.CUT_OFF,
+            Event.GIVE_UP,
+            Event.KILL_LEADER,
+            Event.KILL_ALL,
+            Event.CALM),
+        List.of());
   }
 
   @Test
   void processes_lose_nothing_that_was_acknowledged() throws Exception {
     rounds(
-        Integer.getInteger("relais.chaos.rounds", 1),
         seed -> new ProcessNodes(Files.createDirectory(home.resolve("seed" + seed))),
         Duration.ofSeconds(60),
-        Event.CUT_POWER_OF_ALL,
-        Event.KILL_LEADER,
-        Event.CUT_OFF,
-        Event.KILL_TWO,
-        Event.CUT_POWER_OF_ONE,
-        Event.GIVE_UP,
-        Event.KILL_ALL,
-        Event.KILL_ONE);
+        List.of(Event.CUT_POWER_OF_ALL, Event.KILL_LEADER, Event.GIVE_UP, Event.CUT_POWER_OF_ONE),
+        List.of(Event.CUT_OFF, Event.KILL_TWO, Event.KILL_ALL, Event.KILL_ONE));
   }
 
-  static void rounds(int count, Start start, Duration patience, Event... events)
+  /// One round for each usual event, unless `relais.chaos.rounds` gives another number.
+  ///
+  /// @param variants follow only in longer runs, because `SimulationTest` plays them in every build
+  static void rounds(Start start, Duration patience, List<Event> usual, List<Event> variants)
       throws IOException {
-    int left = count;
+    List<Event> events = Stream.concat(usual.stream(), variants.stream()).distinct().toList();
+    int left = Integer.getInteger("relais.chaos.rounds", usual.size());
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     for (long seed = SEED; left > 0 && System.nanoTime() < endNanos; seed++) {
       Nodes nodes = start.nodes(seed);
       try (ClusterChaos chaos = new ClusterChaos(nodes, seed, patience)) {
-        System.out.println(List.of(events) + ", seed " + seed);
+        System.out.println(events + ", seed " + seed);
         chaos.begin();
         held(chaos, nodes, seed);
         for (int i = 0; i < ROUNDS_MAX && left > 0 && System.nanoTime() < endNanos; i++, left--) {
-          Event event = events[i % events.length];
+          Event event = events.get(i % events.size());
           chaos.round(event);
           System.out.println(chaos + ", " + event);
           held(chaos, nodes, seed);

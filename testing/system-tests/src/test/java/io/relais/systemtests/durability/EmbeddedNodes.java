@@ -93,7 +93,8 @@ final class EmbeddedNodes implements Nodes {
   public String difference() {
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(15);
     while (true) {
-      List<List<String>> all = IntStream.range(0, COUNT).mapToObj(this::records).toList();
+      List<Set<String>> all =
+          IntStream.range(0, COUNT).mapToObj(node -> Set.copyOf(records(node))).toList();
       var lines = new TreeSet<String>();
       for (int node = 0; node < COUNT; node++) {
         for (String line : all.get(node)) {

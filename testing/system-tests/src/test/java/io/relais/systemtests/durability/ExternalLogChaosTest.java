@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.relais.connectors.Remote;
-import io.relais.formats.tls.ClientTls;
 import io.relais.plugins.kafka.Kafka;
+import io.relais.plugins.kafka.KafkaKeys;
 import io.relais.plugins.kafka.KafkaLog;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
+import io.relais.spi.toolkit.ConnectionKeys;
 import io.relais.systemtests.durability.ClusterChaos.Event;
-import io.relais.telemetry.sink.Secret;
 import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.RealServer;
@@ -38,10 +37,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The rounds of [ClusterChaosTest] on a cluster whose log is in Kafka, RabbitMQ or Redis. The
-/// first round kills that server under load.
+/// first round kills that server under load. Two faults of the nodes follow with Redis, and all of
+/// them with all servers if `relais.chaos.rounds` is set.
 @Tag("slow")
 class ExternalLogChaosTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Event[] FAULTS_OF_NODES = {
+    Event.KILL_LEADER, Event.CUT_POWER_OF_ALL, Event.GIVE_UP, Event.KILL_TWO, Event.CUT_OFF
+  };
 
   @TempDir private Path home;
   private String name = ""; // of the current cluster's log
@@ -76,14 +79,12 @@ class ExternalLogChaosTest {
   private static void a_topic_with_one_replica_does_not_count_as_replicated(Admin admin, String url)
       throws Exception {
     admin.createTopics(List.of(new NewTopic("single", 1, (short) 1))).all().get();
-    var remote =
-        new Remote(
-            Kafka.url(url),
-            null,
-            new Secret(null, null),
-            new ClientTls(null, null, null),
-            PATIENCE);
-    var log = new KafkaLog(new Kafka(remote, Kafka.Sasl.PLAIN), "single", 3);
+    var access = new ConnectionKeys(url, null, null, null, null, null, null, false, PATIENCE);
+    var log =
+        new KafkaLog(
+            new Kafka(access, new KafkaKeys(Kafka.Sasl.PLAIN, null, null, null, null)),
+            "single",
+            3);
 
     await()
         .atMost(PATIENCE)
@@ -164,7 +165,8 @@ class ExternalLogChaosTest {
   }
 
   @Test
-  void redis_that_syncs_each_write_loses_nothing_when_it_is_killed() throws Exception {
+  void redis_that_syncs_each_write_loses_nothing_when_it_is_killed_or_nodes_fail()
+      throws Exception {
     try (var server = RealServer.redis(folder("server"))) {
       rounds(
           List.of(
@@ -172,14 +174,18 @@ class ExternalLogChaosTest {
               "cluster.log.url=" + server.url(),
               "cluster.log.replicas=0"),
           "stream",
-          () -> restart(server));
+          () -> restart(server),
+          Event.CUT_POWER_OF_ALL,
+          Event.GIVE_UP);
     }
   }
 
   /// @param key names the log. Each cluster needs a new one
-  private void rounds(List<String> settings, String key, Runnable restartLog) throws IOException {
+  private void rounds(List<String> settings, String key, Runnable restartLog, Event... faults)
+      throws IOException {
+    List<Event> events = new ArrayList<>(List.of(Event.KILL_LOG));
+    events.addAll(List.of(faults));
     ClusterChaosTest.rounds(
-        Integer.getInteger("relais.chaos.rounds", 1),
         seed -> {
           name = "log-" + seed;
           List<String> all = new ArrayList<>(settings);
@@ -187,13 +193,8 @@ class ExternalLogChaosTest {
           return new ProcessNodes(folder(name), all, restartLog);
         },
         PATIENCE,
-        Event.KILL_LOG,
-        Event.KILL_LEADER,
-        Event.CUT_POWER_OF_ALL,
-        Event.GIVE_UP,
-        Event.KILL_LOG,
-        Event.KILL_TWO,
-        Event.CUT_OFF);
+        events,
+        List.of(FAULTS_OF_NODES));
   }
 
   private static void restart(RealServer server) {

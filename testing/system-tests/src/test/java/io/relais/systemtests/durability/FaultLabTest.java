@@ -14,8 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Short runs of the fault lab, see docs/internals/fault-lab.md.
 @Tag("slow")
@@ -38,19 +36,16 @@ class FaultLabTest {
     assertThat(live).contains(recorded);
   }
 
-  /// The lab stops at the first violation, which is usually in the first round.
-  @ParameterizedTest
-  @EnumSource
-  void the_lab_notices(Weakening bug) {
-    // The other bugs show in clients whose load does not depend on the rate.
-    boolean needsMessages = bug == Weakening.NO_SYNC || bug == Weakening.LOCAL_PACKET_IDS;
+  /// The other bugs lie above the log. `SimulationTest` plants those.
+  @Test
+  void the_lab_notices_a_missing_sync() {
+    Weakening bug = Weakening.NO_SYNC;
     String output =
         lab(
             FAILED,
             "--output=" + home.resolve("run"),
             "--weaken=" + bug,
-            "--rate=" + (needsMessages ? 100 : 4),
-            "--rounds=6",
+            "--rounds=1",
             "--seed=0",
             "--patience=20");
 
@@ -64,7 +59,7 @@ class FaultLabTest {
             List.of(
                 "../../testing/lab/run",
                 program.getFirst(),
-                program.get(program.indexOf("-cp") + 1)));
+                System.getProperty("java.class.path")));
     command.addAll(List.of(options));
     command.add("--");
     command.addAll(program);

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,14 +20,13 @@ import tools.jackson.databind.JsonNode;
 
 class DiscoveryTest {
   private static final String DEVICES = "/api/v1/discovery/devices";
-  private static final String PASSWORD = "admin.password=" + Api.PASSWORD;
 
-  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start(PASSWORD);
-  private Api api = Api.ready(relais, Api.PASSWORD);
+  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
+  private Api api = Api.ready(relais);
 
   private void restart(String... settings) {
-    relais.restart(Stream.concat(Stream.of(PASSWORD), Stream.of(settings)).toArray(String[]::new));
-    api = Api.ready(relais, Api.PASSWORD);
+    relais.restart(settings);
+    api = Api.ready(relais);
   }
 
   private void shows(String query, String... devices) {

@@ -13,7 +13,6 @@ import io.relais.testkit.MqttSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,16 +25,15 @@ import tools.jackson.databind.JsonNode;
 class NotificationsTest {
   private static final String WARM = "ntfy Freezer too warm: -4 °C for 1 second";
   private static final String NORMAL = "ntfy Freezer too warm: back to normal";
-  private static final String PASSWORD = "admin.password=" + Api.PASSWORD;
 
-  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start(PASSWORD);
+  @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   @RegisterExtension private final ProcessCluster nodes = new ProcessCluster();
   @AutoClose private final StandIns services = new StandIns();
-  private Api api = Api.ready(relais, Api.PASSWORD);
+  private Api api = Api.ready(relais);
 
   private void restart(String... settings) {
-    relais.restart(Stream.concat(Stream.of(PASSWORD), Stream.of(settings)).toArray(String[]::new));
-    api = Api.ready(relais, Api.PASSWORD);
+    relais.restart(settings);
+    api = Api.ready(relais);
   }
 
   private void watch(String filter, String channel) {

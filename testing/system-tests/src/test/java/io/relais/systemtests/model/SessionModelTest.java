@@ -15,11 +15,10 @@ import org.junit.jupiter.api.Test;
 /// Random histories of a few clients on the broker, each session held against [SessionModel].
 ///
 /// `-Drelais.seed=N` begins with the history that a failure names; `-Drelais.histories=N` runs that
-/// many, whatever time it takes.
+/// many.
 @Tag("slow")
 class SessionModelTest {
-  private static final Duration TIME_MAX = Duration.ofSeconds(40);
-  private static final int HISTORIES = 300;
+  private static final int HISTORIES = Integer.getInteger("relais.histories", 300);
   private static final int STEPS = 60;
   private static final int ADRIFT_MAX = 8;
   private static final List<String> TOPICS = List.of("a", "b", "c/1", "c/2");
@@ -27,13 +26,10 @@ class SessionModelTest {
 
   @Test
   void every_session_equals_its_model_over_random_histories() {
-    Integer asked = Integer.getInteger("relais.histories");
     long first = Long.getLong("relais.seed", 1);
-    long end = System.nanoTime() + TIME_MAX.toNanos();
-    int count = asked != null ? asked : HISTORIES;
 
     try (BrokerUnderTest broker = BrokerUnderTest.start()) {
-      for (int i = 0; i < count && (asked != null || System.nanoTime() < end); i++) {
+      for (int i = 0; i < HISTORIES; i++) {
         new History(first + i, broker).run();
       }
     }

@@ -65,7 +65,7 @@ class ArchiveTest {
   void the_runtime_has_all_modules_that_relais_uses() {
     String used =
         sh(
-            "\"$JAVA_HOME/bin/jdeps\" --print-module-deps --no-recursive --ignore-missing-deps full*/relais/relais.jar");
+            "\"$JAVA_HOME/bin/jdeps\" -J-XX:TieredStopAtLevel=1 --print-module-deps --no-recursive --ignore-missing-deps full*/relais/relais.jar");
 
     String linked = sh("full*/relais/runtime/bin/java --list-modules | cut -d@ -f1");
 

@@ -78,7 +78,7 @@ class Arm64Test {
             "arm64",
             List.of("sh", "-c", start),
             folder,
-            Map.of("RELAIS_JVM_OPTIONS", "-XX:TieredStopAtLevel=1"),
+            Map.of("RELAIS_JVM_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote"),
             line -> line.startsWith("Relais is ready"))) {
       await()
           .atMost(Duration.ofMinutes(8))

@@ -43,6 +43,9 @@ class DockerTest {
         List.of("compose.yaml", "compose.cluster.yaml", "dist/packaging/Dockerfile")) {
       host.put(Commands.inRepository(file), "/" + file);
     }
+    // These nodes end before optimized code would pay off.
+    host.run(
+        "sed -i '/^x-cluster:/a\\  RELAIS_JVM_OPTIONS: -XX:TieredStopAtLevel=1' compose.cluster.yaml");
     InstallTest.download(host, Packages.image());
     host.run(documented("install", "Docker and Podman"));
   }

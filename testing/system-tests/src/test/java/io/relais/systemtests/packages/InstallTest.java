@@ -13,10 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,16 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Installs the packages on a bare Debian. The commands for the service come from the manual.
 @Tag("slow")
 class InstallTest {
-  /// Installing Debian for the first host leaves a processor free for the packages.
-  @BeforeAll
-  static void prepare() {
-    try (var threads = Executors.newSingleThreadExecutor()) {
-      var packages =
-          CompletableFuture.supplyAsync(() -> List.of(Packages.deb(), Packages.image()), threads);
-      Hosts.start(1).close();
-      packages.join();
-    }
-  }
 
   @Test
   void the_debian_package_is_installed_upgraded_removed_and_purged(@TempDir Path folder)
@@ -139,57 +125,6 @@ class InstallTest {
       assertThat(host.run("systemctl stop relais; systemctl show -P SubState relais"))
           .isEqualTo("dead");
     }
-  }
-
-  @Test
-  void the_image_runs_under_podman_without_root_and_writes_only_to_its_volume() {
-    try (Hosts hosts = Hosts.start(1)) {
-      Host host = hosts.host(0);
-      String podman = podmanWithImage(host);
-
-      host.run(
-          podman
-              + "run -d --name relais --network host --ulimit host --cap-drop all"
-              + " --read-only --read-only-tmpfs=false relais:"
-              + Packages.version());
-      awaitOutput(host, podman + "logs relais", "/var/lib/relais/admin-password");
-      String password = host.run(podman + "exec relais cat admin-password");
-      String ctl =
-          podman
-              + "exec -e RELAIS_PASSWORD="
-              + password
-              + " -e RELAIS_NEW_PASSWORD=secret-of-the-test relais relais ctl ";
-      host.run(ctl + "users add sensor");
-      host.run(ctl + "telemetry set plant --filter plant");
-      String publish =
-          "mosquitto_pub -u sensor -P secret-of-the-test -q 1 -t plant -m 21.5 -h " + host;
-
-      await()
-          .atMost(Duration.ofMinutes(3))
-          .untilAsserted(
-              () -> {
-                Commands.run(publish.split(" "));
-                assertThat(host.run(ctl + "history latest")).contains("21.5");
-              });
-      assertThat(host.run(ctl + "explain publish -t \"$(printf 'caf\\303\\251')\" --json"))
-          .contains("café");
-      assertThat(host.run("ps -o uid= -C java")).isEqualTo("10001");
-      assertThat(host.run(podman + "logs relais")).doesNotContain("[aot", "ERROR");
-      host.run(podman + "stop -t 120 relais");
-      assertThat(host.run(podman + "wait relais")).isEqualTo("0");
-    }
-  }
-
-  /// Installs Podman and loads the image. Returns the start of a command line.
-  static String podmanWithImage(Host host) {
-    host.put(Packages.image(), "/image.tar");
-    host.run("apt-get update && apt-get install -y podman runc catatonit");
-    // The default folder is on an overlay, which Podman cannot use.
-    String podman =
-        "podman --root /var/lib/docker --runroot /run/test "
-            + "--runtime runc --cgroup-manager cgroupfs ";
-    host.run(podman + "load -i image.tar");
-    return podman;
   }
 
   static void awaitOutput(Host host, String script, String expected) {

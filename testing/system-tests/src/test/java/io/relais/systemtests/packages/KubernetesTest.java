@@ -2,7 +2,6 @@ package io.relais.systemtests.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.Annotated;
@@ -18,17 +17,9 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationLoader;
-import io.relais.testkit.Commands;
-import io.relais.testkit.Hosts;
-import io.relais.testkit.Hosts.Host;
 import java.io.IOException;
-import java.net.Proxy;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -240,94 +231,12 @@ class KubernetesTest {
     assertThatThrownBy(() -> render(OWN_SECRETS + values)).hasMessageContaining(reason);
   }
 
-  @Test
-  void the_pod_runs_under_podman_with_the_generated_secrets() throws IOException {
-    JsonNode all =
-        render("{ replicas: 1, memory: 1Gi, image: { repository: relais, pullPolicy: Never } }");
-    String password =
-        new String(
-            Base64.getDecoder().decode(all.at("/Secret relais-admin/data/password").asString()),
-            StandardCharsets.UTF_8);
-    try (Hosts hosts = Hosts.start(1)) {
-      Host host = hosts.host(0);
-      host.put(Files.writeString(folder.resolve("pod.yaml"), forPodman(all)), "/pod.yaml");
-      String podman = InstallTest.podmanWithImage(host);
-      String dns =
-          all.at("/StatefulSet relais/spec/serviceName").asString() + ".relais.svc.cluster.local";
-      host.run("echo 127.0.0.1 " + dns + " relais-0." + dns + " >>/etc/hosts");
-      // Podman 4.3 does not decode the secrets of Kubernetes.
-      for (var file : all.at("/Secret relais-cluster/data").properties()) {
-        host.run(
-            "echo %s | base64 -d | install -D /dev/stdin /tls/%s"
-                .formatted(file.getValue(), file.getKey()));
-      }
-      host.run(
-          "echo '"
-              + all.at("/Secret relais-admin/data")
-              + "' | "
-              + podman
-              + "secret create relais-admin -");
-      // The host may not raise its limits to the defaults of Podman.
-      host.run(
-          """
-          cat >/etc/containers/containers.conf <<END
-          [containers]
-          default_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]
-          END
-          """);
-
-      host.run(podman + "play kube pod.yaml");
-
-      for (JsonNode probe : pod(all).findValues("httpGet")) {
-        var url = URI.create("http://" + host + ":18083" + probe.get("path").asString()).toURL();
-        await()
-            .atMost(Duration.ofMinutes(3))
-            .ignoreExceptionsInstanceOf(IOException.class)
-            .untilAsserted(() -> url.openConnection(Proxy.NO_PROXY).getInputStream().close());
-      }
-      host.run(
-          podman
-              + "exec -e RELAIS_NEW_PASSWORD=secret-of-the-test -e RELAIS_PASSWORD="
-              + password
-              + " relais-0-relais relais ctl users add sensor");
-      Commands.run(
-          ("mosquitto_pub -u sensor -P secret-of-the-test -q 1 -r -t a -m 1 -h " + host)
-              .split(" "));
-      assertThat(host.run("ps -ww -o uid=,args= -C java")).startsWith("10001").contains("-Xmx256m");
-      assertThat(host.run(podman + "logs relais-0-relais"))
-          .contains("This node creates the cluster")
-          .doesNotContain("[aot", "ERROR");
-    }
-  }
-
-  /// Adds what Kubernetes would provide: the name of the pod, its volumes and a network.
-  private static String forPodman(JsonNode all) {
-    String additions =
-        """
-        apiVersion: v1
-        kind: Pod
-        metadata: { name: relais-0 }
-        spec:
-          hostNetwork: true
-          volumes:
-            - { name: data, persistentVolumeClaim: { claimName: data } }
-        """;
-    JsonNode pod = YAML.readerForUpdating(pod(all).deepCopy()).readValue(additions);
-    // Podman would probe with curl, which the image lacks. It refuses ports with hostNetwork.
-    pod.withObject("/spec/containers/0").remove(List.of("startupProbe", "livenessProbe", "ports"));
-    pod.withObject("/spec/volumes/1")
-        .remove(List.of("secret"))
-        .putObject("hostPath")
-        .put("path", "/tls");
-    return YAML.writeValueAsString(all.get("ConfigMap relais")) + YAML.writeValueAsString(pod);
-  }
-
   private JsonNode render(String values) throws IOException {
     return checked(Chart.render(folder, values));
   }
 
   /// Checks each object against the model of the API. Returns them by kind and name.
-  private static JsonNode checked(String manifests) throws IOException {
+  static JsonNode checked(String manifests) throws IOException {
     ObjectNode all = YAML.createObjectNode();
     for (JsonNode object :
         YAML.readerFor(JsonNode.class).<JsonNode>readValues(manifests).readAll()) {
@@ -341,7 +250,7 @@ class KubernetesTest {
     return all;
   }
 
-  private static JsonNode pod(JsonNode all) {
+  static JsonNode pod(JsonNode all) {
     return all.requiredAt("/StatefulSet relais/spec/template");
   }
 

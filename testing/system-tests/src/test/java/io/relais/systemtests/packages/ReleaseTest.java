@@ -15,6 +15,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// What a release has besides the program.
+@Tag("slow")
 class ReleaseTest {
   @TempDir Path folder = Path.of("");
 
@@ -39,7 +40,6 @@ class ReleaseTest {
   }
 
   @Test
-  @Tag("slow")
   void the_chart_names_version_and_commit_and_the_checksums_find_damage() throws IOException {
     Path sums = Packages.built("--chart --archive --checksums");
     sh("cp '%s' '%s'/relais-%s-chart.tgz .".formatted(sums, sums.getParent(), Packages.version()));

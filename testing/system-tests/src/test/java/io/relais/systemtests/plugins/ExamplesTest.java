@@ -35,8 +35,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Builds `examples` outside the tree, against the jars of this build in a Maven repository of
-/// their own, and runs them. It needs the jars, so it runs with `verify` and not with `test`.
+/// their own, and runs them. `mvnw test` makes no jars; `./relais test ExamplesTest` does, because
+/// of the tag.
 @Tag("slow")
+@Tag("jars")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExamplesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -54,7 +56,11 @@ class ExamplesTest {
     Commands.run(
         "find", examples.toString(), "-name", "target", "-prune", "-exec", "rm", "-r", "{}", "+");
     Path root = Commands.inRepository("");
-    run(folder, root.resolve("dist/packaging/maven").toString(), "target", "built");
+    run(
+        folder,
+        root.resolve("dist/packaging/maven").toString(),
+        System.getProperty("relais.jars", Commands.buildFolder()),
+        "built");
     run(folder, "tar", "czf", "relais-1-maven.tar.gz", "-C", "built", "io");
     run(folder, "env", "HOME=" + folder, "sh", "-ec", Manual.documented("install", "Maven"));
     // Everything but Relais comes from the repository of this build, if it is there.
@@ -62,13 +68,16 @@ class ExamplesTest {
         examples,
         "env",
         "JAVA_HOME=" + System.getProperty("java.home"),
-        "MAVEN_OPTS=-XX:TieredStopAtLevel=1",
+        "MAVEN_OPTS=",
+        "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
         root.resolve("mvnw").toString(),
         "-B",
         "-q",
         "package",
         "-Dmaven.repo.local=" + repository,
-        "-Dmaven.repo.local.tail=" + System.getProperty("localRepository"));
+        "-Dmaven.repo.local.tail="
+            + System.getProperty(
+                "localRepository", System.getProperty("user.home") + "/.m2/repository"));
   }
 
   private static String run(Path folder, String... command) {

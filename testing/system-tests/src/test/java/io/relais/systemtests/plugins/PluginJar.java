@@ -1,14 +1,17 @@
 package io.relais.systemtests.plugins;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.testkit.Commands;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
 /// Compiles the sources in `src/test/resources/programs`, as somebody outside this project would.
@@ -17,16 +20,29 @@ public final class PluginJar {
 
   static Path compile(String program, Path folder) throws IOException {
     Path classes = Files.createDirectories(folder.resolve(program));
-    Commands.run(
-        Path.of(System.getProperty("java.home"), "bin/javac").toString(),
-        "-J-XX:TieredStopAtLevel=1",
-        "-proc:none",
-        "-cp",
+    compile(
+        Path.of("src/test/resources/programs", program + ".java"),
         System.getProperty("java.class.path"),
-        "-d",
-        classes.toString(),
-        "src/test/resources/programs/" + program + ".java");
+        classes);
     return classes;
+  }
+
+  public static void compile(Path source, String classPath, Path classes) {
+    var errors = new StringWriter();
+    var out = new PrintWriter(errors);
+    int code =
+        ToolProvider.findFirst("javac")
+            .orElseThrow()
+            .run(
+                out,
+                out,
+                "-proc:none",
+                "-cp",
+                classPath,
+                "-d",
+                classes.toString(),
+                source.toString());
+    assertThat(code).as("%s", errors).isZero();
   }
 
   /// The plugin `odd`, which is compiled once for each JVM.

@@ -137,7 +137,12 @@ class PluginsTest {
               "io.netty.buffer.ByteBuf",
               "tools.jackson.databind.JsonNode",
               "hang")) {
-        assertThat(answerTo(client, "t", hidden)).isEqualTo(ReasonCode.UNSPECIFIED_ERROR);
+        relais
+            .clients()
+            .connected(MQTT_5)
+            .patience(PATIENCE)
+            .sendPublish("t", hidden, 1, 1)
+            .expectRefused(ReasonCode.SERVER_BUSY);
       }
       client.publish("t", "org.slf4j.Logger", 1);
 

@@ -10,6 +10,7 @@ import io.relais.protocol.ReasonCode;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.BrokerUnderTest;
 import io.relais.testkit.Clients;
+import io.relais.testkit.Commands;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
 import java.io.File;
@@ -30,7 +31,7 @@ class ReleasedProgramTest {
     List<String> command =
         List.of(
             Path.of(System.getProperty("java.home"), "bin/java").toString(),
-            "-XX:TieredStopAtLevel=1",
+            "@" + Commands.inRepository("testing/jvm.options"),
             "-cp",
             classes + File.pathSeparator + System.getProperty("java.class.path"),
             "Released",

@@ -60,8 +60,9 @@ class PacketIdTest {
 
   @Test
   void an_id_in_flight_is_not_given_to_another_message_after_the_oldest_were_dropped() {
+    String id = clients.id();
     MqttSocket slow = clients.open(MQTT_5);
-    slow.connect(clients.id(), how -> how.persistent().property(Property.RECEIVE_MAXIMUM, 2));
+    slow.connect(id, how -> how.persistent().property(Property.RECEIVE_MAXIMUM, 2));
     slow.subscribe(topic, 1);
     publish(0, 2);
     Packet.Publish first = slow.expectPublish();
@@ -69,13 +70,18 @@ class PacketIdTest {
     publish(2, IDS + 1); // only the last has room, and would have the id of the first
 
     slow.sendPuback(second.packetId());
-    slow.sendSubscribe(9, topic + "/other", 1); // behind the look for what comes next
-    slow.expect(Packet.Suback.class);
-    slow.sendPuback(first.packetId());
+
     Packet.Publish last = slow.expectPublish();
 
     assertThat(text(last)).isEqualTo("" + IDS);
-    assertThat(last.packetId()).isEqualTo(first.packetId());
+    assertThat(last.packetId()).isNotEqualTo(first.packetId());
+
+    slow.sendPuback(first.packetId()).disconnect();
+    MqttSocket again = clients.open(MQTT_5);
+    again.connect(id, how -> how.persistent());
+    assertThat(again.expectPublish())
+        .extracting(Packet.Publish::packetId, Packet.Publish::dup)
+        .containsExactly(last.packetId(), true);
   }
 
   private void publish(int from, int to) {

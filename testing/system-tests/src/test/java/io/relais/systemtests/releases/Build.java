@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// @param classPath the classes of the program
 record Build(List<String> command, String classPath) {
   static Build today() {
-    return new Build(RelaisProcess.command(List.of()), System.getProperty("java.class.path"));
+    return new Build(RelaisProcess.command(List.of()), RelaisProcess.classPath());
   }
 
   /// Builds the checkout first, if it is not built.
@@ -25,6 +25,12 @@ record Build(List<String> command, String classPath) {
     Commands.run(launcher, "--version");
     Path cli = checkout.resolve(Files.exists(checkout.resolve("tools")) ? "tools/cli" : "cli");
     return new Build(List.of(launcher), Files.readString(cli.resolve("target/classpath")).strip());
+  }
+
+  /// Of a checkout that `record-release` has built.
+  static List<Path> classFolders(Path checkout) throws IOException {
+    return JavaApi.classFolders(
+        checkout, Files.exists(checkout.resolve("tools")) ? "target/unchecked" : "target");
   }
 
   /// Runs a command that must succeed, and returns what it prints.

@@ -26,7 +26,7 @@ final class InsideBuild {
     List<String> command = new ArrayList<>(List.of("env"));
     environment.forEach((name, value) -> command.add(name + "=" + value));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"));
+    command.addAll(List.of("@../jvm.options", "-cp"));
     command.add(build.classPath() + File.pathSeparator + ownClasses());
     command.add(InsideBuild.class.getName());
     situations.forEach((situation, arguments) -> command.addAll(List.of(situation, arguments)));

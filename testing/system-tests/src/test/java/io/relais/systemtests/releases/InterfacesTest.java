@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// With `-Drelais.release=NAME -Drelais.checkout=DIRECTORY`, the test first records the build in
 /// that checkout as a release.
 class InterfacesTest {
-  private static final Path RELEASES = Path.of("src/test/resources/releases");
+  static final Path RELEASES = Path.of("src/test/resources/releases");
   private static final String RECORDED = "interfaces.txt";
 
   /// The lines of a release that were given up on purpose, below a comment that says why.
@@ -32,6 +32,9 @@ class InterfacesTest {
           requireNonNull(System.getProperty("relais.release"), "add -Drelais.release=NAME");
       Interfaces.of(Build.of(Path.of(checkout)), directory)
           .write(RELEASES.resolve(name).resolve(RECORDED));
+      Files.write(
+          RELEASES.resolve(name).resolve(JavaApi.RECORDED),
+          JavaApi.of(Build.classFolders(Path.of(checkout))).jar());
     }
   }
 
@@ -76,7 +79,7 @@ class InterfacesTest {
     assertThat(broken).containsExactly("new: key a requires y");
   }
 
-  private static List<Path> releases() throws IOException {
+  static List<Path> releases() throws IOException {
     try (Stream<Path> all = Files.list(RELEASES)) {
       return all.filter(Files::isDirectory).sorted().toList();
     }
@@ -84,9 +87,12 @@ class InterfacesTest {
 
   private static Interfaces offeredBy(Path release) throws IOException {
     List<String> facts = new ArrayList<>(Files.readAllLines(release.resolve(RECORDED)));
-    if (Files.exists(release.resolve(WITHDRAWN))) {
-      facts.removeAll(Files.readAllLines(release.resolve(WITHDRAWN)));
-    }
+    facts.removeAll(withdrawnFrom(release));
     return Interfaces.of(facts);
+  }
+
+  static List<String> withdrawnFrom(Path release) throws IOException {
+    Path file = release.resolve(WITHDRAWN);
+    return Files.exists(file) ? Files.readAllLines(file) : List.of();
   }
 }

@@ -123,7 +123,8 @@ class MigrationTest {
       process.kill();
       process.awaitEnd(PATIENCE);
       assertThat(disk.violations()).as(process.output()).isZero();
-      boolean isOver = Files.readString(data.resolve("format")).contains("format 6");
+      boolean isOver =
+          Files.readString(data.resolve("format")).contains("format " + DataDirectory.FORMAT);
       return isOver ? null : process;
     }
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 import tools.jackson.databind.JsonNode;
 
 /// What a release stored on one node or on three, and what its API said about that. [SampleWriter]
@@ -62,6 +63,15 @@ record Sample(String release, Kind kind) {
     return folder().resolve("backup.zip");
   }
 
+  boolean isBackupWithHistory() throws IOException {
+    if (kind != Kind.BACKUP) {
+      return false;
+    }
+    try (var zip = new ZipFile(backup().toFile())) {
+      return zip.stream().anyMatch(entry -> entry.getName().contains("history"));
+    }
+  }
+
   /// What the release exported from this data. A cluster has none.
   Path export() {
     return folder().resolve("export.jsonl");
@@ -82,10 +92,7 @@ record Sample(String release, Kind kind) {
 
   /// Starts the nodes on the data directories in the home of a cluster.
   void start(ProcessCluster cluster) {
-    for (String node : names()) {
-      cluster.launch(node, Map.of(), kind == Kind.CLUSTER ? List.of(MEMBERS) : List.of());
-    }
-    cluster.awaitReady(names());
+    cluster.start(kind == Kind.CLUSTER ? List.of(MEMBERS) : List.of(), names());
   }
 
   /// Saves the data directories of the nodes.

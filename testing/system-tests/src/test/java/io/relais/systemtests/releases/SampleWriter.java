@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -73,11 +74,16 @@ class SampleWriter {
     Files.createDirectories(sample.folder());
     sample.start(cluster);
     String routes = cluster.api("n1").get("/api/v1/openapi.json").is(200).body();
-    boolean hasStreams = routes.contains("/api/v1/streams");
+
+    List<String> paths = new ArrayList<>(PATHS);
     try (Clients clients = clients()) {
       run("leave.transcript", clients);
-      if (hasStreams) {
+      if (routes.contains("/api/v1/streams")) {
         leaveStreams(sample, clients);
+        paths.add(POINTS);
+      }
+      if (routes.contains("/api/v1/boards")) {
+        paths.addAll(leaveHome(clients));
       }
     }
     String key = administer(cluster.api("n1"));
@@ -89,7 +95,7 @@ class SampleWriter {
     sample.start(cluster);
     try (Clients clients = clients()) {
       run("stay.transcript", clients);
-      record(sample, key, hasStreams);
+      record(sample, key, paths);
       if (sample.kind() == Kind.BACKUP) {
         cluster.run("store", "backup", sample.backup().toString(), "--url", cluster.url("n1"));
       }
@@ -126,7 +132,7 @@ class SampleWriter {
 
   private Clients clients() {
     cluster.connect("n1", "first", how -> how).disconnect();
-    return new Clients(cluster.node("n1"));
+    return cluster.clients("n1");
   }
 
   private static void run(String transcript, Clients clients) {
@@ -146,6 +152,24 @@ class SampleWriter {
     awaitAnswer("n1", "/streams", "log/#");
     run("streams-leave.transcript", clients);
     Stream.of(sample.names()).forEach(node -> awaitAnswer(node, POINTS, ",12"));
+  }
+
+  /// A board, a channel, a republishing rule and a Sparkplug birth.
+  ///
+  /// @return the paths that show them
+  private List<String> leaveHome(Clients clients) {
+    Api api = cluster.api("n1");
+    api.put(
+            "/api/v1/boards/Home",
+            json(
+                "{'tiles': [{'kind': 'value', 'title': 'Power', 'measurement': 'meters', 'field': 'watts'}]}"))
+        .is(204);
+    api.put("/api/v1/channels/hall", json("{'type': 'mqtt', 'to': 'alarms'}")).is(204);
+    change(
+        api,
+        "'telemetry.rules.copy': {'filter': 'in/a', 'to': [], 'republish': {'topic': 'out/a'}}");
+    clients.connected(MQTT_5).publish("spBv1.0/g/NBIRTH/e", "\u0018\u0000", 1).disconnect();
+    return List.of("/boards", "/channels", "/retained?filter=$sparkplug/%23");
   }
 
   private void awaitAnswer(String node, String path, String words) {
@@ -197,11 +221,10 @@ class SampleWriter {
     return api.send("PATCH", "/api/v1/configuration", json("{'changes': {" + settings + "}}"));
   }
 
-  private void record(Sample sample, String key, boolean hasStreams) throws IOException {
+  private void record(Sample sample, String key, List<String> paths) throws IOException {
     ObjectNode all = Json.MAPPER.createObjectNode().put("key", key);
     ObjectNode answers = all.putObject("paths");
-    Stream.concat(PATHS.stream(), hasStreams ? Stream.of(POINTS) : Stream.of())
-        .forEach(path -> answers.set(path, cluster.api("n1").whole("/api/v1" + path).content()));
+    paths.forEach(path -> answers.set(path, cluster.api("n1").whole("/api/v1" + path).content()));
     Files.writeString(sample.answersFile(), all.toPrettyString() + "\n");
   }
 }

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.relais.server.store.StoreFiles;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
-import io.relais.testkit.Clients;
 import io.relais.testkit.Transcript;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,10 +70,14 @@ class StoredDataTest {
     givesEverythingBack(sample, true);
   }
 
-  /// @param hasHistory backups and exports have none
-  private void givesEverythingBack(Sample sample, boolean hasHistory) throws IOException {
+  /// @param isDirectory then it has a history, and gets a process that is killed again
+  private void givesEverythingBack(Sample sample, boolean isDirectory) throws IOException {
+    if (!isDirectory) {
+      cluster.embed();
+    }
     sample.start(cluster);
     JsonNode recorded = sample.answers();
+    boolean hasHistory = isDirectory || sample.isBackupWithHistory();
     for (String node : sample.names()) {
       try (Api api = cluster.api(node).as(recorded.get("key").asString())) {
         for (Map.Entry<String, JsonNode> answer : recorded.get("paths").properties()) {
@@ -90,7 +93,7 @@ class StoredDataTest {
 
     String last = sample.names()[sample.names().length - 1];
     cluster.connect(last, "first", how -> how).disconnect();
-    try (var clients = new Clients(cluster.node(last))) {
+    try (var clients = cluster.clients(last)) {
       Transcript.resource(getClass(), "come-back.transcript").run(clients, MQTT_5);
       if (recorded.toString().contains("streams.log")) {
         Transcript.resource(getClass(), "streams-come-back.transcript").run(clients, MQTT_5);
@@ -98,7 +101,11 @@ class StoredDataTest {
     }
 
     for (String node : sample.names()) {
-      cluster.kill(node);
+      if (isDirectory) {
+        cluster.kill(node);
+      } else {
+        cluster.stop(node);
+      }
       assertThat(StoreFiles.check(cluster.home().resolve(node)).damages()).isEmpty();
     }
   }

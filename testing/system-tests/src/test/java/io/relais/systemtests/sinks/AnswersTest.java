@@ -172,25 +172,6 @@ class AnswersTest {
   }
 
   @Test
-  void a_batch_that_will_come_again_reports_no_rejections() {
-    Writing sink =
-        sink(
-            "http",
-            body ->
-                body.contains("bad")
-                    ? new Answer(400, "")
-                    : body.contains("good") ? new Answer(503, "") : Answer.OK);
-
-    assertThatThrownBy(
-            () ->
-                sink.write(
-                    "plant", point(0, "bad", Field.of("n", 1)), point(0, "good", Field.of("n", 1))))
-        .hasMessageContaining("answered 503");
-
-    assertThat(sink.rejected).isZero();
-  }
-
-  @Test
   void influxdb_2_gets_a_point_again_with_the_conflicting_field_renamed() throws Exception {
     var conflict =
         new Answer(

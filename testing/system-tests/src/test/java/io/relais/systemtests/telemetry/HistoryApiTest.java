@@ -42,10 +42,8 @@ class HistoryApiTest {
   }
 
   private void restart(String... settings) {
-    relais.restart(
-        Stream.concat(Stream.of(RULE, "admin.password=" + Api.PASSWORD), Stream.of(settings))
-            .toArray(String[]::new));
-    api = Api.ready(relais, Api.PASSWORD);
+    relais.restart(Stream.concat(Stream.of(RULE), Stream.of(settings)).toArray(String[]::new));
+    api = Api.ready(relais);
   }
 
   @Test

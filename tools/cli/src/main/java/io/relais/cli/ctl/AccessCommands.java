@@ -337,13 +337,12 @@ final class AccessCommands {
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes an account.")
     int remove(
         @Mixin ApiOptions asked,
+        @Mixin CreatedKeys created,
         @Parameters(paramLabel = "ACCOUNT", description = "Name of the account.") String username)
         throws IOException {
       return asked.run(
-          api -> {
-            api.call("DELETE", ApiClient.path("/api/v1/accounts/{}", Map.of(), username), null);
-            asked.say("removed");
-          });
+          api ->
+              created.remove(asked, api, "/api/v1/accounts/{}", username, "account:" + username));
     }
   }
 
@@ -366,7 +365,8 @@ final class AccessCommands {
           "scopes",
           "createdAt",
           "expiresAt",
-          "lastUsedAt");
+          "lastUsedAt",
+          "createdBy");
     }
 
     @Command(
@@ -405,13 +405,10 @@ final class AccessCommands {
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes a key.")
     int remove(
         @Mixin ApiOptions asked,
+        @Mixin CreatedKeys created,
         @Parameters(paramLabel = "ID", description = "ID of the key.") String id)
         throws IOException {
-      return asked.run(
-          api -> {
-            api.call("DELETE", ApiClient.path("/api/v1/keys/{}", Map.of(), id), null);
-            asked.say("removed");
-          });
+      return asked.run(api -> created.remove(asked, api, "/api/v1/keys/{}", id, "key:" + id));
     }
   }
 

@@ -183,7 +183,9 @@ final class ClientCommands {
                 "packetId",
                 "qos",
                 "state",
-                "topic");
+                "topic",
+                "payloadBytes",
+                "stuck");
           });
     }
   }

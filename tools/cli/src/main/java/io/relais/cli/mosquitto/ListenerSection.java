@@ -27,6 +27,7 @@ final class ListenerSection {
           "ciphers_tls1.3",
           "crlfile",
           "dhparamfile",
+          "enable_proxy_protocol",
           "http_dir",
           "keyfile",
           "listener_allow_anonymous",
@@ -35,6 +36,7 @@ final class ListenerSection {
           "max_topic_alias",
           "mount_point",
           "protocol",
+          "proxy_protocol_v2_require_tls",
           "psk_hint",
           "require_certificate",
           "socket_domain",
@@ -131,6 +133,9 @@ final class ListenerSection {
     Line anonymous = options.getOrDefault("listener_allow_anonymous", option("allow_anonymous"));
     boolean allowsAnonymous = anonymous == null ? !hasAddress() : anonymous.flag();
     entry.put("allow-anonymous", allowsAnonymous && !namesUsersByCertificate());
+    if (options.containsKey("enable_proxy_protocol")) {
+      proxy(entry, report);
+    }
     Line most = option("max_connections");
     if (most != null && most.integer() > 0) {
       entry.put("max-connections", Math.min(most.integer(), MosquittoImport.MANY));
@@ -148,6 +153,25 @@ final class ListenerSection {
     noteIfSet("http_dir", "has no counterpart: Relais serves no files", report);
     noteIfSet("dhparamfile", "is not needed: Relais uses the standard groups", report);
     return entry;
+  }
+
+  private void proxy(Map<String, Object> entry, Report report) throws IOException {
+    entry.put("proxy-protocol", true);
+    if (hasProxyV2() && flag("require_certificate")) {
+      entry.put(
+          "proxy-tls",
+          flag("use_identity_as_username") ? "username-from-cn" : "client-certificate");
+    } else if (hasProxyV2() && flag("proxy_protocol_v2_require_tls")) {
+      entry.put("proxy-tls", "required");
+    }
+    noteIfSet(
+        "enable_proxy_protocol",
+        "trusts only a proxy on this machine. If yours is on another, add its address to trusted-proxies of the listener",
+        report);
+  }
+
+  private boolean hasProxyV2() throws IOException {
+    return choice("enable_proxy_protocol", "1", "2").equals("2");
   }
 
   /// @return whether it is a Unix socket
@@ -211,7 +235,16 @@ final class ListenerSection {
           "has no counterpart. If each client uses its name as its ID, remove this line and add the rule { effect: allow, action: connect, client-id: \"%u\" }");
     }
     boolean checksCertificates = flag("require_certificate");
+    if (hasProxyV2() && flag("use_subject_as_username") && !flag("use_identity_as_username")) {
+      obstructIfSet(
+          "use_subject_as_username",
+          "cannot work behind a proxy, which reports only the common name");
+    }
+    if (!hasProxyV2() && flag("proxy_protocol_v2_require_tls")) {
+      obstructIfSet("proxy_protocol_v2_require_tls", "needs enable_proxy_protocol 2");
+    }
     if (checksCertificates
+        && (isSecure || !hasProxyV2())
         && !(isSecure && (options.containsKey("cafile") || options.containsKey("capath")))) {
       obstructIfSet("require_certificate", "needs certfile, keyfile, and cafile or capath");
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.broker.listener.ProxyTls;
 import io.relais.plugins.bridge.BridgeSettings;
 import io.relais.server.config.ClientCertificate;
 import io.relais.server.config.Configuration;
@@ -484,5 +485,24 @@ class MosquittoImportTest {
                         + conf.replace("true", "TRUE").replace(" ", "\t").replace("\n", "\r\n"))
                 .yaml())
         .isEqualTo(plain);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, OPTIONAL",
+    "2;proxy_protocol_v2_require_tls true, REQUIRED",
+    "2;require_certificate true, CLIENT_CERTIFICATE",
+    "2;require_certificate true;use_identity_as_username true, USERNAME_FROM_CN"
+  })
+  void a_listener_behind_a_proxy_keeps_what_it_demands(String lines, ProxyTls expected)
+      throws IOException {
+    Imported imported =
+        imported("listener 1883\nenable_proxy_protocol " + lines.replace(';', '\n'));
+
+    assertThat(checked(imported).listeners())
+        .singleElement()
+        .extracting(ListenerConfiguration::proxyProtocol, ListenerConfiguration::proxyTls)
+        .containsExactly(true, expected);
+    assertThat(notes(imported)).anyMatch(note -> note.contains("trusted-proxies"));
   }
 }

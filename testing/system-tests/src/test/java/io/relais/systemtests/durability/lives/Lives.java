@@ -89,7 +89,9 @@ final class Lives implements AutoCloseable {
   /// A start, many steps, and the end of the process.
   void live() {
     lives++;
-    Death death = Death.values()[random.nextInt(Death.values().length)];
+    Death[] deaths = Death.values();
+    // First each one once, so that a short history has all.
+    Death death = deaths[lives <= deaths.length ? lives - 1 : random.nextInt(deaths.length)];
     history.note("life " + lives + ", to end by " + death);
     boolean early = lives > 1 && random.nextInt(8) == 0;
     if (early) {

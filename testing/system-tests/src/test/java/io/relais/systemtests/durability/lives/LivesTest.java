@@ -16,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 class LivesTest {
   private static final long SECONDS = Long.getLong("relais.chaos.seconds", Long.MAX_VALUE);
   private static final int ROUNDS =
-      Integer.getInteger("relais.chaos.rounds", SECONDS == Long.MAX_VALUE ? 3 : Integer.MAX_VALUE);
+      Integer.getInteger(
+          "relais.chaos.rounds",
+          SECONDS == Long.MAX_VALUE ? Node.Death.values().length : Integer.MAX_VALUE);
   private static final long SEED = Long.getLong("relais.seed", 1);
 
   /// Of one history; more rounds make more histories, with the next seeds.

@@ -1,4 +1,0 @@
-@NullMarked
-package io.relais.admin.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+package io.relais.broker;
+
+/// As in release 5b12257.
+///
+/// @deprecated use [io.relais.broker.view.InFlight]
+@Deprecated
+public record InFlight(long sequence, int packetId, int qos, boolean released) {}

@@ -1,0 +1,46 @@
+package io.relais.broker;
+
+import io.relais.storage.QueueEntry;
+
+/// The subscriptions of a session that one copy of the current message is for.
+///
+/// Owner: the session's loop.
+final class Overlap {
+  private int qos;
+  private boolean retainAsPublished;
+  private int[] ids = QueueEntry.NO_IDS;
+  private int idCount;
+
+  Overlap beginWith(Subscription first) {
+    qos = first.qos;
+    retainAsPublished = first.retainAsPublished;
+    ids = first.ids;
+    idCount = ids.length;
+    return this;
+  }
+
+  void add(Subscription other) {
+    addOptions(other);
+    if (other.ids.length > 0) {
+      ids = QueueEntry.withId(ids, idCount++, other.ids[0]);
+    }
+  }
+
+  /// For a subscription whose identifier the copy already has.
+  void addOptions(Subscription other) {
+    qos = Math.max(qos, other.qos);
+    retainAsPublished |= other.retainAsPublished;
+  }
+
+  int qos(Delivery message) {
+    return Math.min(message.qos(), qos);
+  }
+
+  boolean retain(Delivery message) {
+    return retainAsPublished && message.retain();
+  }
+
+  int[] ids() {
+    return QueueEntry.firstIds(ids, idCount);
+  }
+}

@@ -1,0 +1,103 @@
+package io.relais.broker;
+
+import io.relais.broker.count.Counter;
+import io.relais.broker.device.DeviceMemory;
+import io.relais.broker.device.Traffic;
+import io.relais.broker.trace.MessageTrace;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.Outcome;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// All that watches the messages of a client without deciding about them: its rates, traces, the
+/// memory of devices, and a [MessageCopier]. [Inbound] reports each step here.
+///
+/// Owner: the session's loop. It exists from the first PUBLISH on.
+final class PublishObserver {
+  private final SessionStatus session;
+  private final ConnectionControl connection;
+  private final Loop loop;
+  private final PublishTracing tracing;
+  private final DeviceMemory devices;
+  private final Traffic traffic = new Traffic();
+
+  PublishObserver(
+      SessionStatus session,
+      ConnectionControl connection,
+      PublishTracing tracing,
+      DeviceMemory devices) {
+    this.session = session;
+    this.connection = connection;
+    this.loop = session.loop();
+    this.tracing = tracing;
+    this.devices = devices;
+  }
+
+  /// Any thread.
+  Traffic traffic() {
+    return traffic;
+  }
+
+  void onReceived(int payloadBytes) {
+    loop.counters().increment(Counter.PUBLISH_RECEIVED);
+    loop.counters().add(Counter.PUBLISH_BYTES_RECEIVED, payloadBytes);
+    traffic.onMessage(loop.nowMillis(), payloadBytes);
+  }
+
+  /// The access rules and interceptors have let it pass. Its route may still refuse it.
+  ///
+  /// @param mayRetain see [MessageCopier#copy]
+  void onAllowed(Delivery message, Route route, int packetId, boolean mayRetain) {
+    message.follow(tracing.begin(session, message, route, packetId));
+    if (route.refusal() != null) {
+      onRefused(route.topic(), route.refusal().reason(), route.refusal().why());
+      return;
+    }
+    if (traffic.isSample() && devices.wantsValue(traffic.isQuiet())) {
+      devices.onValue(
+          session.client(),
+          loop.nowMillis(),
+          message.topic(),
+          message.payloadArray(),
+          message.payloadStart(),
+          message.payloadBytes());
+    } else {
+      traffic.onSkipped(loop.nowMillis());
+    }
+    if (route.copier() != null) {
+      loop.storeCopy(route.copier(), message.message(), mayRetain);
+    }
+  }
+
+  void onDenied(Delivery message, Route route, int packetId) {
+    tracing.denied(session, message, route, packetId);
+    show(route.topic(), ReasonCode.NOT_AUTHORIZED, () -> PublishTracing.why(session, message));
+  }
+
+  void onRefused(String topic, ReasonCode reason, String why) {
+    show(topic, reason, () -> why);
+  }
+
+  /// Shows a refused message to operators: each one while somebody watches, otherwise a sample.
+  private void show(String topic, ReasonCode reason, Supplier<String> why) {
+    boolean isSample = devices.wantsRefusedMessage() && traffic.takeRefusal();
+    if (!isSample && !connection.trace().isWatched()) {
+      return;
+    }
+    String detail = why.get();
+    connection.trace().refusedMessage(topic, detail);
+    if (isSample) {
+      devices.onRefusedMessage(
+          session.client(), loop.nowMillis(), topic, ClientEvents.word(reason), detail);
+    }
+  }
+
+  /// It is on its way to the store.
+  void onSubmitted(Route route, @Nullable MessageTrace trace) {
+    tracing.queues(route, trace);
+  }
+
+  void onStored(Outcome outcome, @Nullable MessageTrace trace) {
+    PublishTracing.stored(trace, outcome);
+  }
+}

@@ -1,0 +1,151 @@
+package io.relais.broker;
+
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.storage.DropReason;
+import io.relais.storage.Message;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Writes each PUBLISH in the form that a client accepts: with its topic aliases and subscription
+/// identifiers, and within its Maximum Packet Size.
+///
+/// Owner: the session's loop. Any thread may call [#fits].
+final class PublishWriter {
+  private static final int ALIAS_CHARS_MAX = 1_024;
+
+  /// See [#sendToFurtherIds].
+  private static final int FURTHER_COPIES_MAX = 16;
+
+  private final ConnectionControl connection;
+  private final Loop loop;
+  private final Outbox out;
+  private final String clientId;
+  private final boolean v5;
+  private final boolean separateCopies;
+  private final int packetBytesMax;
+  private final int aliasesMax; // that the client allows
+  private final int ownAliasesMax;
+  private @Nullable Map<String, Integer> aliases;
+  private boolean hasNotedIds;
+
+  PublishWriter(
+      SessionStatus session,
+      ConnectionControl connection,
+      Properties connect,
+      BrokerSettings settings,
+      boolean separateCopies) {
+    this.connection = connection;
+    this.loop = session.loop();
+    this.out = connection.outbox();
+    this.clientId = session.clientId();
+    this.v5 = session.client().version().isV5();
+    this.separateCopies = separateCopies;
+    this.packetBytesMax =
+        (int)
+            Math.min(
+                connect.longValue(Property.MAXIMUM_PACKET_SIZE, Integer.MAX_VALUE),
+                Integer.MAX_VALUE);
+    this.aliasesMax = connect.intValue(Property.TOPIC_ALIAS_MAXIMUM, 0);
+    this.ownAliasesMax = Math.min(aliasesMax, settings.limits().topicAlias());
+  }
+
+  /// Whether a QoS 1 or 2 message is not too large for the client.
+  boolean fits(Message message, int[] ids) {
+    return !v5 || packetBytes(message, ids) <= packetBytesMax;
+  }
+
+  /// The size of an MQTT 5 PUBLISH with a packet ID, if it introduces a topic alias.
+  private int packetBytes(Message message, int[] ids) {
+    int properties =
+        message.properties().length
+            + (message.expiresAtMillis() == 0 ? 0 : 5)
+            + (aliasesMax == 0 ? 0 : 3);
+    for (int id : ids) {
+      properties += 1 + PacketEncoder.variableSize(id);
+    }
+    int remaining =
+        4
+            + message.topicBytes().length
+            + PacketEncoder.variableSize(properties)
+            + properties
+            + message.payload().length;
+    return 1 + PacketEncoder.variableSize(remaining) + remaining;
+  }
+
+  /// Writes a message into the outbox.
+  DeliveryOutcome send(
+      Delivery delivery, int qos, boolean retain, boolean dup, int packetId, int[] ids) {
+    assert loop.inEventLoop();
+    if (ids.length > 1 && sendToFurtherIds(delivery, retain, ids)) {
+      return send(delivery, qos, retain, dup, packetId, new int[] {ids[0]});
+    }
+    int written;
+    if (v5 && (ids.length > 0 || aliasesMax > 0)) {
+      int alias = alias(delivery.topic());
+      written =
+          delivery.writeOwn(
+              out, qos, retain, dup, packetId, ids, Math.abs(alias), alias > 0, packetBytesMax);
+      if (written < 0 && alias < 0 && aliases != null) {
+        aliases.remove(delivery.topic()); // the client was never told
+      }
+    } else {
+      written = delivery.write(out, v5, qos, retain, dup, packetId, packetBytesMax);
+    }
+    if (written < 0) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
+      delivery.countDrop(loop, DropReason.TOO_LARGE, clientId);
+      return DeliveryOutcome.DROPPED;
+    }
+    return DeliveryOutcome.SENT;
+  }
+
+  /// An entry has several identifiers if it was queued before the store knew that the client wants
+  /// separate copies. It has only one packet ID, so the other copies have QoS 0. They go first, and
+  /// come again with the entry.
+  ///
+  /// @return false if the client gets all identifiers in one copy
+  private boolean sendToFurtherIds(Delivery delivery, boolean retain, int[] ids) {
+    if (separateCopies && ids.length <= FURTHER_COPIES_MAX) {
+      Arrays.stream(ids)
+          .distinct()
+          .skip(1)
+          .forEach(id -> send(delivery, 0, retain, false, 0, new int[] {id}));
+      return true;
+    }
+    if (!hasNotedIds) {
+      hasNotedIds = true;
+      connection
+          .trace()
+          .note(
+              "gets one copy of a message with several Subscription Identifiers. If it misses such messages, set mqtt.subscription-identifiers to separate");
+    }
+    return false;
+  }
+
+  /// Returns the topic alias for a message: positive if the client knows it, negative if this
+  /// message introduces it, 0 if there is none. The first topics get an alias, unless they are
+  /// long. [MQTT-3.1.2-26]
+  private int alias(String topic) {
+    if (aliasesMax == 0 || topic.length() > ALIAS_CHARS_MAX) {
+      return 0;
+    }
+    Map<String, Integer> table = aliases;
+    if (table == null) {
+      table = new HashMap<>();
+      aliases = table;
+    }
+    Integer known = table.get(topic);
+    if (known != null) {
+      return known;
+    }
+    if (table.size() >= ownAliasesMax) {
+      return 0;
+    }
+    int made = table.size() + 1;
+    table.put(topic, made);
+    return -made;
+  }
+}

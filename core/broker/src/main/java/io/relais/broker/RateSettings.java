@@ -1,0 +1,11 @@
+package io.relais.broker;
+
+/// As in release 5b12257.
+///
+/// @deprecated use [io.relais.broker.rate.RateSettings]
+@Deprecated
+public record RateSettings(
+    RateLimits client, RateLimits user, RateLimits address, RateLimits listener) {
+  public static final RateSettings OFF =
+      new RateSettings(RateLimits.OFF, RateLimits.OFF, RateLimits.OFF, RateLimits.OFF);
+}

@@ -1,0 +1,11 @@
+package io.relais.broker;
+
+import java.time.Duration;
+
+/// As in release 5b12257.
+///
+/// @deprecated use [io.relais.broker.view.SlowLimits]
+@Deprecated
+public record SlowLimits(Duration threshold, int count, Duration window) {
+  public static final int COUNT_MAX = io.relais.broker.view.SlowLimits.COUNT_MAX;
+}

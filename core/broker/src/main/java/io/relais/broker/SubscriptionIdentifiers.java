@@ -1,0 +1,34 @@
+package io.relais.broker;
+
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import java.util.List;
+
+/// How a message is sent that matches subscriptions with different identifiers.
+public enum SubscriptionIdentifiers {
+  /// Separate for Node-RED, which reads only one identifier of a message. Otherwise together.
+  AUTO,
+  /// One copy with all identifiers. [MQTT-3.3.4-4]
+  TOGETHER,
+  /// One copy for each identifier. [MQTT-3.3.4-5]
+  SEPARATE;
+
+  boolean separatesFor(String clientId, Properties connect) {
+    return this == SEPARATE
+        || this == AUTO && (clientId.startsWith("nodered") || isOfNodeRed(connect));
+  }
+
+  /// Node-RED asks for response information, and then for problem information, although that is the
+  /// default. It announces no limits.
+  private static boolean isOfNodeRed(Properties connect) {
+    return connect.intValue(Property.REQUEST_RESPONSE_INFORMATION, 0) == 1
+        && connect.intValue(Property.REQUEST_PROBLEM_INFORMATION, 0) == 1
+        && connect.entries().stream()
+            .map(Properties.Entry::property)
+            .filter(one -> one != Property.USER_PROPERTY && one != Property.SESSION_EXPIRY_INTERVAL)
+            .toList()
+            .equals(
+                List.of(
+                    Property.REQUEST_RESPONSE_INFORMATION, Property.REQUEST_PROBLEM_INFORMATION));
+  }
+}

@@ -1,0 +1,36 @@
+package io.relais.broker;
+
+import io.relais.broker.access.AddressRange;
+import io.relais.broker.released.Conversion;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// As in release 5b12257.
+///
+/// @deprecated use [io.relais.broker.trace.Watch]
+@Deprecated
+public record Watch(
+    @Nullable String clientId,
+    @Nullable String username,
+    @Nullable AddressRange address,
+    @Nullable String filter,
+    int payloadBytesMax,
+    Consumer<TimelineEntry> told) {
+  /// A record, so that each [#successor] equals the one before, and can end it.
+  private record Receiver(Consumer<TimelineEntry> told)
+      implements Consumer<io.relais.broker.trace.TimelineEntry> {
+    @Override
+    public void accept(io.relais.broker.trace.TimelineEntry entry) {
+      told.accept(Conversion.to(TimelineEntry.class, entry));
+    }
+  }
+
+  public static Watch client(String clientId, int payloadBytesMax, Consumer<TimelineEntry> told) {
+    return new Watch(clientId, null, null, null, payloadBytesMax, told);
+  }
+
+  io.relais.broker.trace.Watch successor() {
+    return new io.relais.broker.trace.Watch(
+        clientId, username, address, filter, payloadBytesMax, new Receiver(told));
+  }
+}

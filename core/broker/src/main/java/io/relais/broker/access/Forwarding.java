@@ -1,0 +1,83 @@
+package io.relais.broker.access;
+
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What the headers of an HTTP request tell about proxies. MQTT and the API share this rule.
+public final class Forwarding {
+  /// Like `X-Forwarded-For`, `X-Real-IP`, `CF-Connecting-IP` and `X-Envoy-External-Address`.
+  private static final Pattern SIGN =
+      Pattern.compile(
+          "via|.*forwarded.*|.*(real|client|connecting)-?ip(v6)?|x-envoy-.*|cdn-loop",
+          Pattern.CASE_INSENSITIVE);
+
+  private static final Pattern FOR = Pattern.compile("(?i)(?:^|;)\\s*for=([^;]*)");
+  private static final int HOPS_MAX = 32;
+
+  private Forwarding() {}
+
+  /// Whether a request that arrives over loopback shows a sign of a proxy.
+  ///
+  /// @param isHttp11 nginx asks in 1.0 unless it is told otherwise
+  /// @param host also tells of a website that reaches loopback by DNS rebinding
+  public static boolean isShown(
+      boolean isHttp11, Collection<String> headerNames, @Nullable String host) {
+    return !isHttp11
+        || host == null
+        || !isThisMachine(host)
+        || headerNames.stream().anyMatch(SIGN.asMatchPredicate());
+  }
+
+  private static boolean isThisMachine(String host) {
+    String name = withoutPort(host);
+    InetAddress address = Loopback.literal(name);
+    return Loopback.isHost(name) || address != null && address.isAnyLocalAddress();
+  }
+
+  private static String withoutPort(String text) {
+    int colon = text.lastIndexOf(':');
+    return colon > text.lastIndexOf(']') ? text.substring(0, colon) : text;
+  }
+
+  /// The last address that is not a trusted proxy. The client can invent those before it.
+  ///
+  /// @param header gives the lines of a header
+  /// @return null if the headers have none
+  public static @Nullable InetAddress client(
+      Function<String, List<String>> header, Predicate<InetAddress> isTrusted) {
+    List<String> lines =
+        Stream.of("X-Forwarded-For", "X-Real-IP", "Forwarded")
+            .map(header)
+            .filter(some -> !some.isEmpty())
+            .findFirst()
+            .orElse(List.of());
+    List<String> hops = List.of(String.join(",", lines).split(",", -1)).reversed();
+    InetAddress client = null;
+    for (String hop : hops.subList(0, Math.min(HOPS_MAX, hops.size()))) {
+      InetAddress address = address(hop);
+      if (address == null) {
+        break;
+      }
+      client = address;
+      if (!isTrusted.test(address)) {
+        break;
+      }
+    }
+    return client;
+  }
+
+  /// Reads `192.0.2.1:4711`, `[2001:db8::1]:4711`, both without a port, and `for="…"` of RFC 7239.
+  private static @Nullable InetAddress address(String hop) {
+    Matcher named = FOR.matcher(hop);
+    String text = (named.find() ? named.group(1) : hop).replace("\"", "").strip();
+    InetAddress whole = Loopback.literal(text);
+    return whole != null ? whole : Loopback.literal(withoutPort(text));
+  }
+}

@@ -1,0 +1,135 @@
+package io.relais.broker.control;
+
+import io.relais.broker.Administration;
+import io.relais.broker.Subscriptions;
+import io.relais.broker.device.DeviceFacts;
+import io.relais.broker.view.FilterState;
+import io.relais.protocol.Topics;
+import java.text.Normalizer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the filters and topics on this node that would match without a typing mistake.
+///
+/// Owner: any thread that may wait. Limits: [#TOLD_MAX] of them. It reads all filters.
+public record NearMisses(Administration broker) {
+  public static final int TOLD_MAX = 5;
+
+  private enum Mistake {
+    CASE("in upper and lower case"),
+    SLASH("by a slash"),
+    SPACE("by a space or an invisible character"),
+    ACCENT("in how Unicode writes an accent"),
+    STAR("because * is no wildcard in MQTT");
+
+    private final String words;
+
+    Mistake(String words) {
+      this.words = words;
+    }
+  }
+
+  private static final Set<Mistake> ALL = Set.of(Mistake.values());
+
+  /// A sentence for each subscription that nearly matches.
+  public List<String> ofTopic(String topic) {
+    String corrected = without(ALL, topic);
+    Predicate<String> isNear =
+        text -> {
+          String filter = Subscriptions.plain(text);
+          return Topics.matches(without(ALL, filter), corrected) && !Topics.matches(filter, topic);
+        };
+    return BrokerAnswers.await(broker.subscriptions().filters(isNear, null, TOLD_MAX))
+        .items()
+        .stream()
+        .map(FilterState::filter)
+        .map(
+            text ->
+                "%s subscribes to '%s', which differs %s"
+                    .formatted(
+                        subscriber(text), text, difference(Subscriptions.plain(text), topic)))
+        .toList();
+  }
+
+  private String subscriber(String filter) {
+    String matching = filter.replace('+', 'x').replace('#', 'x');
+    return Audience.onThisNode(broker, matching, _ -> true).sessions().stream()
+        .filter(one -> one.matches().stream().anyMatch(match -> match.filter().equals(filter)))
+        .map(one -> "'" + one.clientId() + "'")
+        .min(Comparator.naturalOrder())
+        .orElse("a client");
+  }
+
+  /// A sentence for each remembered message of a device that nearly matches.
+  public List<String> ofFilter(String filter) {
+    List<String> found = new ArrayList<>();
+    for (DeviceFacts device : BrokerAnswers.await(broker.devices().remembered())) {
+      for (DeviceFacts.Value value : device.values()) {
+        String how = found.size() < TOLD_MAX ? difference(filter, value.topic()) : null;
+        if (how != null) {
+          found.add(
+              "'%s' publishes to '%s', which differs %s"
+                  .formatted(device.clientId(), value.topic(), how));
+        }
+      }
+    }
+    return found;
+  }
+
+  /// @return null if they match, or differ by more
+  static @Nullable String difference(String filter, String topic) {
+    if (Topics.matches(filter, topic) || !matchWithout(ALL, filter, topic)) {
+      return null;
+    }
+    Set<Mistake> made = EnumSet.allOf(Mistake.class);
+    for (Mistake one : Mistake.values()) {
+      made.remove(one);
+      if (!matchWithout(made, filter, topic)) {
+        made.add(one);
+      }
+    }
+    return made.stream().map(one -> one.words).collect(Collectors.joining(" and "));
+  }
+
+  private static boolean matchWithout(Set<Mistake> mistakes, String filter, String topic) {
+    return Topics.matches(without(mistakes, filter), without(mistakes, topic));
+  }
+
+  private static String without(Set<Mistake> mistakes, String text) {
+    boolean spaces = mistakes.contains(Mistake.SPACE);
+    boolean slashes = mistakes.contains(Mistake.SLASH);
+    var kept = new StringBuilder(text.length());
+    char last = '/';
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (!(spaces && isInvisible(c)) && !(slashes && c == '/' && last == '/')) {
+        kept.append(c);
+        last = c;
+      }
+    }
+    if (kept.isEmpty()) {
+      return text;
+    }
+    String corrected = kept.substring(0, kept.length() - (slashes && last == '/' ? 1 : 0));
+    if (mistakes.contains(Mistake.ACCENT)) {
+      corrected = Normalizer.normalize(corrected, Normalizer.Form.NFC);
+    }
+    if (mistakes.contains(Mistake.STAR) && corrected.indexOf('*') >= 0) {
+      corrected = corrected.replaceAll("(?<![^/])\\*$", "#").replaceAll("(?<![^/])\\*/", "+/");
+    }
+    return mistakes.contains(Mistake.CASE) ? corrected.toLowerCase(Locale.ROOT) : corrected;
+  }
+
+  private static boolean isInvisible(char c) {
+    return Character.isSpaceChar(c)
+        || Character.isISOControl(c)
+        || Character.getType(c) == Character.FORMAT;
+  }
+}

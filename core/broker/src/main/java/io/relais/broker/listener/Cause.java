@@ -1,0 +1,133 @@
+package io.relais.broker.listener;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.relais.protocol.PacketDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Why a client could not connect, and what to do about it. Neither quotes what the client has
+/// sent, which may be a password.
+///
+/// @param clientId null: not known
+public record Cause(String why, String advice, @Nullable String clientId) {
+  static final Cause FULL = new Cause("the listener is full", "Raise its max-connections.");
+  static final Cause TOO_FAST =
+      new Cause(
+          "too many clients connect at once",
+          "It can try again later, or raise connection-rate of the listener.");
+  public static final Cause CROWDED_OUT =
+      new Cause(
+          "too many connections have not logged in yet, and others need the memory",
+          "It can try again later. If this repeats, give the node more memory.");
+
+  public static final Cause NO_CONNECT =
+      new Cause(
+          "it did not send an MQTT CONNECT",
+          "Check that it speaks MQTT, and waits until it is connected before it publishes.");
+  public static final Cause NO_CONNECT_IN_TIME =
+      new Cause(
+          "it did not send a whole CONNECT in time",
+          "If it is slow, raise connect-timeout, or with TLS handshake-timeout.");
+  public static final Cause NO_AUTH_IN_TIME =
+      new Cause(
+          "it did not answer AUTH in time",
+          "Check its authentication method. If it is slow, raise connect-timeout.");
+  public static final Cause NO_DECISION_IN_TIME =
+      new Cause(
+          "its login was not decided in time",
+          "Check the sources of users, the plugins and the load of this node.");
+  public static final Cause LEFT_BEFORE_CONNACK =
+      new Cause("it left before CONNACK", "Let it wait longer for the answer.");
+  public static final Cause LEFT_AFTER_TLS =
+      new Cause(
+          "it left after the TLS handshake, without a CONNECT",
+          "Check that it trusts the certificate, and that the certificate has the host name that it uses.");
+
+  static final String USE_TLS =
+      "Turn on TLS in the client, or use the port of a listener without TLS.";
+
+  private static final int CONNECT = 0x10;
+  private static final int START_BYTES = 1_024;
+
+  /// What a connection begins with.
+  public enum Protocol {
+    MQTT("plain MQTT"),
+    TLS("TLS"),
+    HTTP("WebSocket"),
+    PROXY("proxy-protocol");
+
+    private final String label;
+
+    Protocol(String label) {
+      this.label = label;
+    }
+  }
+
+  public Cause(String why, String advice) {
+    this(why, advice, null);
+  }
+
+  /// Both in one text.
+  public String text() {
+    return why + ". " + advice;
+  }
+
+  static @Nullable Cause ofOtherProtocol(Protocol expected, ByteBuf first) {
+    byte[] start =
+        ByteBufUtil.getBytes(
+            first, first.readerIndex(), Math.min(START_BYTES, first.readableBytes()));
+    return ofOtherProtocol(expected, start, 0, start.length);
+  }
+
+  /// @return null unless the first bytes of a client belong to another known protocol
+  public static @Nullable Cause ofOtherProtocol(Protocol expected, byte[] array, int at, int end) {
+    Protocol spoken = protocol(array, at, end);
+    if (spoken == null || spoken == expected) {
+      return null;
+    }
+    String sent =
+        switch (spoken) {
+          case MQTT, TLS -> spoken.label;
+          case HTTP -> "HTTP or WebSocket";
+          case PROXY -> "a PROXY header";
+        };
+    return new Cause(
+        "it sent %s to a listener with %s".formatted(sent, expected.label),
+        advice(spoken, expected),
+        PacketDecoder.connectClientId(array, at, end));
+  }
+
+  private static @Nullable Protocol protocol(byte[] array, int at, int end) {
+    String start = new String(array, at, Math.min(8, end - at), StandardCharsets.ISO_8859_1);
+    if (start.startsWith("PROXY ") || start.startsWith("\r\n\r\n\0")) {
+      return Protocol.PROXY;
+    }
+    if (Stream.of("GET ", "POST ", "HEAD ", "OPTIONS ").anyMatch(start::startsWith)) {
+      return Protocol.HTTP;
+    }
+    return switch (at < end ? array[at] : 0) {
+      case CONNECT -> Protocol.MQTT;
+      case HelloRecord.HANDSHAKE -> Protocol.TLS;
+      default -> null;
+    };
+  }
+
+  private static String advice(Protocol spoken, Protocol expected) {
+    if (spoken == Protocol.PROXY) {
+      return "Set proxy-protocol on the listener, or turn the header off in the proxy.";
+    }
+    if (spoken == Protocol.TLS && expected != Protocol.PROXY) {
+      return "Turn off TLS in the client, or use the port of a listener with TLS.";
+    }
+    return switch (expected) {
+      case PROXY -> "Let it connect through the proxy, and let the proxy send a PROXY header.";
+      case TLS -> USE_TLS;
+      case HTTP ->
+          "Give it an address with ws:// or wss://, or the port of a listener for plain MQTT.";
+      case MQTT ->
+          "WebSocket and the dashboard have other ports; `relais ctl listeners` lists those for MQTT.";
+    };
+  }
+}

@@ -1,0 +1,139 @@
+package io.relais.broker.listener;
+
+import static java.util.Objects.requireNonNullElse;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Tells failed TLS handshakes apart. The JDK and BoringSSL have no codes for them, only texts.
+final class TlsCauses {
+  private static final String GIVE_CA =
+      "Give it the CA file, and put the intermediate certificates into tls.certificate.";
+  private static final String CHECK_NAME =
+      "Check its CA file, its clock, and that the certificate has the host name that it uses.";
+
+  static final Cause LEFT =
+      new Cause(
+          "it left the TLS handshake after it had got the certificate of this listener",
+          CHECK_NAME);
+  static final Cause SLOW =
+      new Cause("the TLS handshake took too long", "If it is slow, raise handshake-timeout.");
+  static final Cause OTHER =
+      new Cause(
+          "the TLS handshake failed",
+          "Check that it uses TLS 1.2 or 1.3. The log level debug shows the error.");
+
+  private static final Pattern VERSION =
+      Pattern.compile(
+          "client (?:requested protocol|supported protocol versions) \\[?(?:sslv|tlsv1(?:\\.(\\d))?)");
+  private static final String ALERT = "(received fatal alert: |(tlsv13?|sslv3) alert )";
+
+  private record Known(Pattern words, Cause cause) {
+    Known(String words, String why, String advice) {
+      this(Pattern.compile(words), new Cause(why, advice));
+    }
+  }
+
+  /// The first that fits counts.
+  private static final List<Known> KNOWN =
+      List.of(
+          new Known(
+              ALERT + "unknown ca",
+              "it does not know the authority of the certificate of this listener",
+              GIVE_CA),
+          new Known(
+              ALERT + "certificate expired",
+              "it takes the certificate of this listener for expired",
+              "Set its clock, or renew tls.certificate."),
+          new Known(
+              ALERT + "((bad|unsupported) certificate|certificate unknown)",
+              "it refused the certificate of this listener",
+              CHECK_NAME),
+          new Known(
+              ALERT,
+              "it ended the TLS handshake with an error, probably about the certificate of this listener",
+              CHECK_NAME),
+          new Known(
+              "no cipher suites in common|no shared cipher",
+              "it has no cipher suite in common with this listener",
+              "Turn on ECDHE with AES-GCM in the client. Check tls.ciphers, and that it supports the key of the certificate (RSA or EC)."),
+          new Known(
+              "no available authentication scheme|signature algorithm|no common named group",
+              "it has no signature algorithm or curve in common with this listener",
+              "Use a certificate with an RSA key, or turn on P-256 and SHA-256 in the client."),
+          new Known(
+              "empty client certificate|did not return a certificate",
+              "it sent no client certificate",
+              "Give it one from an authority in tls.ca, or change tls.client-certificate."),
+          new Known(
+              "certificate has been revoked",
+              "its certificate is revoked",
+              "Give it a new certificate."),
+          new Known(
+              "notafter|notbefore|validity check",
+              "its certificate has expired, or is not valid yet",
+              "Renew it, and check the clock of this node."),
+          new Known(
+              "revocation status",
+              "there is no valid revocation list for its certificate",
+              "Put a current list of each authority into tls.crl."),
+          new Known(
+              "key ?usage",
+              "its certificate is not made for clients",
+              "Issue one with the extended key usage clientAuth."),
+          new Known(
+              "pkix path|no trusted certificate|trust anchor",
+              "its certificate is from an unknown authority",
+              "Add the authority to tls.ca, or let the client send its intermediate certificates."),
+          new Known("not an ssl/tls record", "it does not speak TLS", Cause.USE_TLS));
+
+  private TlsCauses() {}
+
+  /// @param description its number in RFC 8446, 6
+  static Cause ofAlert(int description) {
+    String name =
+        switch (description) {
+          case 42, 43, 46 -> "bad certificate";
+          case 45 -> "certificate expired";
+          case 48 -> "unknown ca";
+          default -> "";
+        };
+    return of("received fatal alert: " + name);
+  }
+
+  static Cause of(Throwable failure) {
+    return of(words(failure));
+  }
+
+  private static Cause of(String words) {
+    Matcher version = VERSION.matcher(words);
+    if (version.find()) {
+      String offered =
+          version.group().endsWith("sslv")
+              ? "SSL"
+              : "TLS 1." + requireNonNullElse(version.group(1), "0");
+      return new Cause(
+          "it asks for " + offered + ", which this listener does not offer",
+          "Let it use TLS 1.2 or 1.3, as far as tls.versions allows them.");
+    }
+    return KNOWN.stream()
+        .filter(one -> one.words.matcher(words).find())
+        .map(Known::cause)
+        .findFirst()
+        .orElse(OTHER);
+  }
+
+  private static String words(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(8)
+        .map(Throwable::toString)
+        .collect(Collectors.joining("\n"))
+        .toLowerCase(Locale.ROOT)
+        .replace('_', ' ');
+  }
+}

@@ -1,0 +1,20 @@
+package io.relais.broker.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AuthenticationSourceTest {
+  @Test
+  @SuppressWarnings("NullAway") // nobody looks at the client
+  void a_source_that_implements_neither_form_of_authenticate_lets_nobody_in() {
+    AuthenticationSource unfinished = () -> "unfinished";
+    List<Answer> answers = new ArrayList<>();
+
+    unfinished.authenticate(null, "ann", null, answers::add);
+
+    assertThat(answers).singleElement().isInstanceOf(Answer.Refuse.class);
+  }
+}

@@ -1,0 +1,72 @@
+package io.relais.broker.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ForwardingTest {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "x-forwarded-for",
+        "X-Forwarded-Proto",
+        "Forwarded",
+        "X-real-ip",
+        "Via",
+        "CF-Connecting-IP",
+        "True-Client-IP"
+      })
+  void any_header_of_a_proxy_is_a_sign(String name) {
+    assertThat(Forwarding.isShown(true, List.of("Host", name), "localhost")).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LocalHost, false",
+    "127.0.0.1:8083, false",
+    "[::1], false",
+    "[::1]:8083, false",
+    "::1:8083, false",
+    "0.0.0.0:8083, false",
+    "mqtt.example.com, true",
+    "localhost.example.com:8083, true",
+    "'', true",
+    ", true"
+  })
+  void so_is_the_name_of_another_machine(@Nullable String host, boolean isSign) {
+    assertThat(Forwarding.isShown(true, List.of("Host", "Origin", "Upgrade"), host))
+        .isEqualTo(isSign);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      X-Forwarded-For | 192.0.2.1:4711                                  | 192.0.2.1
+      X-Forwarded-For | [2001:db8::1]:4711                              | 2001:db8::1
+      X-Forwarded-For | [2001:db8::1]                                   | 2001:db8::1
+      X-Forwarded-For | 2001:db8::1                                     | 2001:db8::1
+      X-Forwarded-For | ::ffff:192.0.2.1                                | 192.0.2.1
+      X-Forwarded-For | 127.0.0.1, 192.0.2.1,10.0.0.1                   | 192.0.2.1
+      X-Forwarded-For | 192.0.2.1, unknown                              |
+      X-Real-IP       | 192.0.2.1                                       | 192.0.2.1
+      Forwarded       | proto=https;For="[2001:db8::1]:80";by=10.0.0.1  | 2001:db8::1
+      Forwarded       | for=127.0.0.1, for=192.0.2.1;proto=http         | 192.0.2.1
+      Forwarded       | for=_hidden                                     |
+      Via             | 1.1 192.0.2.1                                   |
+      """)
+  void addresses_are_read_as_proxies_write_them(
+      String name, String value, @Nullable String expected) {
+    assertThat(
+            Forwarding.client(
+                asked -> asked.equals(name) ? List.of(value) : List.of(),
+                InetAddress::isSiteLocalAddress))
+        .isEqualTo(expected == null ? null : InetAddress.ofLiteral(expected));
+  }
+}

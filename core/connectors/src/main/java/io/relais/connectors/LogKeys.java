@@ -1,0 +1,23 @@
+package io.relais.connectors;
+
+import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
+import io.relais.spi.toolkit.ServerAddress;
+import java.util.function.Function;
+
+/// How the keys for the server of a cluster's log differ from other [ConnectionKeys].
+public final class LogKeys {
+  public static final String TIMEOUT =
+      "How long a node waits for the server before it connects again, 2 seconds to 5 minutes.";
+
+  private LogKeys() {}
+
+  public static void check(
+      ConnectionKeys keys, Violations violations, Function<String, ServerAddress> parser) {
+    keys.check(violations, parser);
+    violations.require(
+        keys.timeout().toSeconds() >= 2,
+        "timeout",
+        "is less than 2s, so a quiet log would look broken");
+  }
+}

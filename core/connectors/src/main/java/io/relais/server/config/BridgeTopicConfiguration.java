@@ -1,0 +1,57 @@
+package io.relais.server.config;
+
+import io.relais.protocol.Topics;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Topics that cross a bridge, like a line `topic` of Mosquitto.
+@NullMarked
+public record BridgeTopicConfiguration(
+    @Key("Topic filter, which follows the prefixes. Without it, the two prefixes are whole topics.")
+        @Nullable String filter,
+    @Key(value = "`out` goes to the other broker, `in` comes from there.", defaultValue = "out")
+        Direction direction,
+    @Key(
+            value =
+                "Highest QoS on the bridge. Only messages of QoS 1 and 2 wait during an outage.",
+            defaultValue = "1")
+        int qos,
+    @Key("What the topics begin with here, like `garage/`.") @Nullable String localPrefix,
+    @Key("What the topics begin with at the other broker.") @Nullable String remotePrefix) {
+  public enum Direction {
+    OUT,
+    IN,
+    BOTH
+  }
+
+  public BridgeTopicConfiguration {
+    Violations violations = new Violations();
+    violations.range("qos", qos, 0, 2);
+    check(violations, "local-prefix", text(localPrefix), text(filter));
+    violations.throwIfAny();
+    check(violations, "remote-prefix", text(remotePrefix), text(filter));
+    violations.throwIfAny();
+  }
+
+  private static void check(Violations violations, String key, String prefix, String filter) {
+    violations.require(
+        prefix.matches("[^+#]*"), key, "contains a wildcard; only the filter can have them");
+    String whole = prefix + filter;
+    String problem =
+        whole.matches("\\$(share|queue|replay|exclusive)/.*")
+            ? "A bridge takes only plain filters"
+            : Topics.problemWithFilter(whole);
+    violations.require(
+        problem == null,
+        "filter",
+        "is '%s'%s. %s".formatted(whole, prefix.isEmpty() ? "" : " with its " + key, problem),
+        key);
+  }
+
+  private static String text(@Nullable String given) {
+    return Objects.requireNonNullElse(given, "");
+  }
+}

@@ -1,0 +1,359 @@
+package io.relais.node;
+
+import io.relais.api.ConfigurationChange;
+import io.relais.api.ConfigurationKey;
+import io.relais.api.ConfigurationPatch;
+import io.relais.api.ConfigurationResult;
+import io.relais.api.ConfigurationRevision;
+import io.relais.api.Items;
+import io.relais.api.Json;
+import io.relais.api.Problem.FieldError;
+import io.relais.api.Role;
+import io.relais.broker.Administration;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.FieldCheck;
+import io.relais.broker.control.Revisions;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.Caller;
+import io.relais.rest.NodeAnswers;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operation;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
+import io.relais.runtime.WebService;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// API calls that show and change the configuration of a running node.
+///
+/// Owner: its lock, so there is only one change at a time.
+public final class ConfigurationCalls {
+  private static final String DRY_RUN = "dryRun";
+  private static final String DRY_RUN_IS = "Only report mistakes, or what would change";
+
+  private final RunningConfiguration running;
+  private final Administration broker;
+  private final Revisions revisions;
+  private final AuditLog audit;
+
+  public ConfigurationCalls(RunningConfiguration running, Administration broker, AuditLog audit) {
+    this.running = running;
+    this.broker = broker;
+    this.revisions = new Revisions(broker);
+    this.audit = audit;
+    broker.documentChanges().follow(Revisions.COLLECTION, this::refresh);
+  }
+
+  private synchronized void refresh() {
+    running.follow();
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get(
+            "/api/v1/configuration",
+            Role.OPERATOR,
+            "List every key with its value, where the value comes from, and when changes apply")
+        .givesPageOf(ConfigurationKey.class)
+        .of(NodeScope.CHOSEN)
+        .by(this::keys);
+    operations
+        .patch(
+            "/api/v1/configuration",
+            Role.ADMINISTRATOR,
+            "Change one or more keys; if one value is wrong, nothing changes")
+        .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .takes(ConfigurationPatch.class)
+        .gives(ConfigurationResult.class)
+        .by(this::change);
+    operations
+        .post(
+            "/api/v1/configuration/reload",
+            Role.ADMINISTRATOR,
+            "Read the configuration file again and apply the changes")
+        .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .gives(ConfigurationResult.class)
+        .of(NodeScope.merged(ConfigurationResult.class, ConfigurationCalls::merged))
+        .changes(Operation.Change.NONE)
+        .by(this::reload);
+    operations
+        .get(
+            "/api/v1/configuration/revisions",
+            Role.OPERATOR,
+            "List past changes through the API, newest first")
+        .givesPageOf(ConfigurationRevision.class)
+        .by(call -> Pages.of(revisions.newestFirst(), call, id -> inList(revisions.get(id))));
+    operations
+        .get(
+            "/api/v1/configuration/revisions/{number}",
+            Role.OPERATOR,
+            "Show a change, and all values that were set after it")
+        .gives(ConfigurationRevision.class)
+        .by(call -> shown(revision(number(call))));
+    operations
+        .post(
+            "/api/v1/configuration/revisions/{number}/revert",
+            Role.ADMINISTRATOR,
+            "Restore the values of a revision; 0 resets all changes")
+        .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .gives(ConfigurationResult.class)
+        .by(this::revert);
+  }
+
+  private Items<ConfigurationKey> keys(Call call) {
+    var keys = new TreeMap<String, ConfigurationKey>();
+    running.keys(call.caller().isUnbounded()).forEach(key -> keys.put(key.key(), key));
+    return Pages.of(keys.navigableKeySet(), call, keys::get);
+  }
+
+  private static @Nullable ConfigurationRevision inList(@Nullable ConfigurationRevision one) {
+    return one == null ? null : shown(one, null);
+  }
+
+  private ConfigurationRevision shown(ConfigurationRevision one) {
+    Map<String, JsonNode> values = new TreeMap<>();
+    Revisions.values(one).forEach((key, value) -> values.put(key, running.shown(key, value)));
+    return shown(one, values);
+  }
+
+  /// Old revisions may contain whole URLs.
+  private static ConfigurationRevision shown(
+      ConfigurationRevision one, @Nullable Map<String, JsonNode> values) {
+    List<ConfigurationChange> changes =
+        one.changes().stream()
+            .map(
+                change ->
+                    new ConfigurationChange(
+                        change.key(),
+                        shown(change.before()),
+                        shown(change.after()),
+                        change.effect()))
+            .toList();
+    return new ConfigurationRevision(
+        one.number(), one.at(), one.by(), one.address(), one.reverted(), changes, values);
+  }
+
+  private static @Nullable String shown(@Nullable String value) {
+    return value == null ? null : WebService.shown(value);
+  }
+
+  private static long number(Call call) {
+    String text = call.path("number");
+    if (!text.matches("\\d{1,18}")) {
+      throw ApiException.notFound("There is no revision '" + text + "'");
+    }
+    return Long.parseLong(text);
+  }
+
+  private ConfigurationRevision revision(long number) {
+    ConfigurationRevision found = revisions.get(number);
+    if (found == null) {
+      throw ApiException.notFound(
+          "There is no revision %d; the node keeps the newest %d"
+              .formatted(number, Revisions.KEPT_MAX));
+    }
+    return found;
+  }
+
+  // ---- changes
+
+  private synchronized ConfigurationResult change(Call call) {
+    ConfigurationPatch patch = call.body(ConfigurationPatch.class);
+    if (patch.changes() == null || patch.changes().isEmpty()) {
+      throw ApiException.invalid("changes", "is missing or empty");
+    }
+    Map<String, JsonNode> values = new TreeMap<>(revisions.values());
+    var check = new FieldCheck();
+    patch
+        .changes()
+        .forEach(
+            (key, value) -> {
+              boolean takenBack = value == null || value.isNull();
+              if (takenBack) {
+                check.require(values.remove(key) != null, key, "was not set through the API");
+              } else {
+                check.none(key, running.problemWithSetting(key, value));
+                values.put(key, value);
+              }
+            });
+    check.throwIfAny();
+    mayChange(call.caller(), values);
+    patch
+        .changes()
+        .forEach(
+            (key, value) -> {
+              if (values.containsKey(key)) {
+                mayBeSet(key);
+              }
+            });
+    return set(call, values, null);
+  }
+
+  /// Sets one key for another call, which has checked the caller and the key.
+  public synchronized void put(Call call, String key, JsonNode value) {
+    mayBeSet(key);
+    Map<String, JsonNode> values = new TreeMap<>(revisions.values());
+    values.put(key, value);
+    set(call, values, null);
+  }
+
+  /// @return false if the key is not set
+  public synchronized boolean remove(Call call, String key) {
+    mayBeSet(key);
+    Map<String, JsonNode> values = new TreeMap<>(revisions.values());
+    if (values.remove(key) == null) {
+      return false;
+    }
+    set(call, values, null);
+    return true;
+  }
+
+  /// Refuses changes that would give a key with scopes more permissions than its scope: for
+  /// secrets, authentication, and addresses of other services.
+  private void mayChange(Caller caller, Map<String, JsonNode> values) {
+    if (caller.isUnbounded()) {
+      return;
+    }
+    Map<String, JsonNode> before = revisions.values();
+    var keys = new TreeSet<>(before.keySet());
+    keys.addAll(values.keySet());
+    keys.removeIf(
+        key -> Objects.equals(before.get(key), values.get(key)) || running.isForScopes(key));
+    if (!keys.isEmpty()) {
+      throw ApiException.forbidden(
+          "%s has scopes; only a key without scopes may change %s"
+              .formatted(caller.name(), String.join(", ", keys)));
+    }
+  }
+
+  private void mayBeSet(String key) {
+    String elsewhere = running.setElsewhere(key);
+    if (elsewhere != null) {
+      throw ApiException.conflict("%s is set in %s; change it there".formatted(key, elsewhere));
+    }
+  }
+
+  private synchronized ConfigurationResult revert(Call call) {
+    long number = number(call);
+    Map<String, JsonNode> values = number == 0 ? Map.of() : Revisions.values(revision(number));
+    mayChange(call.caller(), values);
+    return set(call, values, number);
+  }
+
+  private ConfigurationResult set(
+      Call call, Map<String, JsonNode> wanted, @Nullable Long reverted) {
+    Map<String, JsonNode> values = new TreeMap<>(wanted);
+    Map<String, JsonNode> inForce = revisions.values();
+    // Old revisions may contain secrets that the API cannot set. They stay only while in force.
+    values
+        .entrySet()
+        .removeIf(
+            one ->
+                !one.getValue().equals(inForce.get(one.getKey()))
+                    && running.problemWithSetting(one.getKey(), one.getValue()) != null);
+    int bytes = Json.MAPPER.writeValueAsBytes(values).length;
+    if (bytes > Revisions.VALUES_BYTES_MAX) {
+      throw ApiException.invalid(
+          "changes",
+          "all values that are set through the API would take %d bytes, but the limit is %d"
+              .formatted(bytes, Revisions.VALUES_BYTES_MAX));
+    }
+    Map<String, JsonNode> before = revisions.values();
+    ConfigurationRevision newest = revisions.newest();
+    long last = newest == null ? 0 : newest.number();
+    RunningConfiguration.Plan plan = fit(() -> running.plan(last + 1, values));
+    if (call.flag(DRY_RUN) || values.equals(before)) {
+      return told(values.equals(before) && last > 0 ? (Long) last : null, plan.changes());
+    }
+    apply(plan);
+    var made =
+        new ConfigurationRevision(
+            last + 1,
+            Instant.ofEpochMilli(broker.store().logTimeMillis()),
+            call.caller().name(),
+            call.address(),
+            reverted,
+            plan.changes(),
+            values);
+    try {
+      revisions.add(made);
+    } catch (ApiException notKept) {
+      ConfigurationRevision holds = revisions.newest();
+      apply(
+          fit(
+              () ->
+                  holds == null
+                      ? running.plan(0, Map.of())
+                      : running.plan(holds.number(), Revisions.values(holds))));
+      throw notKept;
+    }
+    audit.note(call, side(plan.changes(), true), side(plan.changes(), false));
+    return told(made.number(), plan.changes());
+  }
+
+  private synchronized ConfigurationResult reload(Call call) {
+    RunningConfiguration.Plan plan = fit(running::reload);
+    if (!call.flag(DRY_RUN)) {
+      apply(plan);
+      audit.note(call, side(plan.changes(), true), side(plan.changes(), false));
+    }
+    return told(null, plan.changes());
+  }
+
+  private static ConfigurationResult told(
+      @Nullable Long revision, List<ConfigurationChange> changes) {
+    return new ConfigurationResult(
+        revision,
+        changes,
+        changes.stream()
+            .filter(change -> change.effect().equals("restart"))
+            .map(ConfigurationChange::key)
+            .toList(),
+        null);
+  }
+
+  private static Map<String, @Nullable String> side(
+      List<ConfigurationChange> changes, boolean before) {
+    Map<String, @Nullable String> side = new TreeMap<>();
+    changes.forEach(change -> side.put(change.key(), before ? change.before() : change.after()));
+    return side;
+  }
+
+  private interface Planning {
+    RunningConfiguration.Plan make() throws RunningConfiguration.Unfit;
+  }
+
+  private static RunningConfiguration.Plan fit(Planning planning) {
+    try {
+      return planning.make();
+    } catch (RunningConfiguration.Unfit e) {
+      List<FieldError> errors = new ArrayList<>(e.errors());
+      throw ApiException.invalid(errors);
+    }
+  }
+
+  private static void apply(RunningConfiguration.Plan plan) {
+    try {
+      plan.apply();
+    } catch (IOException e) {
+      throw ApiException.conflict("Nothing was changed: " + e.getMessage());
+    }
+  }
+
+  private static ConfigurationResult merged(NodeAnswers<ConfigurationResult> parts) {
+    return new ConfigurationResult(
+        null,
+        parts.answers().stream().flatMap(part -> part.changes().stream()).distinct().toList(),
+        parts.answers().stream().flatMap(part -> part.restart().stream()).distinct().toList(),
+        parts.missing());
+  }
+}

@@ -1,0 +1,21 @@
+package io.relais.node;
+
+import io.relais.server.config.Configuration;
+import java.io.IOException;
+
+/// A running service that the kernel does not know by name. It can also implement the interfaces of
+/// [io.relais.node.feature] through which the kernel asks for something. New keys are
+/// [io.relais.server.config.FeatureKeys].
+public interface Feature extends AutoCloseable {
+  /// Prepares a change of the configuration. Nothing changes yet, because another part may refuse.
+  ///
+  /// @return applies the change, and cannot fail
+  /// @throws IOException with the reason to refuse it
+  default Runnable reconfigure(Configuration next) throws IOException {
+    return () -> {};
+  }
+
+  /// Called while the broker and its store still run.
+  @Override
+  default void close() {}
+}

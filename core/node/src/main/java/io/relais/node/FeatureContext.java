@@ -1,0 +1,88 @@
+package io.relais.node;
+
+import io.relais.broker.Administration;
+import io.relais.broker.control.DocumentStore;
+import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.AlarmSource;
+import io.relais.node.feature.Meters;
+import io.relais.node.feature.Taps;
+import io.relais.node.feature.Trouble;
+import io.relais.rest.Operations;
+import io.relais.runtime.Clock;
+import io.relais.server.config.Configuration;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// What a [Feature] gets from its node.
+///
+/// Owner: any thread.
+public final class FeatureContext {
+  /// A moment in the life of a node, besides the start and the close of its features.
+  public enum Stage {
+    /// The other nodes are linked, and the listeners open next. Features may publish from here on.
+    OPENING,
+    /// The node is about to send its clients away.
+    DRAINING,
+    /// The broker has closed, and has published its last events.
+    STOPPED
+  }
+
+  private final Node node;
+  private final Features features;
+
+  FeatureContext(Node node, Features features) {
+    this.node = node;
+    this.features = features;
+  }
+
+  /// For wiring. Logic takes only the narrower parts below, so that its tests need no node.
+  public Node node() {
+    return node;
+  }
+
+  public Administration broker() {
+    return node.broker().administration();
+  }
+
+  public Configuration configuration() {
+    return node.configuration();
+  }
+
+  public Clock clock() {
+    return node.clock();
+  }
+
+  public DocumentStore documents() {
+    return DocumentStore.of(broker());
+  }
+
+  public Taps taps() {
+    return Taps.of(broker().messages());
+  }
+
+  /// @param routes adds calls to the REST API, if the node serves it
+  public void routes(Consumer<Operations> routes) {
+    features.routes.add(routes);
+  }
+
+  /// @param troubles what should have an alarm now. It is asked every second, and must not wait
+  public void alarms(List<AlarmKind> kinds, Supplier<List<Trouble>> troubles) {
+    features.alarms.add(new AlarmSource(kinds, troubles));
+  }
+
+  /// @param metrics reports all current values when somebody reads them
+  public void metrics(Consumer<Meters> metrics) {
+    features.metrics.add(metrics);
+  }
+
+  public void on(Stage stage, Runnable action) {
+    features.on(stage, action);
+  }
+
+  /// Another feature, which starts now unless it runs already, and closes after this one.
+  public <F extends Feature> F require(FeatureFactory<F> other) throws IOException {
+    return features.start(other, this);
+  }
+}

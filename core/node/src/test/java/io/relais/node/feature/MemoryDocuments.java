@@ -1,0 +1,92 @@
+package io.relais.node.feature;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.broker.control.DocumentStore;
+import io.relais.protocol.ReasonCode;
+import io.relais.runtime.ManualClock;
+import io.relais.storage.Command;
+import io.relais.storage.DropReason;
+import io.relais.storage.Outcome;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/// The documents of a node for the test of a feature. A change is stored at once.
+public final class MemoryDocuments implements DocumentStore {
+  public final ManualClock clock;
+  public boolean leads = true;
+  public boolean hasQuorum = true;
+  public boolean isFull;
+
+  private final String node;
+  private final Map<String, NavigableMap<String, String>> collections;
+
+  public MemoryDocuments() {
+    this("n1", new ManualClock(), new HashMap<>());
+  }
+
+  private MemoryDocuments(
+      String node, ManualClock clock, Map<String, NavigableMap<String, String>> collections) {
+    this.node = node;
+    this.clock = clock;
+    this.collections = collections;
+  }
+
+  /// Another node of the same cluster.
+  public MemoryDocuments follower(String name) {
+    var other = new MemoryDocuments(name, clock, collections);
+    other.leads = false;
+    return other;
+  }
+
+  @Override
+  public String node() {
+    return node;
+  }
+
+  @Override
+  public boolean leads() {
+    return leads;
+  }
+
+  @Override
+  public boolean hasQuorum() {
+    return hasQuorum;
+  }
+
+  @Override
+  public long logTimeMillis() {
+    return clock.millis();
+  }
+
+  @Override
+  public NavigableMap<String, String> texts(String collection) {
+    return collections.computeIfAbsent(collection, _ -> new ConcurrentSkipListMap<>());
+  }
+
+  @Override
+  public long collectionBytesMax() {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public CompletableFuture<Outcome> submit(Command change) {
+    assertThat(hasQuorum).as("a change without a majority would wait").isTrue();
+    return CompletableFuture.completedFuture(
+        switch (change) {
+          case Command.PutDocument _ when isFull ->
+              new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.STORE_FULL, "it is full");
+          case Command.PutDocument put when put.isNew() ->
+              new Outcome.Found(
+                  texts(put.collection()).putIfAbsent(put.id(), put.content()) != null);
+          case Command.PutDocument put ->
+              new Outcome.Found(texts(put.collection()).put(put.id(), put.content()) != null);
+          case Command.DropDocument drop ->
+              new Outcome.Found(texts(drop.collection()).remove(drop.id()) != null);
+          default -> throw new AssertionError(change);
+        });
+  }
+}

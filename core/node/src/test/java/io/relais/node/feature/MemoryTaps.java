@@ -1,0 +1,79 @@
+package io.relais.node.feature;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.broker.AckLevel;
+import io.relais.broker.Tap;
+import io.relais.protocol.Topics;
+import io.relais.runtime.Clock;
+import io.relais.storage.Message;
+import io.relais.storage.State.RetainedPage;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Messages for the test of a feature. A tap gets them on the publisher's thread.
+public final class MemoryTaps implements Taps {
+  private record Tapped(String filter, Tap tap) {}
+
+  private record Retained(Message message, long millis) {}
+
+  private final Clock clock;
+  private final Set<Tapped> taps = new LinkedHashSet<>();
+  private final NavigableMap<String, Retained> retained = new TreeMap<>();
+
+  public MemoryTaps(Clock clock) {
+    this.clock = clock;
+  }
+
+  public List<String> filters() {
+    return taps.stream().map(Tapped::filter).toList();
+  }
+
+  /// No tap hears of this.
+  public void expire(String topic) {
+    retained.remove(topic);
+  }
+
+  @Override
+  public void tap(String filter, Tap tap) {
+    taps.add(new Tapped(filter, tap));
+  }
+
+  @Override
+  public void untap(String filter, Tap tap) {
+    taps.remove(new Tapped(filter, tap));
+  }
+
+  @Override
+  public CompletableFuture<RetainedPage> retained(
+      String filter, @Nullable String after, int limit) {
+    List<Retained> page =
+        retained.tailMap(requireNonNullElse(after, ""), false).values().stream()
+            .filter(kept -> Topics.matches(filter, kept.message.topic()))
+            .limit(limit)
+            .toList();
+    return CompletableFuture.completedFuture(
+        new RetainedPage(
+            page.stream().map(Retained::message).toList(),
+            page.stream().mapToLong(Retained::millis).toArray(),
+            page.size() < limit ? null : page.getLast().message.topic()));
+  }
+
+  @Override
+  public CompletableFuture<AckLevel> publish(Message message) {
+    if (message.retain()) {
+      retained.compute(
+          message.topic(),
+          (_, _) -> message.payload().length == 0 ? null : new Retained(message, clock.millis()));
+    }
+    taps.stream()
+        .filter(tapped -> Topics.matches(tapped.filter, message.topic()))
+        .forEach(tapped -> tapped.tap.offer(message));
+    return CompletableFuture.completedFuture(AckLevel.RECEIVED);
+  }
+}

@@ -1,0 +1,332 @@
+package io.relais.rest;
+
+import io.relais.api.Json;
+import io.relais.api.Node;
+import io.relais.api.Role;
+import io.relais.broker.access.ByteBudget;
+import io.relais.broker.control.ApiException;
+import io.relais.rest.http.Exchange;
+import io.relais.rest.http.Refusals;
+import io.relais.rest.http.WebServer;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles all requests below `/api/v1`. It checks the caller, finds the operation, reads the body
+/// and sends the answer. It also turns all errors into answers.
+///
+/// Owner: each request has a virtual thread. Limits: [#BODY_BYTES_MAX] for bodies, and
+/// [#OPEN_BODY_BYTES_MAX] without a token. Bodies above [#SMALL_BYTES_MAX] share
+/// [#LARGE_BYTES_MAX]. For answers, see [JsonResponses].
+public final class ApiRouter implements WebServer.Handler {
+  static final int BODY_BYTES_MAX = 1 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ApiRouter.class);
+
+  /// The limit for bodies of requests that need no token.
+  private static final int OPEN_BODY_BYTES_MAX = 8 << 10;
+
+  /// Larger bodies share a common limit.
+  private static final int SMALL_BYTES_MAX = 64 << 10;
+
+  private static final int LARGE_BYTES_MAX = 32 << 20;
+  private static final int HEAP_PART_OF_ANSWERS = 8;
+  private static final int QUERY_CHARS_MAX = 8_192;
+  private static final String SCHEME = "Bearer ";
+
+  private final List<Operation> operations;
+  private final CallForwarder nodes;
+  private final Function<String, @Nullable Caller> callers;
+  private final Refusals refusals;
+  private final ByteBudget largeBodies = new ByteBudget(LARGE_BYTES_MAX);
+  private final JsonResponses answers;
+
+  /// @param callers finds whose token it is; null: it is unknown or has expired
+  public ApiRouter(
+      List<Operation> operations,
+      CallForwarder nodes,
+      Function<String, @Nullable Caller> callers,
+      Refusals refusals,
+      long memoryBytes) {
+    this.answers = new JsonResponses(memoryBytes / HEAP_PART_OF_ANSWERS);
+    this.nodes = nodes;
+    this.operations = List.copyOf(operations);
+    this.callers = callers;
+    this.refusals = refusals;
+  }
+
+  @Override
+  public void handle(Exchange exchange) throws IOException {
+    protect(exchange);
+    try {
+      answer(exchange);
+    } catch (ApiException e) {
+      if (e instanceof LimitException limit) {
+        refusals.count(limit.reason());
+      }
+      fail(exchange, e);
+    } catch (IOException e) {
+      throw e; // the client went away
+    } catch (RejectedExecutionException | InterruptedException e) {
+      LOG.debug("The node stops before it answers a request: {}", e.toString());
+    } catch (Exception e) {
+      LOG.error("{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI(), e);
+      fail(exchange, ApiException.internal());
+    }
+  }
+
+  private void answer(Exchange exchange) throws Exception {
+    List<String> segments = segments(exchange.getRequestURI().getRawPath());
+    String method = exchange.getRequestMethod();
+    Operation operation = null;
+    Map<String, String> path = Map.of();
+    var others = new TreeSet<String>();
+    for (Operation one : operations) {
+      Map<String, String> values = one.path().match(segments);
+      if (values != null && one.method().equals(method)) {
+        operation = one;
+        path = values;
+      } else if (values != null) {
+        others.add(one.method());
+      }
+    }
+    boolean open = operation != null && operation.role() == null;
+    Caller caller = open ? null : authenticate(exchange);
+    if (operation == null) {
+      throw others.isEmpty()
+          ? ApiException.notFound("There is no " + exchange.getRequestURI().getRawPath())
+          : ApiException.methodNotAllowed(String.join(", ", others));
+    }
+    Operation called = operation;
+    authorize(called, caller);
+    if (open && !method.equals("GET") && Locality.isOfAnotherSite(exchange)) {
+      throw ApiException.unauthorized(
+          "Other websites cannot sign in here; if you use a proxy, let it pass on the Host header");
+    }
+    if (called.body() instanceof Operation.Body.File) {
+      answer(exchange, called, path, caller, new byte[0]);
+      return;
+    }
+    int most = open ? OPEN_BODY_BYTES_MAX : BODY_BYTES_MAX;
+    long large = announced(exchange, most);
+    if (large <= SMALL_BYTES_MAX) {
+      large = 0;
+    } else if (!largeBodies.take(large)) {
+      throw LimitException.tooManyLargeBodies();
+    }
+    try {
+      answer(exchange, called, path, caller, body(exchange, most));
+    } finally {
+      largeBodies.giveBack(large);
+    }
+  }
+
+  private void answer(
+      Exchange exchange,
+      Operation operation,
+      Map<String, String> path,
+      @Nullable Caller caller,
+      byte[] body)
+      throws Exception {
+    if (caller != null) {
+      exchange.keepPlace();
+    }
+    Call call =
+        new Call(
+            exchange,
+            path,
+            query(exchange, operation),
+            caller,
+            body,
+            () -> stillMay(operation, exchange));
+    call.knowsQueries(operation.queryNames());
+    if (operation.body() == null && body.length > 0) {
+      throw ApiException.badRequest("This request must not have a body");
+    }
+    if (operation.result() instanceof Operation.Result.Other) {
+      nodes.handle(operation, call);
+      return;
+    }
+    answers.send(
+        exchange,
+        operation.status(),
+        caller == null ? "" : caller.name(),
+        // The list of nodes is short, and may wait for one that hangs.
+        operation.result() instanceof Operation.Result.Many(Class<?> type) && type != Node.class,
+        () -> nodes.handle(operation, call));
+  }
+
+  /// The decoded parts of the path.
+  private static List<String> segments(String rawPath) {
+    List<String> segments = new ArrayList<>();
+    for (String part : rawPath.substring(1).split("/", -1)) {
+      // Browsers take . and .. out of a path, however they are encoded. So these come as =. and =..
+      segments.add(
+          part.equals("=.") || part.equals("=..")
+              ? part.substring(1)
+              : decode(part.replace("+", "%2B")));
+    }
+    return segments;
+  }
+
+  private static String decode(String text) {
+    try {
+      return URLDecoder.decode(text, StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      throw ApiException.badRequest("The address is not encoded correctly: " + e.getMessage());
+    }
+  }
+
+  private static Map<String, String> query(Exchange exchange, Operation operation) {
+    String raw = exchange.getRequestURI().getRawQuery();
+    Map<String, String> query = new LinkedHashMap<>();
+    if (raw == null || raw.isEmpty()) {
+      return query;
+    }
+    if (raw.length() > QUERY_CHARS_MAX) {
+      throw ApiException.badRequest("The query has more than " + QUERY_CHARS_MAX + " characters");
+    }
+    for (String part : raw.split("&", -1)) {
+      int equals = part.indexOf('=');
+      String name = decode(equals < 0 ? part : part.substring(0, equals));
+      String value = equals < 0 ? "" : decode(part.substring(equals + 1));
+      if (operation.repeats(name)) {
+        query.merge(name, value, (first, next) -> first + Call.SEPARATOR + next);
+      } else if (query.put(name, value) != null) {
+        throw ApiException.invalid(name, "appears twice in the query");
+      }
+    }
+    return query;
+  }
+
+  private Caller authenticate(Exchange exchange) {
+    String token = bearerToken(exchange);
+    if (token == null) {
+      throw ApiException.unauthorized(
+          "The header 'Authorization: Bearer TOKEN' is missing; get a token with POST"
+              + " /api/v1/session");
+    }
+    Caller caller = callers.apply(token);
+    if (caller == null) {
+      throw ApiException.unauthorized("This token or key is unknown or has expired; sign in again");
+    }
+    return caller;
+  }
+
+  private static void authorize(Operation operation, @Nullable Caller caller) {
+    Role needed = operation.role();
+    if (caller == null || needed == null) {
+      return;
+    }
+    if (caller.mustChange() && !isOfTheSession(operation.path().text())) {
+      throw ApiException.passwordChangeRequired();
+    }
+    caller.needs(needed, operation.scope());
+  }
+
+  /// Whether the path belongs to the session. Paths below `/api/v1/sessions` do not.
+  private static boolean isOfTheSession(String path) {
+    return path.equals("/api/v1/session") || path.startsWith("/api/v1/session/");
+  }
+
+  /// Whether the caller would still be allowed to make this request. Streams ask this.
+  private boolean stillMay(Operation operation, Exchange exchange) {
+    if (operation.role() == null) {
+      return true;
+    }
+    String token = bearerToken(exchange);
+    Caller caller = token == null ? null : callers.apply(token);
+    if (caller == null) {
+      return false;
+    }
+    try {
+      authorize(operation, caller);
+      return true;
+    } catch (ApiException _) { // its reason was for a request
+      return false;
+    }
+  }
+
+  public static String label(Role role) {
+    return Json.MAPPER.convertValue(role, String.class);
+  }
+
+  // ---- bodies
+
+  /// The expected size of the body.
+  ///
+  /// @throws Failure if it is too large
+  private static long announced(Exchange exchange, int most) {
+    String length = exchange.getRequestHeaders().getFirst("Content-Length");
+    if (length == null) {
+      return exchange.getRequestHeaders().containsKey("Transfer-Encoding") ? most : 0;
+    }
+    long announced = Long.parseLong(length); // the server has looked at it
+    if (announced > most) {
+      throw LimitException.tooLarge(most);
+    }
+    return announced;
+  }
+
+  private static byte[] body(Exchange exchange, int most) throws IOException {
+    byte[] body = exchange.getRequestBody().readNBytes(most + 1);
+    if (body.length > most) {
+      throw LimitException.tooLarge(most);
+    }
+    return body;
+  }
+
+  // ---- answers
+
+  /// Sets security headers for every answer: do not cache it, and do not guess its type.
+  public static void protect(Exchange exchange) {
+    exchange.getResponseHeaders().set("Cache-Control", "no-store");
+    exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+  }
+
+  public static void fail(Exchange exchange, ApiException failure) throws IOException {
+    if (exchange.getResponseCode() >= 0) {
+      return; // the answer has begun: its end is all that is left to say
+    }
+    failure.headers().forEach(exchange.getResponseHeaders()::set);
+    try {
+      send(exchange, failure.status(), failure.problem(), "application/problem+json");
+    } catch (IOException e) {
+      LOG.debug("An API client disconnected: {}", e.toString());
+    }
+  }
+
+  /// Sends a small answer.
+  public static void send(Exchange exchange, int status, Object content, String type)
+      throws IOException {
+    byte[] bytes = content instanceof byte[] ready ? ready : Json.MAPPER.writeValueAsBytes(content);
+    exchange.getResponseHeaders().set("Content-Type", type);
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      exchange.sendResponseHeaders(status, -1);
+      return;
+    }
+    exchange.sendResponseHeaders(status, bytes.length);
+    try (OutputStream out = exchange.getResponseBody()) {
+      out.write(bytes);
+    }
+  }
+
+  /// The token in the header `Authorization: Bearer`; null if it is missing.
+  public static @Nullable String bearerToken(Exchange exchange) {
+    String said = exchange.getRequestHeaders().getFirst("Authorization");
+    return said != null && said.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+        ? said.substring(SCHEME.length()).trim()
+        : null;
+  }
+}

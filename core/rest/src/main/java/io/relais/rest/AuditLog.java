@@ -1,0 +1,101 @@
+package io.relais.rest;
+
+import io.relais.api.AuditEntry;
+import io.relais.api.Json;
+import io.relais.broker.Administration;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.broker.control.TimeIds;
+import java.time.Instant;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// Records all changes through the API: who changed something, from where, and the values before
+/// and after.
+///
+/// Owner: any thread. The entries are in the state. Limits: the newest [#KEPT_MAX] entries, or
+/// fewer if they are large. Values have at most [#SIDE_CHARS_MAX] characters.
+public final class AuditLog {
+  static final int KEPT_MAX = 10_000;
+  static final int SIDE_CHARS_MAX = 8_192;
+  private static final int PATH_CHARS_MAX = 1_024;
+  private static final int WAITING_MAX = 1_000; // for a majority
+
+  private final DocumentCollection<AuditEntry> shelf;
+  private final Administration broker;
+  private final TimeIds ids;
+  private final AtomicLong waiting = new AtomicLong();
+
+  public AuditLog(Administration broker) {
+    this.broker = broker;
+    this.shelf = new DocumentCollection<>(broker, "audit", AuditEntry.class);
+    this.ids = new TimeIds("%019d", broker.store());
+  }
+
+  /// @param before the old value without secrets; null: there was none
+  /// @param after the new value without secrets; null: it was removed
+  public void note(Call call, @Nullable Object before, @Nullable Object after) {
+    note(
+        call.caller().name(),
+        call.address(),
+        call.origin().method() + " " + path(call),
+        before,
+        after);
+  }
+
+  /// Notes a change that somebody has made with a command on the machine of this node.
+  public void noteCommand(String command, Object after) {
+    note("command line", broker.store().node(), command, null, after);
+  }
+
+  private void note(
+      String who, String from, String action, @Nullable Object before, @Nullable Object after) {
+    long now = broker.store().logTimeMillis();
+    var entry =
+        new AuditEntry(Instant.ofEpochMilli(now), who, from, action, side(before), side(after));
+    if (!broker.store().hasQuorum()) {
+      noteLater(ids.next(now), entry);
+      return;
+    }
+    shelf.put(ids.next(now), entry);
+    waiting.set(0);
+    shelf.dropOldest(KEPT_MAX);
+  }
+
+  /// Downloads must work without a majority, above all that of a backup.
+  private void noteLater(String id, AuditEntry entry) {
+    if (waiting.incrementAndGet() > WAITING_MAX) {
+      throw ApiException.noQuorum(
+          "Too many entries of the audit log wait for "
+              + Objects.requireNonNull(broker.store().cluster()).missing());
+    }
+    shelf.putLater(id, entry);
+  }
+
+  private static String path(Call call) {
+    String path = call.origin().path();
+    return path.length() <= PATH_CHARS_MAX ? path : path.substring(0, PATH_CHARS_MAX) + "...";
+  }
+
+  /// Replaces a value with its size if it is too large.
+  private static @Nullable JsonNode side(@Nullable Object value) {
+    if (value == null) {
+      return null;
+    }
+    int length = Json.MAPPER.writeValueAsString(value).length();
+    return Json.MAPPER.valueToTree(
+        length <= SIDE_CHARS_MAX ? value : Map.of("leftOutCharacters", length));
+  }
+
+  public NavigableSet<String> newestFirst() {
+    return shelf.ids().descendingSet();
+  }
+
+  public @Nullable AuditEntry get(String id) {
+    return shelf.get(id);
+  }
+}

@@ -1,0 +1,39 @@
+package io.relais.rest;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HexFormat;
+
+/// Makes the secrets of sessions and API keys. Only their hashes are stored.
+public final class BearerTokens {
+  /// For each person. A new session then ends the oldest.
+  public static final int SESSIONS_MAX = 50;
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private BearerTokens() {}
+
+  /// 256 bits, in base64url.
+  public static String random() {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(randomBytes(32));
+  }
+
+  public static byte[] randomBytes(int count) {
+    byte[] bytes = new byte[count];
+    RANDOM.nextBytes(bytes);
+    return bytes;
+  }
+
+  public static String hash(String secret) {
+    try {
+      return HexFormat.of()
+          .formatHex(
+              MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,274 @@
+package io.relais.rest;
+
+import io.relais.api.Json;
+import io.relais.broker.control.ApiException;
+import io.relais.rest.http.Exchange;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DatabindException;
+
+/// An API request that has passed the general checks.
+///
+/// Owner: the virtual thread of the request.
+public final class Call {
+  static final int LIMIT = 100;
+  public static final int LIMIT_MAX = 1_000;
+
+  /// Joins the values of a parameter that appears several times.
+  static final String SEPARATOR = "\0";
+
+  /// Where a call comes from, for the audit log.
+  ///
+  /// @param address of the client
+  record Origin(String method, String path, String address) {}
+
+  private final @Nullable Exchange exchange;
+  private final Origin origin;
+  private final Map<String, String> path;
+  private final Map<String, String> query;
+  private final @Nullable Caller caller;
+  private final byte[] body;
+  private final BooleanSupplier holds;
+
+  /// @param holds whether the caller would still be allowed to make this request
+  Call(
+      Exchange exchange,
+      Map<String, String> path,
+      Map<String, String> query,
+      @Nullable Caller caller,
+      byte[] body,
+      BooleanSupplier holds) {
+    this(
+        exchange,
+        new Origin(
+            exchange.getRequestMethod(),
+            exchange.getRequestURI().getRawPath(),
+            exchange.getRemoteAddress().getAddress().getHostAddress()),
+        path,
+        query,
+        caller,
+        body,
+        holds);
+  }
+
+  /// A call that another node has passed on.
+  Call(
+      Origin origin,
+      Map<String, String> path,
+      Map<String, String> query,
+      Caller caller,
+      byte[] body) {
+    this(null, origin, path, query, caller, body, () -> true);
+  }
+
+  private Call(
+      @Nullable Exchange exchange,
+      Origin origin,
+      Map<String, String> path,
+      Map<String, String> query,
+      @Nullable Caller caller,
+      byte[] body,
+      BooleanSupplier holds) {
+    this.exchange = exchange;
+    this.origin = origin;
+    this.path = path;
+    this.query = query;
+    this.caller = caller;
+    this.body = body;
+    this.holds = holds;
+  }
+
+  /// Whether the caller's token or key is still valid for this request. Streams check this about
+  /// every second.
+  boolean holds() {
+    return holds.getAsBoolean();
+  }
+
+  public byte[] bytes() {
+    return body;
+  }
+
+  public Exchange exchange() {
+    if (exchange == null) {
+      throw new IllegalStateException("A call that was passed on has no connection");
+    }
+    return exchange;
+  }
+
+  Origin origin() {
+    return origin;
+  }
+
+  Map<String, String> paths() {
+    return path;
+  }
+
+  Map<String, String> queries() {
+    return query;
+  }
+
+  public byte[] body() {
+    return body;
+  }
+
+  public Caller caller() {
+    if (caller == null) {
+      throw new IllegalStateException("An operation that is open to all asks for its caller");
+    }
+    return caller;
+  }
+
+  /// A value from the path.
+  public String path(String name) {
+    String value = path.get(name);
+    if (value == null) {
+      throw new IllegalStateException("The path has no {" + name + "}");
+    }
+    return value;
+  }
+
+  public @Nullable String query(String name) {
+    return query.get(name);
+  }
+
+  /// The values of a parameter that may appear several times.
+  public List<String> repeated(String name) {
+    String all = query.get(name);
+    return all == null ? List.of() : List.of(all.split(SEPARATOR, -1));
+  }
+
+  void knowsQueries(Set<String> names) {
+    for (String name : query.keySet()) {
+      if (!names.contains(name)) {
+        throw ApiException.invalid(
+            name,
+            "is not a parameter of this call"
+                + (names.isEmpty() ? "" : "; use " + String.join(", ", names)));
+      }
+    }
+  }
+
+  public int number(String name, int standard, int least, int most) {
+    String text = query.get(name);
+    if (text == null) {
+      return standard;
+    }
+    try {
+      int value = Integer.parseInt(text);
+      if (value >= least && value <= most) {
+        return value;
+      }
+    } catch (NumberFormatException _) {
+      // said below
+    }
+    throw ApiException.invalid(
+        name, "is '%s', but must be a number from %d to %d".formatted(text, least, most));
+  }
+
+  /// A constant, written in lower case with hyphens; null: the parameter is missing.
+  public <E extends Enum<E>> @Nullable E choice(String name, Class<E> type) {
+    String text = query.get(name);
+    if (text == null) {
+      return null;
+    }
+    List<E> all = List.of(type.getEnumConstants());
+    List<String> words =
+        all.stream().map(one -> one.name().toLowerCase(Locale.ROOT).replace('_', '-')).toList();
+    if (!words.contains(text)) {
+      throw ApiException.invalid(
+          name, "is '%s', but must be one of %s".formatted(text, String.join(", ", words)));
+    }
+    return all.get(words.indexOf(text));
+  }
+
+  public boolean flag(String name) {
+    String text = query.get(name);
+    if (text == null || text.equals("false")) {
+      return false;
+    }
+    if (text.equals("true")) {
+      return true;
+    }
+    throw ApiException.invalid(name, "is '" + text + "', but must be true or false");
+  }
+
+  public int limit() {
+    return number("limit", LIMIT, 1, LIMIT_MAX);
+  }
+
+  /// The position in the list that the cursor contains; null: the first page.
+  public @Nullable String cursor() {
+    String text = query.get("cursor");
+    if (text == null) {
+      return null;
+    }
+    try {
+      return new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      throw ApiException.invalid(
+          "cursor", "is not a cursor from this API; leave it out to start at the beginning");
+    }
+  }
+
+  /// The same for lists that are sorted by number.
+  ///
+  /// @param standard the start of the first page
+  public long cursor(long standard) {
+    String text = cursor();
+    try {
+      return text == null ? standard : Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      throw ApiException.invalid("cursor", "is not a cursor from this call");
+    }
+  }
+
+  /// Matches texts that contain the value of a parameter, ignoring case. Without the parameter, it
+  /// matches everything.
+  public Predicate<String> holding(String parameter) {
+    String text = query(parameter);
+    if (text == null || text.isEmpty()) {
+      return name -> true;
+    }
+    String wanted = text.toLowerCase(Locale.ROOT);
+    return name -> name.toLowerCase(Locale.ROOT).contains(wanted);
+  }
+
+  public static @Nullable String cursor(@Nullable String of) {
+    return of == null
+        ? null
+        : Base64.getUrlEncoder()
+            .withoutPadding()
+            .encodeToString(of.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public <T> T body(Class<T> type) {
+    if (body.length == 0) {
+      throw ApiException.badRequest("This request needs a JSON body");
+    }
+    try {
+      T value = Json.MAPPER.readValue(body, type);
+      if (value == null) {
+        throw ApiException.badRequest("The body is null");
+      }
+      return value;
+    } catch (DatabindException e) {
+      throw BodyErrors.of(e);
+    } catch (JacksonException e) {
+      throw ApiException.badRequest(
+          "The body is not valid JSON: " + BodyErrors.firstLine(e.getOriginalMessage()));
+    }
+  }
+
+  /// The address of the client.
+  public String address() {
+    return origin.address;
+  }
+}

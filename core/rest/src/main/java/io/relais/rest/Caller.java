@@ -1,0 +1,79 @@
+package io.relais.rest;
+
+import io.relais.api.Role;
+import io.relais.broker.control.ApiException;
+import java.time.Instant;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The account or key that makes a request.
+///
+/// @param name the name of the account or key
+/// @param tokenId the ID of the session; empty for a key
+/// @param mustChange whether the password must be changed first
+/// @param expiresAt when the token or key expires; null: never
+/// @param scopes the scopes of the key; null: it has none, and only its role counts
+/// @param keyId null: it is not a key
+public record Caller(
+    String name,
+    Role role,
+    String tokenId,
+    boolean mustChange,
+    @Nullable Instant expiresAt,
+    @Nullable Set<String> scopes,
+    @Nullable String keyId) {
+  /// The start of a key's name. It cannot appear in the name of an account.
+  public static final String KEY = "key ";
+
+  public static final String PAYLOADS = "subscribe:read";
+
+  public Caller {
+    scopes = scopes == null ? null : Set.copyOf(scopes);
+  }
+
+  /// The name without [#KEY].
+  public String plainName() {
+    return tokenId.isEmpty() ? name.substring(KEY.length()) : name;
+  }
+
+  /// Whether this is an administrator without scopes.
+  public boolean isUnbounded() {
+    return role == Role.ADMINISTRATOR && scopes == null;
+  }
+
+  public boolean hasScope(String scope) {
+    return scopes == null || scopes.contains(scope);
+  }
+
+  /// Whether it is an operator with this scope.
+  public boolean maySee(String scope) {
+    return role.includes(Role.OPERATOR) && hasScope(scope);
+  }
+
+  /// Checks the permission to read payloads, which is the same as for subscribing.
+  ///
+  /// @param bytes how many bytes of each payload the caller wants
+  public void needsForPayloads(int bytes) {
+    if (bytes > 0) {
+      needs(Role.OPERATOR, PAYLOADS);
+    }
+  }
+
+  /// @param scope the scope that a key with scopes needs; null: no scope is enough
+  /// @throws Failure if a permission is missing
+  public void needs(Role role, @Nullable String scope) {
+    if (!this.role.includes(role)) {
+      throw ApiException.forbidden(
+          "This needs the role %s, but %s has the role %s"
+              .formatted(ApiRouter.label(role), name, ApiRouter.label(this.role)));
+    }
+    if (scopes != null && (scope == null || !scopes.contains(scope))) {
+      throw ApiException.forbidden(
+          "This needs %s, but %s has %s"
+              .formatted(
+                  scope == null ? "a key without scopes" : "the scope " + scope,
+                  name,
+                  String.join(", ", scopes.stream().sorted().toList())));
+    }
+  }
+}

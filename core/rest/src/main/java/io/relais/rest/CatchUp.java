@@ -1,0 +1,46 @@
+package io.relais.rest;
+
+import io.relais.broker.Administration;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.cluster.ClusterView;
+import io.relais.runtime.Clock;
+import java.util.concurrent.TimeUnit;
+
+/// Waits until the other nodes have applied what this one has stored.
+///
+/// Owner: any thread that may wait.
+public final class CatchUp {
+  private static final long LOOK_MILLIS = 2;
+
+  private final Administration broker;
+  private final Clock clock;
+  private final NodeRpc.Question<Long, Boolean> applied;
+
+  public CatchUp(Administration broker, NodeRpc questions, Clock clock) {
+    this.broker = broker;
+    this.clock = clock;
+    applied = questions.define("applied", Long.class, Boolean.class, this::awaitApplied);
+  }
+
+  /// Behind a load balancer, the next call goes to another node. That node must know the new token
+  /// or user by then. A node that is too slow gets the change later.
+  public void awaitOthers() {
+    ClusterView cluster = broker.store().cluster();
+    if (cluster != null && cluster.hasQuorum()) {
+      var _ = applied.askOthers(cluster.committed(), NodeRpc.BRIEFLY);
+    }
+  }
+
+  private boolean awaitApplied(long index) throws InterruptedException {
+    long startNanos = clock.nanos();
+    for (ClusterView now; (now = broker.store().cluster()) != null && now.applied() < index; ) {
+      if (clock.nanos() - startNanos > NodeRpc.BRIEFLY.toNanos()) {
+        return false;
+      }
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+    }
+    // The applier may still be working on the last entry.
+    var _ = BrokerAnswers.await(broker.measurements().reach(broker.measurements().loops()));
+    return true;
+  }
+}

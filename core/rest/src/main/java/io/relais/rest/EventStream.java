@@ -1,0 +1,160 @@
+package io.relais.rest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.api.Json;
+import io.relais.broker.control.ApiException;
+import io.relais.rest.http.Exchange;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// Sends server-sent events to a caller, until it disconnects or its token or key expires.
+///
+/// Owner: the virtual thread of the call.
+public final class EventStream implements AutoCloseable {
+  /// How long a stream waits for an event before it checks whether it should end.
+  public static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
+  private static final long SIGN_OF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  /// Limits the number of open streams. One account or key may use a quarter of them.
+  public static final class Slots {
+    private final int most;
+    private final String what;
+    private final int ofCallerMax;
+    private final AtomicInteger taken = new AtomicInteger();
+    private final Map<String, Integer> byCaller = new ConcurrentHashMap<>();
+
+    /// @param what the end of the error message, for example `streams are open already`
+    public Slots(int most, String what) {
+      this.most = most;
+      this.what = what;
+      this.ofCallerMax = most / 4;
+    }
+
+    /// @throws Failure if there are too many streams
+    public Place take(Call call) {
+      String caller = call.caller().name();
+      if (byCaller.merge(caller, 1, Integer::sum) > ofCallerMax) {
+        giveBack(caller);
+        throw LimitException.tooManyStreams(caller, ofCallerMax);
+      }
+      if (taken.incrementAndGet() > most) {
+        taken.decrementAndGet();
+        giveBack(caller);
+        throw ApiException.unavailable(most + " " + what);
+      }
+      return () -> {
+        taken.decrementAndGet();
+        giveBack(caller);
+      };
+    }
+
+    /// The number of open streams.
+    public int taken() {
+      return taken.get();
+    }
+
+    private void giveBack(String caller) {
+      byCaller.computeIfPresent(caller, (_, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  /// Close it to release the place.
+  public interface Place extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  private final Call call;
+  private final OutputStream out;
+  private long askedNanos = System.nanoTime();
+  private long toldNanos = askedNanos;
+  private long toldDropped;
+  private @Nullable List<String> toldMissing;
+
+  private EventStream(Call call, OutputStream out) {
+    this.call = call;
+    this.out = out;
+  }
+
+  /// @param comment the first line of the stream
+  public static EventStream begin(Call call, String comment) throws IOException {
+    Exchange exchange = call.exchange();
+    exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
+    exchange.getResponseHeaders().set("X-Accel-Buffering", "no"); // nginx would hold events back
+    exchange.sendResponseHeaders(200, 0);
+    var stream = new EventStream(call, exchange.getResponseBody());
+    stream.comment(comment.replaceAll("[\\r\\n]", " "));
+    return stream;
+  }
+
+  /// Whether the caller may still receive events. Call this after each check for new ones. At the
+  /// end of the stream, it sends the reason.
+  public boolean goesOn() throws IOException {
+    long now = System.nanoTime();
+    if (now - askedNanos >= ASK_AGAIN_NANOS) {
+      askedNanos = now;
+      if (!call.holds()) {
+        send(
+            "end",
+            Map.of("reason", "the token or key has expired, or has lost the right to listen"));
+        return false;
+      }
+    }
+    if (now - toldNanos >= SIGN_OF_LIFE_NANOS) {
+      comment("no events");
+    }
+    return !Thread.currentThread().isInterrupted();
+  }
+
+  /// Writes an event. It is sent with [#flush].
+  ///
+  /// @param data is written as JSON
+  public void send(String event, Object data) throws IOException {
+    String json = Json.MAPPER.writeValueAsString(data);
+    out.write(("event: " + event + "\ndata: " + json + "\n\n").getBytes(UTF_8));
+    toldNanos = System.nanoTime();
+  }
+
+  /// @param inAll the number of dropped events since the start of the stream
+  public void tellDropped(long inAll) throws IOException {
+    if (inAll > toldDropped) {
+      send("dropped", Map.of("dropped", inAll - toldDropped));
+      toldDropped = inAll;
+    }
+  }
+
+  /// Sends an event if other nodes are missing than before.
+  ///
+  /// @param nodes null: all nodes answer
+  public void tellMissing(@Nullable List<String> nodes) throws IOException {
+    if (!Objects.equals(nodes, toldMissing)) {
+      send("missing", Map.of("missing", nodes == null ? List.of() : nodes));
+      toldMissing = nodes;
+    }
+  }
+
+  public void flush() throws IOException {
+    out.flush();
+  }
+
+  private void comment(String text) throws IOException {
+    out.write((": " + text + "\n\n").getBytes(UTF_8));
+    out.flush();
+    toldNanos = System.nanoTime();
+  }
+
+  @Override
+  public void close() throws IOException {
+    out.close();
+  }
+}

@@ -1,0 +1,136 @@
+package io.relais.rest;
+
+import io.relais.api.Json;
+import io.relais.broker.access.FairBudget;
+import io.relais.rest.http.Exchange;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Sends JSON answers. An answer is created completely before it is sent, and stays on the heap
+/// until the caller has read it. So large answers share a limit. It is divided fairly: a viewer who
+/// reads nothing leaves room for the administrator.
+///
+/// Owner: any thread. Limits: the shared limit, for everything above [#SMALL_BYTES_MAX] in each
+/// answer. Only [#PAGES_AT_ONCE] pages are created at a time, because their source data is even
+/// larger.
+final class JsonResponses {
+  private static final int SMALL_BYTES_MAX = 16 << 10;
+  private static final int PAGES_AT_ONCE = 2;
+  private static final long TURN_SECONDS = 10;
+
+  private final FairBudget budget;
+  private final Semaphore turns = new Semaphore(PAGES_AT_ONCE, true);
+
+  JsonResponses(long bytesMax) {
+    budget = new FairBudget(bytesMax);
+  }
+
+  /// @param caller uses its share of the limit
+  /// @param isPage whether the answer may be large
+  /// @param content returns the answer, which is sent as JSON; null: it has no body
+  /// @throws Failure if there is not enough room
+  void send(
+      Exchange exchange,
+      int status,
+      String caller,
+      boolean isPage,
+      Callable<@Nullable Object> content)
+      throws Exception {
+    var answer = new Answer(caller);
+    try {
+      if (isPage) {
+        makeInTurn(answer, content);
+      } else {
+        make(answer, content);
+      }
+      answer.send(exchange, status);
+    } finally {
+      answer.giveBack();
+    }
+  }
+
+  private void makeInTurn(Answer answer, Callable<@Nullable Object> content) throws Exception {
+    if (!turns.tryAcquire(TURN_SECONDS, TimeUnit.SECONDS)) {
+      throw LimitException.tooManyLargeAnswers();
+    }
+    try {
+      make(answer, content);
+    } finally {
+      turns.release();
+    }
+  }
+
+  /// A separate method, so that the source data can be collected while the answer is being sent.
+  private static void make(Answer answer, Callable<@Nullable Object> content) throws Exception {
+    Object made = content.call();
+    if (made != null) {
+      Json.MAPPER.writeValue(answer, made);
+    }
+    if (answer.isCut) {
+      throw LimitException.tooManyLargeAnswers();
+    }
+  }
+
+  /// The bytes of an answer, if there is room for them.
+  private final class Answer extends OutputStream {
+    private final String caller;
+    private final List<byte[]> pieces = new ArrayList<>();
+    private long length;
+    private long taken;
+    private boolean isCut;
+
+    Answer(String caller) {
+      this.caller = caller;
+    }
+
+    @Override
+    public void write(int b) {
+      write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int at, int count) {
+      if (isCut) {
+        return; // an exception would come out wrapped
+      }
+      if (length + count > SMALL_BYTES_MAX) {
+        if (!budget.take(caller, count)) {
+          isCut = true;
+          pieces.clear();
+          return;
+        }
+        taken += count;
+      }
+      length += count;
+      pieces.add(Arrays.copyOfRange(bytes, at, at + count));
+    }
+
+    void send(Exchange exchange, int status) throws IOException {
+      if (length == 0) {
+        exchange.sendResponseHeaders(status, -1);
+        return;
+      }
+      exchange.getResponseHeaders().set("Content-Type", "application/json");
+      exchange.sendResponseHeaders(status, length);
+      try (OutputStream out = exchange.getResponseBody()) {
+        for (byte[] piece : pieces) {
+          out.write(piece);
+        }
+      }
+    }
+
+    /// Not in [#close], because Jackson calls that before the answer is sent.
+    void giveBack() {
+      if (taken > 0) {
+        budget.giveBack(caller, taken);
+      }
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.relais.rest;
+
+import io.relais.broker.control.ApiException;
+import io.relais.rest.http.Refusals.Reason;
+import java.util.List;
+import java.util.Map;
+
+/// Ends a request that exceeds a limit. Such requests are counted.
+public final class LimitException extends ApiException {
+  private static final long serialVersionUID = 1;
+  private static final String BLANK = "about:blank";
+
+  private final Reason reason;
+
+  private LimitException(
+      int status,
+      String type,
+      String title,
+      String detail,
+      Map<String, String> headers,
+      Reason reason) {
+    super(status, type, title, detail, List.of(), headers);
+    this.reason = reason;
+  }
+
+  static LimitException tooLarge(long most) {
+    String detail = "The body of this request can have up to " + most + " bytes";
+    return new LimitException(413, BLANK, "Content too large", detail, Map.of(), Reason.BODY);
+  }
+
+  public static LimitException tooManyAttempts(long seconds) {
+    return new LimitException(
+        429,
+        TYPES + "too-many-attempts",
+        "Too many attempts",
+        "Signing in failed too often from this address; try again in " + seconds + " s",
+        Map.of("Retry-After", Long.toString(seconds)),
+        Reason.SIGN_IN);
+  }
+
+  static LimitException tooManyLargeBodies() {
+    String detail = "There are too many large requests at once; try again";
+    return new LimitException(503, BLANK, "Unavailable", detail, Map.of(), Reason.MEMORY);
+  }
+
+  static LimitException tooManyLargeAnswers() {
+    return new LimitException(
+        503,
+        BLANK,
+        "Unavailable",
+        "There are too many large answers at once; try again, or ask for less with `limit`",
+        Map.of("Retry-After", "5"),
+        Reason.MEMORY);
+  }
+
+  /// @param whose the name of an account or key
+  static LimitException tooManyStreams(String whose, int most) {
+    String detail = "%s already has %d of these streams open".formatted(whose, most);
+    return new LimitException(503, BLANK, "Unavailable", detail, Map.of(), Reason.STREAMS);
+  }
+
+  Reason reason() {
+    return reason;
+  }
+}

@@ -1,0 +1,71 @@
+package io.relais.rest;
+
+import io.relais.api.Items;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The order of a list whose pages come from several nodes.
+///
+/// @param key identifies an item, and sorts the list. It is also the cursor after the item
+/// @param combine makes one item of two with the same key
+public record ListOrder<T>(
+    Function<T, String> key, Comparator<String> order, BinaryOperator<T> combine) {
+
+  public static <T> ListOrder<T> ascending(Function<T, String> key) {
+    return ascending(key, (one, _) -> one);
+  }
+
+  public static <T> ListOrder<T> ascending(Function<T, String> key, BinaryOperator<T> combine) {
+    return new ListOrder<>(key, Comparator.naturalOrder(), combine);
+  }
+
+  public static <T> ListOrder<T> descending(Function<T, String> key) {
+    return new ListOrder<>(key, Comparator.reverseOrder(), (one, _) -> one);
+  }
+
+  /// The page that a call asks for.
+  public Items<T> page(Stream<T> all, Call call) {
+    String after = call.cursor();
+    List<T> rest =
+        all.filter(one -> after == null || order.compare(key.apply(one), after) > 0).toList();
+    return merge(List.of(new Items<>(rest, null)), call.limit(), null);
+  }
+
+  /// A list that has more pages is known only up to its cursor, and so is the merged list.
+  public Items<T> merge(List<Items<T>> lists, int limit, @Nullable List<String> missing) {
+    var merged = new TreeMap<String, T>(order);
+    String known = null;
+    for (Items<T> list : lists) {
+      for (T item : list.items()) {
+        merged.merge(key.apply(item), item, combine);
+      }
+      if (list.next() != null) {
+        String last =
+            new String(Base64.getUrlDecoder().decode(list.next()), StandardCharsets.UTF_8);
+        known = known == null || order.compare(last, known) < 0 ? last : known;
+      }
+    }
+    List<T> items = new ArrayList<>();
+    String next = known;
+    for (Map.Entry<String, T> one : merged.entrySet()) {
+      if (known != null && order.compare(one.getKey(), known) > 0) {
+        break;
+      }
+      if (items.size() == limit) {
+        next = key.apply(items.getLast());
+        break;
+      }
+      items.add(one.getValue());
+    }
+    return new Items<>(items, Call.cursor(next), missing);
+  }
+}

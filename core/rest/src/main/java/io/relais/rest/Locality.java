@@ -1,0 +1,40 @@
+package io.relais.rest;
+
+import com.sun.net.httpserver.Headers;
+import io.relais.broker.access.Forwarding;
+import io.relais.broker.access.Loopback;
+import io.relais.rest.http.Exchange;
+import org.jspecify.annotations.Nullable;
+
+/// Whether a request comes from a program or person on this machine. This excludes proxies, and
+/// websites that reach the loopback address with DNS rebinding.
+public final class Locality {
+
+  private Locality() {}
+
+  public static boolean isLocal(Exchange exchange) {
+    Headers headers = exchange.getRequestHeaders();
+    String host = headers.getFirst("Host");
+    return Loopback.isAddress(exchange.getLocalAddress())
+        && Loopback.isAddress(exchange.getRemoteAddress())
+        && !Forwarding.isShown(exchange.isHttp11(), headers.keySet(), host)
+        && isSameOrigin(headers.getFirst("Origin"), String.valueOf(host));
+  }
+
+  /// Whether a browser sends this request for another website. Such a website can send forms, but
+  /// cannot read the answers. Other programs do not send these headers.
+  static boolean isOfAnotherSite(Exchange exchange) {
+    Headers headers = exchange.getRequestHeaders();
+    String site = headers.getFirst("Sec-Fetch-Site");
+    if (site != null) {
+      return !site.equals("same-origin") && !site.equals("none");
+    }
+    return !isSameOrigin(headers.getFirst("Origin"), String.valueOf(headers.getFirst("Host")));
+  }
+
+  private static boolean isSameOrigin(@Nullable String origin, String host) {
+    return origin == null
+        || origin.equalsIgnoreCase("http://" + host)
+        || origin.equalsIgnoreCase("https://" + host);
+  }
+}

@@ -1,0 +1,109 @@
+package io.relais.rest;
+
+import io.relais.api.Role;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A call of the API, with its description for the OpenAPI document.
+///
+/// @param role the role that the caller needs; null: none
+/// @param looks whether it changes nothing
+/// @param unbounded whether keys with scopes may not use it
+/// @param body the type of the request body; null: there is none
+/// @param result the type of the answer
+/// @param place the nodes that know the answer; null: any node
+/// @param status the status code of a successful answer
+public record Operation(
+    String method,
+    PathTemplate path,
+    String summary,
+    @Nullable Role role,
+    boolean looks,
+    boolean unbounded,
+    List<Query> queries,
+    @Nullable Body body,
+    Result result,
+    @Nullable NodeScope place,
+    Change change,
+    int status,
+    Handler handler) {
+
+  /// The part of the path after `/api/v1`.
+  private static final int AREA = 2;
+
+  /// What a call changes in the data that the nodes of a cluster share.
+  public enum Change {
+    /// Nothing that the next call relies on.
+    NONE,
+    /// The call needs a majority. The other nodes have the change when it returns.
+    SHARED,
+    /// The same, but the handler decides what happens without a majority.
+    SHARED_IF_POSSIBLE
+  }
+
+  /// The type of a request body.
+  sealed interface Body {
+    record Json(Class<?> type) implements Body {}
+
+    /// The handler reads it from the connection, and limits its size.
+    record File() implements Body {}
+
+    /// The handler reads the body itself.
+    ///
+    /// @param json the type of its contents, if it is JSON
+    record Text(Class<?> json, List<String> contentTypes) implements Body {
+      public Text {
+        contentTypes = List.copyOf(contentTypes);
+      }
+    }
+  }
+
+  /// @param description for the OpenAPI document
+  record Query(String name, Class<?> type, String description) {}
+
+  /// The type of an answer.
+  sealed interface Result {
+    record Nothing() implements Result {}
+
+    record One(Class<?> type) implements Result {}
+
+    /// A page of a list.
+    record Many(Class<?> type) implements Result {}
+
+    record Array(Class<?> type) implements Result {}
+
+    /// The handler writes the answer itself.
+    record Other(String contentType) implements Result {}
+  }
+
+  /// Runs on a virtual thread, so it may wait.
+  public interface Handler {
+    /// @return the answer, which is sent as JSON; null: it has no body
+    @Nullable Object handle(Call call) throws Exception;
+  }
+
+  /// A [Handler] without a result.
+  public interface Action {
+    void run(Call call) throws Exception;
+  }
+
+  /// The scope that a key with scopes needs: the first part of the path, with `read` or `write`.
+  ///
+  /// @return null if no scope is enough
+  public @Nullable String scope() {
+    return unbounded ? null : path.segments().get(AREA) + (looks ? ":read" : ":write");
+  }
+
+  Set<String> queryNames() {
+    List<String> names = new ArrayList<>();
+    queries.forEach(query -> names.add(query.name()));
+    return Set.copyOf(names);
+  }
+
+  /// Whether a parameter may appear several times.
+  boolean repeats(String name) {
+    return queries.stream().anyMatch(query -> query.name.equals(name) && query.type.isArray());
+  }
+}

@@ -1,0 +1,192 @@
+package io.relais.rest;
+
+import io.relais.api.Role;
+import io.relais.rest.Operation.Body;
+import io.relais.rest.Operation.Handler;
+import io.relais.rest.Operation.Query;
+import io.relais.rest.Operation.Result;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// All calls of the API.
+public final class Operations {
+  static final Query LIMIT =
+      new Query("limit", int.class, "Items per page: 1 to 1000, default 100");
+  static final Query CURSOR =
+      new Query("cursor", String.class, "The value of `next` from the previous page");
+
+  private static final Query NODE =
+      new Query("node", String.class, "In a cluster, ask only this node");
+
+  private final List<Operation> all = new ArrayList<>();
+
+  /// The description of a call.
+  public final class Draft {
+    private final String method;
+    private final String path;
+    private final String summary;
+    private final @Nullable Role role;
+    private final List<Query> queries = new ArrayList<>();
+    private @Nullable Body body;
+    private boolean looks;
+    private boolean unbounded;
+    private Result result = new Result.Nothing();
+    private @Nullable NodeScope place;
+    private Operation.Change change = Operation.Change.SHARED;
+    private int status;
+
+    private Draft(String method, String path, @Nullable Role role, String summary) {
+      this.method = method;
+      this.path = path;
+      this.role = role;
+      this.summary = summary;
+      this.status =
+          switch (method) {
+            case "PUT", "DELETE" -> 204;
+            default -> 200;
+          };
+      this.looks = method.equals("GET");
+    }
+
+    public Draft query(String name, Class<?> type, String description) {
+      queries.add(new Query(name, type, description));
+      return this;
+    }
+
+    public Draft takes(Class<?> type) {
+      body = new Body.Json(type);
+      return this;
+    }
+
+    /// @param json a type that it also accepts as JSON
+    public Draft takesText(Class<?> json, String... contentTypes) {
+      body = new Body.Text(json, List.of(contentTypes));
+      return this;
+    }
+
+    public Draft takesFile() {
+      body = new Body.File();
+      return this;
+    }
+
+    /// Changes nothing, although it is a POST.
+    public Draft looks() {
+      looks = true;
+      return this;
+    }
+
+    /// Not for keys with scopes, because the caller could give itself more permissions.
+    public Draft unbounded() {
+      unbounded = true;
+      return this;
+    }
+
+    public Draft gives(Class<?> type) {
+      result = new Result.One(type);
+      return this;
+    }
+
+    public Draft givesPageOf(Class<?> type) {
+      result = new Result.Many(type);
+      queries.add(LIMIT);
+      queries.add(CURSOR);
+      return this;
+    }
+
+    public Draft givesArrayOf(Class<?> type) {
+      result = new Result.Array(type);
+      return this;
+    }
+
+    public Draft givesOther(String contentType) {
+      result = new Result.Other(contentType);
+      return this;
+    }
+
+    /// In a cluster, the node of the client answers.
+    public Draft ofClient() {
+      place = new NodeScope.OfClient(call -> call.path("clientId"));
+      return this;
+    }
+
+    /// In a cluster, these nodes answer, unless the caller chooses one.
+    public Draft of(NodeScope nodes) {
+      place = nodes;
+      return byNode();
+    }
+
+    /// Accepts `?node=`. Without a [NodeScope], the handler must read it.
+    public Draft byNode() {
+      queries.add(NODE);
+      return this;
+    }
+
+    public Draft changes(Operation.Change what) {
+      change = what;
+      return this;
+    }
+
+    /// Creates something, so the status code is 201.
+    public Draft creates() {
+      status = 201;
+      return this;
+    }
+
+    /// For a call that has no answer, or writes it itself.
+    public void does(Operation.Action action) {
+      by(
+          call -> {
+            action.run(call);
+            return null;
+          });
+    }
+
+    public void by(Handler handler) {
+      all.add(
+          new Operation(
+              method,
+              PathTemplate.of(path),
+              summary,
+              role,
+              looks,
+              unbounded,
+              List.copyOf(queries),
+              body,
+              result,
+              place,
+              looks ? Operation.Change.NONE : change,
+              status,
+              handler));
+    }
+  }
+
+  public Draft get(String path, Role role, String summary) {
+    return new Draft("GET", path, role, summary);
+  }
+
+  public Draft post(String path, Role role, String summary) {
+    return new Draft("POST", path, role, summary);
+  }
+
+  public Draft patch(String path, Role role, String summary) {
+    return new Draft("PATCH", path, role, summary);
+  }
+
+  public Draft put(String path, Role role, String summary) {
+    return new Draft("PUT", path, role, summary);
+  }
+
+  public Draft delete(String path, Role role, String summary) {
+    return new Draft("DELETE", path, role, summary);
+  }
+
+  /// A call that needs no token.
+  public Draft open(String method, String path, String summary) {
+    return new Draft(method, path, null, summary);
+  }
+
+  public List<Operation> all() {
+    return all;
+  }
+}

@@ -1,0 +1,46 @@
+package io.relais.rest;
+
+import io.relais.api.Items;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Creates pages of lists that are in memory and sorted by ID.
+public final class Pages {
+  private Pages() {}
+
+  /// @param item returns null if the item no longer exists
+  public static <T> Items<T> of(
+      NavigableSet<String> ids, Call call, Function<String, @Nullable T> item) {
+    String after = call.cursor();
+    int limit = call.limit();
+    List<T> items = new ArrayList<>();
+    String last = null;
+    for (String id : after == null ? ids : ids.tailSet(after, false)) {
+      if (items.size() == limit) {
+        return new Items<>(items, Call.cursor(last));
+      }
+      T found = item.apply(id);
+      if (found != null) {
+        items.add(found);
+      }
+      last = id;
+    }
+    return new Items<>(items, null);
+  }
+
+  /// Creates the first page of a search.
+  ///
+  /// @param found has one item more than the page if there is a next page
+  /// @param id returns the ID of an item. The next page starts after the last one
+  public static <S, T> Items<T> first(
+      List<S> found, Call call, Function<S, String> id, Function<S, T> told) {
+    int limit = call.limit();
+    List<S> page = found.subList(0, Math.min(limit, found.size()));
+    return new Items<>(
+        page.stream().map(told).toList(),
+        found.size() > limit ? Call.cursor(id.apply(page.getLast())) : null);
+  }
+}

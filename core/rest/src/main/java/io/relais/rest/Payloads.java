@@ -1,0 +1,54 @@
+package io.relais.rest;
+
+import io.relais.api.Encoding;
+import io.relais.api.PublishRequest;
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.storage.Message;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes payloads for the API: as text if they are UTF-8, otherwise as base64.
+public final class Payloads {
+  private Payloads() {}
+
+  public record Told(String payload, Encoding encoding) {}
+
+  public static Told tell(byte[] payload) {
+    try {
+      String text =
+          StandardCharsets.UTF_8
+              .newDecoder()
+              .onMalformedInput(CodingErrorAction.REPORT)
+              .onUnmappableCharacter(CodingErrorAction.REPORT)
+              .decode(ByteBuffer.wrap(payload))
+              .toString();
+      return new Told(text, Encoding.TEXT);
+    } catch (CharacterCodingException e) {
+      return new Told(Base64.getEncoder().encodeToString(payload), Encoding.BASE64);
+    }
+  }
+
+  /// The properties of MQTT 5; null: the message has none.
+  public static PublishRequest.@Nullable Properties properties(Message message, long logMillis) {
+    if (message.properties().length == 0 && message.expiresAtMillis() == 0) {
+      return null;
+    }
+    Properties all = PacketDecoder.trustedProperties(message.properties());
+    byte[] correlation = all.binary(Property.CORRELATION_DATA);
+    return new PublishRequest.Properties(
+        all.string(Property.CONTENT_TYPE),
+        all.string(Property.RESPONSE_TOPIC),
+        correlation == null ? null : Base64.getEncoder().encodeToString(correlation),
+        message.expiresAtMillis() == 0
+            ? null
+            : Math.max(0, Math.ceilDiv(message.expiresAtMillis() - logMillis, 1_000)),
+        all.userProperties().stream().map(one -> List.of(one.name(), one.value())).toList());
+  }
+}

@@ -1,0 +1,30 @@
+package io.relais.rest;
+
+import io.relais.broker.control.ApiException;
+import io.relais.cluster.Store;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/// Refuses changes while this node has no majority. Otherwise they would wait, and take effect long
+/// after the caller has given up.
+public final class QuorumCheck {
+  /// An election usually takes less.
+  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long LOOK_MILLIS = 20;
+
+  private QuorumCheck() {}
+
+  /// @throws Failure if there is none
+  public static void require(Store store) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (!store.hasQuorum()) {
+      if (System.nanoTime() - startNanos > WAIT_NANOS) {
+        throw ApiException.noQuorum(
+            "Nothing was changed, because the node '%s' cannot reach %s"
+                .formatted(store.node(), Objects.requireNonNull(store.cluster()).missing()));
+      }
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+    }
+  }
+}

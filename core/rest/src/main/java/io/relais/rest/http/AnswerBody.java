@@ -1,0 +1,80 @@
+package io.relais.rest.http;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/// The body of an answer.
+final class AnswerBody extends OutputStream {
+  /// How the client finds the end of the body.
+  enum Kind {
+    /// There is no body. Everything that is written is ignored.
+    NONE,
+    LENGTH,
+    CHUNKS,
+    /// The connection closes at the end.
+    CLOSE
+  }
+
+  private final OutputStream out;
+  private final Kind kind;
+  private long left;
+  private boolean closed;
+
+  AnswerBody(OutputStream out, Kind kind, long length) {
+    this.out = out;
+    this.kind = kind;
+    this.left = length;
+  }
+
+  /// Whether the body is complete.
+  boolean isWhole() {
+    return switch (kind) {
+      case NONE -> true;
+      case LENGTH -> left == 0;
+      case CHUNKS -> closed;
+      case CLOSE -> false;
+    };
+  }
+
+  @Override
+  public void write(int b) throws IOException {
+    write(new byte[] {(byte) b}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int at, int count) throws IOException {
+    if (closed) {
+      throw new IOException("The answer has ended");
+    }
+    if (count == 0 || kind == Kind.NONE) {
+      return;
+    }
+    if (kind == Kind.LENGTH && count > left) {
+      throw new IOException("The answer is longer than it was announced");
+    }
+    left -= count;
+    if (kind == Kind.CHUNKS) {
+      out.write(RequestHead.bytes(Integer.toHexString(count) + "\r\n"));
+      out.write(bytes, at, count);
+      out.write(RequestHead.bytes("\r\n"));
+    } else {
+      out.write(bytes, at, count);
+    }
+  }
+
+  @Override
+  public void flush() throws IOException {
+    out.flush();
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (!closed) {
+      closed = true;
+      if (kind == Kind.CHUNKS) {
+        out.write(RequestHead.bytes("0\r\n\r\n"));
+      }
+      out.flush();
+    }
+  }
+}

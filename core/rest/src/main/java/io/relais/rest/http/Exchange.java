@@ -1,0 +1,147 @@
+package io.relais.rest.http;
+
+import com.sun.net.httpserver.Headers;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// A request and its answer.
+///
+/// Owner: the virtual thread of the connection.
+public final class Exchange {
+  private static final DateTimeFormatter DATE =
+      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  private final HttpConnection connection;
+  private final RequestHead head;
+  private final RequestBody body;
+  private final Headers answerHeaders = new Headers();
+  private int status = -1;
+  private boolean goesOn;
+  private @Nullable AnswerBody answer;
+
+  Exchange(HttpConnection connection, RequestHead head) {
+    this.connection = connection;
+    this.head = head;
+    this.body = new RequestBody(connection, head);
+    if (body.isRead()) {
+      connection.arrived();
+    }
+  }
+
+  public String getRequestMethod() {
+    return head.method();
+  }
+
+  public URI getRequestURI() {
+    return head.uri();
+  }
+
+  public Headers getRequestHeaders() {
+    return head.headers();
+  }
+
+  public InputStream getRequestBody() {
+    return body;
+  }
+
+  public boolean isHttp11() {
+    return head.isHttp11();
+  }
+
+  public boolean isSecure() {
+    return connection.isSecure();
+  }
+
+  public InetSocketAddress getRemoteAddress() {
+    return (InetSocketAddress) connection.socket().getRemoteSocketAddress();
+  }
+
+  public InetSocketAddress getLocalAddress() {
+    return (InetSocketAddress) connection.socket().getLocalSocketAddress();
+  }
+
+  /// The address block whose limits apply to this client.
+  public String addressBlock() {
+    return connection.address();
+  }
+
+  /// Protects the connection from being closed for a new one. Call this when the whole request has
+  /// arrived and the caller has signed in.
+  public void keepPlace() {
+    connection.places().keep(connection);
+  }
+
+  public Headers getResponseHeaders() {
+    return answerHeaders;
+  }
+
+  /// @return -1 if the answer has not started
+  public int getResponseCode() {
+    return status;
+  }
+
+  /// Starts the answer.
+  ///
+  /// @param length the length of the body; 0: unknown; -1: there is no body
+  public void sendResponseHeaders(int status, long length) throws IOException {
+    if (this.status >= 0) {
+      throw new IOException("The answer has begun already");
+    }
+    this.status = status;
+    connection.arrived();
+    boolean isHead = head.method().equals("HEAD");
+    AnswerBody.Kind kind;
+    if (length < 0 || isHead) {
+      kind = AnswerBody.Kind.NONE;
+      if (!isHead && status != 204 && status != 304) {
+        answerHeaders.set("Content-Length", "0");
+      }
+    } else if (length > 0) {
+      kind = AnswerBody.Kind.LENGTH;
+      answerHeaders.set("Content-Length", Long.toString(length));
+    } else if (head.isHttp11()) {
+      kind = AnswerBody.Kind.CHUNKS;
+      answerHeaders.set("Transfer-Encoding", "chunked");
+    } else {
+      kind = AnswerBody.Kind.CLOSE;
+    }
+    goesOn = head.goesOn() && body.isRead() && kind != AnswerBody.Kind.CLOSE;
+    if (!goesOn) {
+      answerHeaders.set("Connection", "close");
+    }
+    if (length != 0) {
+      connection.places().release(connection);
+    }
+    answerHeaders.set("Date", DATE.format(Instant.now()));
+    var text = new StringBuilder("HTTP/1.1 ").append(status).append(" \r\n");
+    answerHeaders.forEach(
+        (name, values) ->
+            values.forEach(value -> text.append(name).append(": ").append(value).append("\r\n")));
+    OutputStream out = connection.out();
+    out.write(RequestHead.bytes(text.append("\r\n").toString()));
+    answer = new AnswerBody(out, kind, Math.max(0, length));
+  }
+
+  public OutputStream getResponseBody() {
+    AnswerBody there = answer;
+    if (there == null) {
+      throw new IllegalStateException("The answer has not begun");
+    }
+    return there;
+  }
+
+  /// @return whether another request can follow
+  boolean finish() throws IOException {
+    connection.out().flush();
+    return goesOn && answer != null && answer.isWhole();
+  }
+}

@@ -1,0 +1,340 @@
+package io.relais.rest.http;
+
+import io.relais.api.Json;
+import io.relais.api.Problem;
+import io.relais.rest.http.Refusals.Reason;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A connection with its requests, one after the other.
+///
+/// Owner: its virtual thread. Others can end it with [#abort]. Limits: [WebServer] closes the
+/// connection if the client is too slow. Request heads above [#BUFFER_BYTES] share a common limit.
+final class HttpConnection implements Runnable {
+  static final int HEAD_BYTES_MAX = 256 << 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+  private static final int BUFFER_BYTES = 4_096;
+  private static final int DRAINED_BYTES_MAX = 32 << 20;
+
+  /// The send buffer of the system. Without this limit, it could use megabytes for a client that
+  /// does not read.
+  private static final int SEND_BUFFER_BYTES = 128 << 10;
+
+  private static final int PIECE_BYTES = 16 << 10;
+  private static final long IDLE_SECONDS = 60;
+  private static final long REQUEST_SECONDS = 30;
+  private static final long PIECE_SECONDS = 30;
+  private static final long DRAIN_SECONDS = 5;
+
+  private final WebServer server;
+  private final Socket socket;
+  private final Places places;
+  private final String address;
+  private Socket stream;
+  private InputStream in = InputStream.nullInputStream();
+  private OutputStream out = OutputStream.nullOutputStream();
+  private byte[] buffer = new byte[BUFFER_BYTES];
+  private int from;
+  private int to;
+  private volatile long deadlineNanos;
+  private volatile boolean waits;
+  private volatile @Nullable Reason late;
+
+  /// @param address the address block whose limits apply
+  HttpConnection(WebServer server, Socket socket, Places places, String address) {
+    this.server = server;
+    this.socket = socket;
+    this.stream = socket;
+    this.places = places;
+    this.address = address;
+  }
+
+  /// The address block whose limits apply.
+  String address() {
+    return address;
+  }
+
+  Socket socket() {
+    return socket;
+  }
+
+  Places places() {
+    return places;
+  }
+
+  boolean isSecure() {
+    return stream != socket;
+  }
+
+  @Override
+  public void run() {
+    try {
+      socket.setTcpNoDelay(true);
+      socket.setSendBufferSize(SEND_BUFFER_BYTES);
+      serveAll();
+    } catch (IOException e) {
+      LOG.debug("The connection of {} ended: {}", address, e.toString());
+    } catch (RuntimeException e) {
+      LOG.error("A request of {} failed", address, e);
+    } finally {
+      places.leave(this);
+      abort();
+      server.budget().giveBack(buffer.length - BUFFER_BYTES);
+    }
+  }
+
+  void serveAll() throws IOException {
+    await(REQUEST_SECONDS, Reason.TIME);
+    stream = server.secured(socket);
+    in = stream.getInputStream();
+    out = new BufferedOutputStream(new Patient(stream.getOutputStream()));
+    boolean more = true;
+    while (more) {
+      more = serve();
+    }
+    await(DRAIN_SECONDS, null);
+    stream.close();
+  }
+
+  /// @return whether the connection stays open
+  private boolean serve() throws IOException {
+    shrink();
+    places.release(this);
+    if (from == to) {
+      await(IDLE_SECONDS, null);
+      if (!fill()) {
+        return false;
+      }
+    }
+    await(REQUEST_SECONDS, Reason.TIME);
+    RequestHead head;
+    try {
+      int end = headEnd();
+      if (end < 0) {
+        return false;
+      }
+      head = RequestHead.parse(buffer, from, end);
+      from = end;
+    } catch (BadRequest e) {
+      server.refusals().count(e.reason());
+      refuse(e);
+      return false;
+    }
+    var exchange = new Exchange(this, head);
+    server.handler().handle(exchange);
+    boolean more = exchange.finish();
+    if (!more) {
+      drain();
+    }
+    return more;
+  }
+
+  private void refuse(BadRequest why) throws IOException {
+    byte[] problem =
+        Json.MAPPER.writeValueAsBytes(
+            new Problem("about:blank", why.title(), why.status(), why.getMessage(), null));
+    String head =
+        "HTTP/1.1 %d %s\r\nContent-Type: application/problem+json\r\nContent-Length: %d\r\nConnection: close\r\n\r\n"
+            .formatted(why.status(), why.title(), problem.length);
+    out.write(RequestHead.bytes(head));
+    out.write(problem);
+    out.flush();
+    drain();
+  }
+
+  // ---- reading
+
+  /// @return the end of the head; -1 if the client has closed the connection
+  private int headEnd() throws IOException, BadRequest {
+    while (from == to || buffer[from] == '\r' || buffer[from] == '\n') {
+      if (from < to) {
+        from++; // some send an empty line behind a body
+      } else if (!fill()) {
+        return -1;
+      }
+    }
+    int looked = from;
+    while (true) {
+      for (; looked < to; looked++) {
+        boolean ends =
+            buffer[looked] == '\n'
+                && looked > from
+                && (buffer[looked - 1] == '\n'
+                    || (looked > from + 1
+                        && buffer[looked - 1] == '\r'
+                        && buffer[looked - 2] == '\n'));
+        if (ends) {
+          return looked + 1;
+        }
+      }
+      if (to == buffer.length) {
+        int moved = from;
+        makeRoom();
+        looked -= moved - from;
+      }
+      if (!fill()) {
+        return -1;
+      }
+    }
+  }
+
+  private void makeRoom() throws BadRequest {
+    if (from > 0) {
+      System.arraycopy(buffer, from, buffer, 0, to - from);
+      to -= from;
+      from = 0;
+    } else if (buffer.length >= HEAD_BYTES_MAX) {
+      throw new BadRequest(
+          431,
+          "Request header fields too large",
+          "The address and the headers of a request can have up to " + HEAD_BYTES_MAX + " bytes",
+          Reason.HEAD);
+    } else if (server.budget().take(buffer.length)) {
+      buffer = Arrays.copyOf(buffer, 2 * buffer.length);
+    } else {
+      throw new BadRequest(
+          503,
+          "Unavailable",
+          "There are too many large requests at once; try again",
+          Reason.MEMORY);
+    }
+  }
+
+  /// Releases the memory of a large head.
+  private void shrink() {
+    if (buffer.length > BUFFER_BYTES && to - from <= BUFFER_BYTES) {
+      byte[] large = buffer;
+      buffer = Arrays.copyOf(Arrays.copyOfRange(large, from, to), BUFFER_BYTES);
+      to -= from;
+      from = 0;
+      server.budget().giveBack(large.length - BUFFER_BYTES);
+    }
+  }
+
+  /// Reads more data into the buffer.
+  ///
+  /// @return false if the client has stopped sending
+  private boolean fill() throws IOException {
+    if (from == to) {
+      from = 0;
+      to = 0;
+    }
+    int read = in.read(buffer, to, buffer.length - to);
+    to += Math.max(0, read);
+    return read >= 0;
+  }
+
+  /// Reads from a body; -1 at the end of the connection.
+  int read(byte[] into, int at, int count) throws IOException {
+    if (from == to) {
+      return in.read(into, at, count);
+    }
+    int there = Math.min(count, to - from);
+    System.arraycopy(buffer, from, into, at, there);
+    from += there;
+    return there;
+  }
+
+  int read() throws IOException {
+    return from == to && !fill() ? -1 : buffer[from++] & 0xFF;
+  }
+
+  /// Reads what the client is still sending, for a short time. Otherwise the system would reset the
+  /// connection, and the client would not receive the answer.
+  private void drain() throws IOException {
+    out.flush();
+    await(DRAIN_SECONDS, null);
+    stream.shutdownOutput();
+    from = to;
+    for (long drained = 0; drained < DRAINED_BYTES_MAX && fill(); from = to) {
+      drained += to - from;
+    }
+  }
+
+  // ---- writing
+
+  OutputStream out() {
+    return out;
+  }
+
+  /// Gives the client time for each part of the answer. So a long answer is possible if the client
+  /// keeps reading.
+  private final class Patient extends OutputStream {
+    private final OutputStream to;
+
+    Patient(OutputStream to) {
+      this.to = to;
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+      write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int at, int count) throws IOException {
+      for (int done = 0; done < count; done += PIECE_BYTES) {
+        await(PIECE_SECONDS, Reason.TIME);
+        to.write(bytes, at + done, Math.min(PIECE_BYTES, count - done));
+      }
+      waits = false;
+    }
+
+    @Override
+    public void flush() throws IOException {
+      to.flush();
+    }
+  }
+
+  // ---- ending
+
+  /// Sets how long the client may take from now on.
+  ///
+  /// @param reason the reason for the counters if it takes longer; null: none
+  private void await(long seconds, @Nullable Reason reason) {
+    late = reason;
+    deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    waits = true;
+  }
+
+  /// Waits for the rest of a request after `100 Continue`, or after a large part of it.
+  void awaitRequest() {
+    await(REQUEST_SECONDS, Reason.TIME);
+  }
+
+  /// The request has arrived. From now on, the client is waiting for the node.
+  void arrived() {
+    waits = false;
+  }
+
+  /// Closes the connection if the client is too slow. Any thread.
+  void endIfLate(long nowNanos) {
+    if (waits && nowNanos - deadlineNanos > 0) {
+      waits = false;
+      Reason reason = late;
+      if (reason != null) {
+        server.refusals().count(reason);
+      }
+      abort();
+    }
+  }
+
+  /// Closes the connection. Any thread. This closes the socket directly, because TLS would wait for
+  /// the client.
+  void abort() {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      LOG.debug("The connection of {} was not closed well: {}", address, e.toString());
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package io.relais.rest.http;
+
+import com.sun.net.httpserver.Headers;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+
+/// The head of a request. It is refused if it is ambiguous (RFC 9112).
+///
+/// @param length the length of the body; [#CHUNKED]: it is divided into chunks
+record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, long length) {
+  static final long CHUNKED = -1;
+
+  private static final int HEADERS_MAX = 100;
+  private static final int LENGTH_DIGITS_MAX = 18;
+  private static final String MARKS = "!#$%&'*+-.^_`|~";
+
+  /// Converts the text of a head to bytes.
+  static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /// @param to the position after the empty line
+  static RequestHead parse(byte[] bytes, int from, int to) throws BadRequest {
+    var headers = new Headers();
+    String[] first = null;
+    int count = 0;
+    for (int at = from; at < to; ) {
+      int end = at;
+      while (bytes[end] != '\n') {
+        end++;
+      }
+      int length = end - at - (end > at && bytes[end - 1] == '\r' ? 1 : 0);
+      String line = new String(bytes, at, length, StandardCharsets.ISO_8859_1);
+      at = end + 1;
+      if (first == null) {
+        first = line.split(" ", -1);
+      } else if (!line.isEmpty()) {
+        if (++count > HEADERS_MAX) {
+          throw new BadRequest(
+              431,
+              "Request header fields too large",
+              "A request can have up to " + HEADERS_MAX + " headers",
+              Refusals.Reason.HEAD);
+        }
+        header(line, headers);
+      }
+    }
+    if (first == null
+        || first.length != 3
+        || !isToken(first[0])
+        || !first[2].startsWith("HTTP/1.")) {
+      throw BadRequest.malformed("The first line is not like 'GET /path HTTP/1.1'");
+    }
+    boolean http11 = !first[2].equals("HTTP/1.0");
+    int hosts = headers.getOrDefault("Host", List.of()).size();
+    if (hosts > 1 || (hosts == 0 && http11)) {
+      throw BadRequest.malformed(
+          "A request needs exactly one Host header, but this one has " + hosts);
+    }
+    return new RequestHead(first[0], uri(first[1]), http11, headers, length(headers, http11));
+  }
+
+  private static void header(String line, Headers into) throws BadRequest {
+    int colon = line.indexOf(':');
+    if (colon < 0 || !isToken(line.substring(0, colon))) {
+      throw BadRequest.malformed("A header is not like 'Name: value'");
+    }
+    String value = line.substring(colon + 1).strip();
+    if (value.chars().anyMatch(c -> (c < ' ' && c != '\t') || c == 0x7F)) {
+      throw BadRequest.malformed("A header contains a control character");
+    }
+    into.add(line.substring(0, colon), value);
+  }
+
+  private static boolean isToken(String text) {
+    return !text.isEmpty()
+        && text.chars()
+            .allMatch(
+                c ->
+                    (c >= 'a' && c <= 'z')
+                        || (c >= 'A' && c <= 'Z')
+                        || (c >= '0' && c <= '9')
+                        || MARKS.indexOf(c) >= 0);
+  }
+
+  private static URI uri(String target) throws BadRequest {
+    try {
+      var uri = new URI(target);
+      String path = uri.getRawPath();
+      if (path != null && path.startsWith("/") && !target.startsWith("//")) {
+        return uri;
+      }
+    } catch (URISyntaxException _) {
+      // said below
+    }
+    throw BadRequest.malformed("The address of the request is not encoded correctly");
+  }
+
+  private static long length(Headers headers, boolean http11) throws BadRequest {
+    List<String> codings = headers.getOrDefault("Transfer-Encoding", List.of());
+    List<String> lengths = headers.getOrDefault("Content-Length", List.of());
+    if (!codings.isEmpty()) {
+      if (!http11
+          || !lengths.isEmpty()
+          || codings.size() > 1
+          || !codings.getFirst().toLowerCase(Locale.ROOT).equals("chunked")) {
+        throw BadRequest.malformed(
+            "Transfer-Encoding must be 'chunked' or left out, and must not be combined with"
+                + " Content-Length");
+      }
+      return CHUNKED;
+    }
+    if (lengths.isEmpty()) {
+      return 0;
+    }
+    String length = lengths.getFirst();
+    if (lengths.size() > 1
+        || length.isEmpty()
+        || length.length() > LENGTH_DIGITS_MAX
+        || !length.chars().allMatch(c -> c >= '0' && c <= '9')) {
+      throw BadRequest.malformed("Content-Length is not a number");
+    }
+    return Long.parseLong(length);
+  }
+
+  /// Whether the client wants to send another request.
+  boolean goesOn() {
+    return isHttp11
+        && headers.getOrDefault("Connection", List.of()).stream()
+            .noneMatch(value -> value.toLowerCase(Locale.ROOT).contains("close"));
+  }
+
+  boolean waitsForContinue() {
+    String expected = headers.getFirst("Expect");
+    return isHttp11 && expected != null && expected.equalsIgnoreCase("100-continue");
+  }
+}

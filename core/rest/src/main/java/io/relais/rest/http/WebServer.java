@@ -1,0 +1,165 @@
+package io.relais.rest.http;
+
+import io.relais.broker.access.ByteBudget;
+import io.relais.broker.access.Loopback;
+import io.relais.broker.listener.ServerTls;
+import io.relais.rest.http.Refusals.Reason;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// An HTTP/1.1 server that anybody can connect to. Most clients have not signed in, and some are
+/// attackers. So everything that they can use is limited, for each client and for all together.
+///
+/// Owner: the caller that started it, who must close it. Limits: [#CONNECTIONS_MAX] connections
+/// from this machine and the same number from elsewhere, with up to [#OF_ADDRESS_MAX] from one
+/// address. [#LARGE_BYTES_MAX] for all large requests before the token is checked.
+public final class WebServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
+  private static final int CONNECTIONS_MAX = 500;
+  private static final int OF_ADDRESS_MAX = 100;
+  private static final int LARGE_BYTES_MAX = 8 << 20;
+  private static final int BACKLOG = 256;
+  private static final long LOOK_MILLIS = 500;
+  private static final long PAUSE_MILLIS = 500;
+
+  /// Answers a request, on the virtual thread of its connection.
+  public interface Handler {
+    void handle(Exchange exchange) throws IOException;
+  }
+
+  private final ServerSocket socket = new ServerSocket();
+  private final @Nullable ServerTls tls;
+  private final Refusals refusals;
+  private final ByteBudget budget = new ByteBudget(LARGE_BYTES_MAX);
+  private final Places here = new Places(CONNECTIONS_MAX, Integer.MAX_VALUE);
+  private final Places elsewhere = new Places(CONNECTIONS_MAX, OF_ADDRESS_MAX);
+  private final ExecutorService connections = Executors.newVirtualThreadPerTaskExecutor();
+  private volatile Handler handler;
+
+  /// Opens the port. Connections wait until [#start].
+  public WebServer(InetSocketAddress at, @Nullable ServerTls tls, Refusals refusals)
+      throws IOException {
+    this(tls, refusals, _ -> {});
+    try {
+      socket.setReuseAddress(true);
+      socket.bind(at, BACKLOG);
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  /// A server that has no port.
+  WebServer(@Nullable ServerTls tls, Refusals refusals, Handler handler) throws IOException {
+    this.tls = tls;
+    this.refusals = refusals;
+    this.handler = handler;
+  }
+
+  /// @param timer closes connections that are too slow
+  public void start(Handler handler, ScheduledExecutorService timer) {
+    this.handler = handler;
+    Thread.ofPlatform().daemon().name("relais-admin-accept").start(this::accept);
+    var _ =
+        timer.scheduleWithFixedDelay(
+            () -> endLate(System.nanoTime()), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  public InetSocketAddress address() {
+    return (InetSocketAddress) socket.getLocalSocketAddress();
+  }
+
+  private void accept() {
+    while (!socket.isClosed()) {
+      try {
+        admit(socket.accept());
+      } catch (IOException e) {
+        if (!socket.isClosed()) {
+          refusals.count(Reason.ACCEPT);
+          LOG.debug("A connection to the API was not accepted: {}", e.toString());
+          pause();
+        }
+      } catch (RejectedExecutionException e) {
+        LOG.debug("The node ends before a connection is served: {}", e.toString());
+      }
+    }
+  }
+
+  /// If the system cannot accept a connection, it stays in the queue, and the next attempt would
+  /// come at once.
+  private static void pause() {
+    try {
+      Thread.sleep(PAUSE_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void admit(Socket peer) {
+    Places places = Loopback.isAddress(peer.getRemoteSocketAddress()) ? here : elsewhere;
+    var connection = new HttpConnection(this, peer, places, AddressBlock.of(peer.getInetAddress()));
+    Places.Leaving leaving = places.enter(connection);
+    if (leaving != null) {
+      refusals.count(leaving.reason());
+      leaving.connection().abort();
+      if (leaving.connection() == connection) {
+        return;
+      }
+    }
+    connections.execute(connection);
+  }
+
+  /// Closes connections whose clients are too slow.
+  void endLate(long now) {
+    for (Places places : List.of(here, elsewhere)) {
+      places.all().forEach(connection -> connection.endIfLate(now));
+    }
+  }
+
+  /// Adds TLS, if it is configured.
+  Socket secured(Socket plain) throws IOException {
+    if (tls == null) {
+      return plain;
+    }
+    var secure = (SSLSocket) tls.context().getSocketFactory().createSocket(plain, null, true);
+    secure.setSSLParameters(tls.parameters());
+    secure.startHandshake();
+    return secure;
+  }
+
+  Handler handler() {
+    return handler;
+  }
+
+  Refusals refusals() {
+    return refusals;
+  }
+
+  ByteBudget budget() {
+    return budget;
+  }
+
+  @Override
+  public void close() {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      LOG.debug("The API was not closed well: {}", e.toString());
+    }
+    here.all().forEach(HttpConnection::abort);
+    elsewhere.all().forEach(HttpConnection::abort);
+    connections.shutdownNow();
+  }
+}

@@ -1,0 +1,5 @@
+/// The HTTP server below the API and the dashboard.
+@NullMarked
+package io.relais.rest.http;
+
+import org.jspecify.annotations.NullMarked;

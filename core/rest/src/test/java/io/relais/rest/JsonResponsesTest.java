@@ -1,0 +1,101 @@
+package io.relais.rest;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.broker.control.ApiException;
+import io.relais.rest.http.Exchange;
+import io.relais.rest.http.Refusals;
+import io.relais.rest.http.WebServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class JsonResponsesTest {
+  /// More than the system takes for a peer that does not read.
+  private static final int LARGE = 2_000_000;
+
+  private final JsonResponses answers = new JsonResponses(4L * LARGE + 100_000);
+  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+  private final WebServer server;
+
+  JsonResponsesTest() throws IOException {
+    server =
+        new WebServer(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, new Refusals());
+  }
+
+  @BeforeEach
+  void start() {
+    server.start(this::answer, timer);
+  }
+
+  @AfterEach
+  void close() {
+    server.close();
+    timer.shutdownNow();
+  }
+
+  /// `/caller/characters`
+  private void answer(Exchange exchange) throws IOException {
+    String[] asked = exchange.getRequestURI().getPath().split("/", -1);
+    try {
+      answers.send(exchange, 200, asked[1], true, () -> "x".repeat(Integer.parseInt(asked[2])));
+    } catch (ApiException e) {
+      ApiRouter.fail(exchange, e);
+    } catch (IOException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private Socket ask(String caller, int characters) throws IOException {
+    var socket = new Socket();
+    socket.setReceiveBufferSize(4_096);
+    socket.setSoTimeout(30_000);
+    socket.connect(server.address());
+    socket
+        .getOutputStream()
+        .write(
+            "GET /%s/%d HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
+                .formatted(caller, characters)
+                .getBytes(ISO_8859_1));
+    return socket;
+  }
+
+  private String answered(String caller, int characters) throws IOException {
+    try (Socket socket = ask(caller, characters)) {
+      return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+    }
+  }
+
+  @Test
+  void who_reads_no_large_answers_gets_no_more_of_them_and_others_do() throws Exception {
+    try (Socket first = ask("bob", LARGE);
+        Socket second = ask("bob", LARGE)) {
+      for (Socket begun : new Socket[] {first, second}) {
+        assertThat(new String(begun.getInputStream().readNBytes(12), ISO_8859_1))
+            .isEqualTo("HTTP/1.1 200");
+      }
+
+      assertThat(answered("bob", LARGE)).startsWith("HTTP/1.1 503").contains("Retry-after: ");
+      assertThat(answered("bob", 1_000)).startsWith("HTTP/1.1 200").contains("x".repeat(1_000));
+      assertThat(answered("ann", LARGE)).startsWith("HTTP/1.1 200").contains("x".repeat(LARGE));
+    }
+
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    String later = answered("bob", LARGE);
+    while (later.startsWith("HTTP/1.1 503") && System.nanoTime() < end) {
+      later = answered("bob", LARGE);
+    }
+    assertThat(later).startsWith("HTTP/1.1 200");
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.rest.http;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,48 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.relais</groupId>
+    <artifactId>relais</artifactId>
+    <version>1.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>relais-rules</artifactId>
+  <description>Data rules: how payloads become points, and what a history offers</description>
+  <properties>
+    <test.budget.seconds>240</test.budget.seconds>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-formats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-storage</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-cluster</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-protocol</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,34 @@
+package io.relais.server.config;
+
+import io.relais.telemetry.history.HistoryLimits;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/// The keys of `telemetry.history`. The built-in history has all of them. With another one, a key
+/// that it lacks throws.
+@NullMarked
+public interface HistoryConfiguration {
+  default Duration retention() {
+    throw noKey("retention");
+  }
+
+  default int series() {
+    throw noKey("series");
+  }
+
+  default long memoryBytes() {
+    throw noKey("memoryBytes");
+  }
+
+  default Duration queryTimeout() {
+    throw noKey("queryTimeout");
+  }
+
+  default HistoryLimits limits() {
+    return new HistoryLimits(retention(), series(), memoryBytes(), queryTimeout());
+  }
+
+  private UnsupportedOperationException noKey(String name) {
+    return new UnsupportedOperationException(getClass().getName() + " has no " + name);
+  }
+}

@@ -1,0 +1,87 @@
+package io.relais.telemetry;
+
+import io.relais.runtime.Clock;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/// The last messages that a sink, bridge, source or webhook has given up, and how many more an
+/// operator wants it to skip.
+///
+/// Owner: its lock. Limits: [#KEPT] messages, each cut short.
+public final class Failures {
+  private static final int KEPT = 20;
+
+  private final ArrayDeque<RuleErrors.Unread> last = new ArrayDeque<>();
+  private final InstantSource clock;
+  private int skips;
+  private boolean isWaiting;
+
+  public Failures() {
+    this(Clock.SYSTEM);
+  }
+
+  public Failures(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  public void onRefused(String topic, byte[] payload, String why) {
+    add(topic, payload, "refused", why);
+  }
+
+  /// Relais has never had these messages.
+  public void onLost(String why) {
+    add("", new byte[0], "lost", why);
+  }
+
+  public void onSkipped(String topic, byte[] payload, String why) {
+    add(topic, payload, "skipped", why);
+  }
+
+  private synchronized void add(String topic, byte[] payload, String reason, String why) {
+    if (last.size() == KEPT) {
+      last.removeLast();
+    }
+    last.addFirst(
+        RuleErrors.Unread.cut(
+            clock.instant().truncatedTo(ChronoUnit.MILLIS), topic, payload, reason, why));
+  }
+
+  /// Newest first.
+  public synchronized List<RuleErrors.Unread> last() {
+    return List.copyOf(last);
+  }
+
+  /// Says whether a message has failed, and waits.
+  public synchronized void setWaiting(boolean waiting) {
+    isWaiting = waiting;
+  }
+
+  /// Replaces a request that is still open.
+  ///
+  /// @return false if no message has failed and waits
+  public synchronized boolean skip(int messages) {
+    if (isWaiting) {
+      skips = messages;
+    }
+    return isWaiting;
+  }
+
+  public synchronized void cancelSkip() {
+    skips = 0;
+  }
+
+  public synchronized boolean wantsSkip() {
+    return skips > 0;
+  }
+
+  /// @return whether the caller must skip a message
+  public synchronized boolean takeSkip() {
+    if (skips == 0) {
+      return false;
+    }
+    skips--;
+    return true;
+  }
+}

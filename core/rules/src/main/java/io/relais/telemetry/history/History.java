@@ -1,0 +1,56 @@
+package io.relais.telemetry.history;
+
+import io.relais.server.config.HistoryConfiguration;
+import io.relais.spi.Sink;
+import io.relais.storage.Backup;
+import io.relais.telemetry.rule.Rule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The points that this node keeps for charts and queries. It is a sink that stores its offset
+/// together with the points, so it gets each point exactly once. A plugin provides it.
+///
+/// Owner: its follower calls the methods of [Sink]. Any thread may call the others.
+public interface History extends Sink {
+  /// The keys of `telemetry.history`.
+  interface Settings extends HistoryConfiguration {
+    /// @param folder null: everything stays in memory
+    /// @param spareBytes how much more the disk can take
+    /// @param heapBytes how much of the heap the node may use
+    History open(@Nullable Path folder, LongSupplier spareBytes, long heapBytes);
+  }
+
+  /// Fills an empty folder with the files that another history has lent.
+  interface Download {
+    void into(Path folder) throws IOException;
+  }
+
+  /// @param settings of the same class as those that opened it
+  /// @param rules those that write to the history
+  void change(Settings settings, List<Rule> rules);
+
+  Queries queries();
+
+  /// How long it keeps the points of a rule, or at least their summaries.
+  long keptMillis(String rule);
+
+  /// Whether a rule writes to the history, or has done so before.
+  boolean isUsed();
+
+  /// The folders with damaged files that were set aside.
+  List<Path> damaged() throws IOException;
+
+  Coverage coverage() throws IOException;
+
+  /// Lets somebody read its files. New points wait meanwhile.
+  void lend(Backup.Reader to) throws IOException;
+
+  /// Replaces everything by the history of another node. Only its follower may call this.
+  void replace(Download download) throws IOException;
+
+  /// Whether the disk can take so much more, and still has room for new points.
+  boolean hasRoomFor(long bytes);
+}

@@ -1,0 +1,5 @@
+/// The last errors and undelivered messages of rules, sinks and connectors.
+@NullMarked
+package io.relais.telemetry;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,35 @@
+package io.relais.runtime;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/// Logs when an outage begins, when its reason changes, and when it ends.
+///
+/// Owner: one thread.
+public final class OutageLog {
+  private final Logger log;
+  private final String subject;
+  private @Nullable String logged;
+
+  /// @param subject like `sink plant-db`
+  public OutageLog(Logger log, String subject) {
+    this.log = log;
+    this.subject = subject;
+  }
+
+  /// @param problem null: it works
+  public void see(@Nullable String problem) {
+    if (Objects.equals(problem, logged)) {
+      return;
+    }
+    if (problem == null) {
+      log.info("The {} works again", subject);
+    } else if (logged == null) {
+      log.warn("The {} fails, and its messages wait: {}", subject, problem);
+    } else {
+      log.warn("The {} still fails, for another reason: {}", subject, problem);
+    }
+    logged = problem;
+  }
+}

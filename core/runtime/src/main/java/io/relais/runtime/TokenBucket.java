@@ -1,0 +1,44 @@
+package io.relais.runtime;
+
+import java.time.Duration;
+
+/// Allows a steady rate of events, and a burst after a quiet time. It is full at first.
+///
+/// Owner: one thread.
+public final class TokenBucket {
+  private final Clock clock;
+  private final long nanosPerToken;
+  private final long nanosMax;
+  private long savedNanos;
+  private long lastNanos;
+
+  /// @param each the time in which one token is added
+  public TokenBucket(Clock clock, int burst, Duration each) {
+    this.clock = clock;
+    nanosPerToken = Math.max(1, each.toNanos());
+    nanosMax = nanosPerToken * burst;
+    savedNanos = nanosMax;
+    lastNanos = clock.nanos();
+  }
+
+  /// With the events of one second as its burst.
+  public static TokenBucket perSecond(Clock clock, int events) {
+    return new TokenBucket(clock, events, Duration.ofSeconds(1).dividedBy(events));
+  }
+
+  public boolean hasToken() {
+    long now = clock.nanos();
+    savedNanos = Math.min(nanosMax, savedNanos + Math.max(0, now - lastNanos));
+    lastNanos = now;
+    return savedNanos >= nanosPerToken;
+  }
+
+  /// @return false if there is no token
+  public boolean take() {
+    if (!hasToken()) {
+      return false;
+    }
+    savedNanos -= nanosPerToken;
+    return true;
+  }
+}

@@ -1,0 +1,87 @@
+package io.relais.runtime;
+
+import io.relais.formats.Urls;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/// How Relais connects to an HTTP service, and what logs, error messages and the API may show of
+/// it. Its URL can contain a secret, and its answer can come from a machine that the reader cannot
+/// reach.
+public final class WebService {
+  private static final Pattern WEB = Pattern.compile("(?i)\\s*https?:.*", Pattern.DOTALL);
+  private static final String HIDDEN = "...";
+
+  private WebService() {}
+
+  /// It follows no redirects, because they would take passwords elsewhere, or bring keys from
+  /// there.
+  ///
+  /// @param tls null: trusts the authorities of the JDK
+  public static HttpClient.Builder client(Duration timeout, @Nullable SSLContext tls) {
+    HttpClient.Builder client =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .connectTimeout(timeout);
+    return tls == null ? client : client.sslContext(tls);
+  }
+
+  /// The URL up to the first part of its path. The rest can be a secret, as in
+  /// `https://hooks.example.com/services/T000/B000/XXXX`.
+  public static String shown(URI url) {
+    if (Urls.host(url) == null) {
+      return url.getScheme() + "://" + HIDDEN;
+    }
+
+    String path = url.getRawPath();
+    int second = path.indexOf('/', 1);
+    return "%s://%s%s"
+        .formatted(
+            url.getScheme(),
+            Urls.hostAndPort(url),
+            second < 0 || second == path.length() - 1
+                ? path
+                : path.substring(0, second + 1) + HIDDEN);
+  }
+
+  /// A value of the configuration. If it is the URL of a service, it is shortened.
+  public static String shown(String value) {
+    if (!WEB.matcher(value).matches()) {
+      return value;
+    }
+    try {
+      return shown(new URI(value.strip()));
+    } catch (URISyntaxException _) { // its message quotes all of it
+      return HIDDEN;
+    }
+  }
+
+  /// Why a request failed, without anything from the answer.
+  public static String problem(@Nullable Throwable failure) {
+    return switch (failure) {
+      case ExecutionException e when e.getCause() != null -> problem(e.getCause());
+      case CompletionException e when e.getCause() != null -> problem(e.getCause());
+      case ConnectException e when e.getCause() instanceof UnresolvedAddressException ->
+          "its host name is unknown";
+      case UnknownHostException _ -> "its host name is unknown";
+      case ConnectException _ -> "nothing is listening there";
+      case HttpTimeoutException _ -> "it did not answer in time";
+      case TimeoutException _ -> "it did not answer in time";
+      case SSLException e -> "TLS failed: " + e.getMessage();
+      case null, default -> "it did not answer like a web server";
+    };
+  }
+}

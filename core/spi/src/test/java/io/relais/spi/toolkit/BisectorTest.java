@@ -1,0 +1,150 @@
+package io.relais.spi.toolkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.spi.toolkit.Bisector.Attempt;
+import io.relais.spi.toolkit.Bisector.Fault;
+import io.relais.spi.toolkit.Bisector.Outcome;
+import io.relais.spi.toolkit.Bisector.Refused;
+import io.relais.spi.toolkit.Bisector.Stored;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// The items are numbers. Even and odd ones differ in shape.
+class BisectorTest {
+  private static final Refused BAD = new Refused("bad", Fault.SOME_ITEMS);
+
+  private final List<List<Integer>> requests = new ArrayList<>();
+  private final List<Integer> stored = new ArrayList<>();
+  private final List<Integer> refused = new ArrayList<>();
+  private Bisector<Integer> bisector = withPartsOf(10_000);
+
+  @Test
+  void parts_keep_their_size_and_a_larger_item_goes_alone() throws Exception {
+    bisector = new Bisector<>(3, item -> item, _ -> "");
+
+    assertThat(write(5, _ -> Stored.ALL)).isEqualTo(Stored.ALL);
+    assertThat(requests).containsExactly(List.of(0, 1, 2), List.of(3), List.of(4));
+  }
+
+  @Test
+  void an_empty_batch_needs_no_request() throws Exception {
+    write(0, _ -> BAD);
+
+    assertThat(requests).isEmpty();
+  }
+
+  @Test
+  void any_bad_items_are_found_and_the_others_stored_once_whichever_request_fails()
+      throws Exception {
+    for (long bits = 0; bits < 64; bits++) {
+      List<Integer> bad = BitSet.valueOf(new long[] {bits}).stream().boxed().toList();
+      for (int failing : numbers(13)) {
+        List.of(requests, stored, refused).forEach(List::clear);
+        Attempt<Integer> server =
+            items -> {
+              if (requests.size() == failing) {
+                throw new IOException("not now");
+              }
+              return Collections.disjoint(items, bad) ? Stored.ALL : BAD;
+            };
+        try {
+          write(6, server);
+        } catch (IOException _) {
+          assertThat(refused).isEmpty();
+          write(6, server);
+        }
+
+        assertThat(refused).containsExactlyInAnyOrderElementsOf(bad);
+        assertThat(stored).hasSize(6 - bad.size()).doesNotHaveDuplicates();
+      }
+    }
+  }
+
+  @Test
+  void a_bad_item_costs_two_requests_for_each_halving() throws Exception {
+    write(1_024, items -> items.contains(700) ? BAD : Stored.ALL);
+
+    assertThat(refused).containsExactly(700);
+    assertThat(requests).hasSize(1 + 2 * 10 + 1);
+  }
+
+  @Test
+  void a_bad_shape_costs_few_requests_and_takes_no_other_with_it() throws Exception {
+    write(4_000, items -> items.stream().anyMatch(item -> item % 2 == 0) ? BAD : Stored.ALL);
+
+    assertThat(stored).hasSize(2_000);
+    assertThat(refused).hasSize(2_000);
+    assertThat(requests).hasSizeLessThan(80);
+  }
+
+  @Test
+  void a_request_that_is_too_large_is_halved_however_often_that_has_failed() throws Exception {
+    write(400, items -> items.equals(List.of(399)) ? Stored.ALL : new Refused("large", Fault.SIZE));
+
+    assertThat(stored).containsExactly(399);
+    assertThat(refused).hasSize(399);
+  }
+
+  @Test
+  void a_refusal_of_every_item_is_not_halved() throws Exception {
+    write(8, _ -> new Refused("old", Fault.EVERY_ITEM));
+
+    assertThat(requests).hasSize(1);
+    assertThat(refused).isEqualTo(numbers(8));
+  }
+
+  @Test
+  void rejections_add_up_but_to_no_more_than_was_sent() throws Exception {
+    bisector = withPartsOf(3);
+
+    assertThat(write(4, _ -> new Stored(2, "old"))).isEqualTo(new Stored(3, "old"));
+    assertThat(refused).isEmpty();
+  }
+
+  @Test
+  void rejections_before_a_failure_count_once_and_for_their_stream() throws Exception {
+    bisector = withPartsOf(2);
+    Attempt<Integer> failing =
+        items -> {
+          if (items.contains(2)) {
+            throw new IOException("not now");
+          }
+          return new Stored(1, "old");
+        };
+    assertThatThrownBy(() -> write(4, failing)).hasMessage("not now");
+
+    assertThat(bisector.write(2, 1, numbers(1), _ -> Stored.ALL, (_, _) -> {}))
+        .isEqualTo(Stored.ALL);
+    assertThat(write(4, _ -> Stored.ALL)).isEqualTo(new Stored(1, "old"));
+    assertThat(write(4, _ -> Stored.ALL)).isEqualTo(Stored.ALL);
+  }
+
+  private static Bisector<Integer> withPartsOf(int items) {
+    return new Bisector<>(items, _ -> 1, item -> item % 2);
+  }
+
+  private static List<Integer> numbers(int count) {
+    return IntStream.range(0, count).boxed().toList();
+  }
+
+  private Stored write(int count, Attempt<Integer> server)
+      throws IOException, InterruptedException {
+    Attempt<Integer> watched =
+        items -> {
+          requests.add(items);
+          Outcome outcome = server.send(items);
+          if (outcome instanceof Stored) {
+            stored.addAll(items);
+          }
+          return outcome;
+        };
+    return bisector.write(1, count, numbers(count), watched, (item, _) -> refused.add(item));
+  }
+}

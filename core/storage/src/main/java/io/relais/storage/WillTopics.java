@@ -1,0 +1,122 @@
+package io.relais.storage;
+
+import io.relais.storage.table.ByteReader;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The topics of retained wills, each with the time at which a client last published a retained
+/// message there. A will that the server has put off must not replace such a message. The retained
+/// message itself cannot tell: it may be empty, have expired, or have been replaced by another
+/// will.
+///
+/// Owner: the applier. Limits: one name of [#NAME_CHARS_MAX] for each topic with a will.
+final class WillTopics {
+  private static final int NAME_CHARS_MAX = 100;
+
+  /// Shared by the sessions whose wills have this topic.
+  static final class Topic {
+    private final String name;
+    private int wills;
+    private long publishedMillis; // 0: not since it has a will
+
+    private Topic(String name) {
+      this.name = name;
+    }
+  }
+
+  private final Batch batch;
+  private final Progress progress;
+  private final Map<String, Topic> byName = new HashMap<>();
+  private long lastPublishedMillis;
+
+  WillTopics(Batch batch, Progress progress) {
+    this.batch = batch;
+    this.progress = progress;
+  }
+
+  void restore(Restoration tables, Sessions sessions) {
+    tables.each(
+        Keys.WILL,
+        "wills",
+        (key, value) -> {
+          StoredSession session = sessions.get(Restoration.text(key));
+          if (session != null) {
+            add(session, Records.readWill(new ByteReader(value)).message());
+          }
+        });
+    tables.each(
+        Keys.WILL_TOPIC,
+        "",
+        (key, value) ->
+            byName.computeIfAbsent(Restoration.text(key), Topic::new).publishedMillis =
+                new ByteReader(value).variable());
+  }
+
+  /// The session has a new will.
+  void add(StoredSession session, Message will) {
+    remove(session);
+    if (will.retain()) {
+      Topic topic = byName.computeIfAbsent(name(will), Topic::new);
+      topic.wills++;
+      session.willTopic = topic;
+    }
+  }
+
+  void remove(StoredSession session) {
+    Topic topic = session.willTopic;
+    session.willTopic = null;
+    if (topic != null && --topic.wills == 0) {
+      byName.remove(topic.name);
+      if (topic.publishedMillis != 0) {
+        Keys.text(batch.key, Keys.WILL_TOPIC, topic.name);
+        batch.delete();
+      }
+    }
+  }
+
+  /// @param publisher null: it has no session in the store
+  void onRetained(Message message, @Nullable StoredSession publisher) {
+    Topic topic = byName.isEmpty() ? null : byName.get(name(message));
+    if (topic == null || !progress.dropsLateWills()) {
+      return;
+    }
+    // A client's own message is always older than its will, so the usual case needs no record.
+    if (topic.wills > 1 || publisher == null || publisher.willTopic != topic) {
+      topic.publishedMillis = progress.nowMillis();
+      lastPublishedMillis = topic.publishedMillis;
+      Keys.text(batch.key, Keys.WILL_TOPIC, topic.name);
+      batch.value.clear().variable(topic.publishedMillis);
+      batch.put();
+    }
+  }
+
+  /// Whether the will of a session would replace a message that came after it was due.
+  static boolean isOutdated(StoredSession session) {
+    return session.willDueMillis != 0
+        && session.willTopic != null
+        && session.willTopic.publishedMillis > session.willDueMillis;
+  }
+
+  /// Of any topic, since this state was opened; 0: never.
+  long lastPublishedMillis() {
+    return lastPublishedMillis;
+  }
+
+  /// A long topic is replaced by its hash. No topic contains `#`.
+  private static String name(Message message) {
+    if (message.topic().length() <= NAME_CHARS_MAX) {
+      return message.topic();
+    }
+    try {
+      return "#"
+          + HexFormat.of()
+              .formatHex(MessageDigest.getInstance("SHA-256").digest(message.topicBytes()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+}

@@ -1,7 +1,0 @@
-package io.relais.telemetry;
-
-import io.relais.telemetry.rule.Libraries;
-import io.relais.telemetry.rule.Rule;
-
-/// A rule of the current configuration. Its errors stay when it is edited.
-record ActiveRule(Rule rule, RuleErrors errors, Libraries libraries, int payloadBytesMax) {}

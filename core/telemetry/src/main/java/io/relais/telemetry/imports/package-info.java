@@ -1,5 +1,0 @@
-/// From a CSV or Parquet file to the history.
-@NullMarked
-package io.relais.telemetry.imports;
-
-import org.jspecify.annotations.NullMarked;

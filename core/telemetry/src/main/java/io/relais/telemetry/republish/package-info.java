@@ -1,5 +1,0 @@
-/// From a message to the messages that a rule publishes.
-@NullMarked
-package io.relais.telemetry.republish;
-
-import org.jspecify.annotations.NullMarked;

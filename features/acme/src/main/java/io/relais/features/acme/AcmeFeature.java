@@ -1,0 +1,143 @@
+package io.relais.features.acme;
+
+import io.relais.formats.tls.ClientTls;
+import io.relais.node.ApiParts;
+import io.relais.node.Feature;
+import io.relais.node.FeatureContext;
+import io.relais.node.FeatureContext.Stage;
+import io.relais.node.FeatureFactory;
+import io.relais.node.FileCheck;
+import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.EntryTester;
+import io.relais.node.feature.Trouble;
+import io.relais.rest.http.Refusals;
+import io.relais.rest.http.WebServer;
+import io.relais.runtime.Worker;
+import io.relais.server.config.AcmeConfiguration;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.HostPort;
+import io.relais.server.config.ListenerConfiguration;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gets and renews the certificate of the section `acme`.
+///
+/// Owner: the thread that starts and stops the node.
+public final class AcmeFeature implements Feature, EntryTester {
+  private static final Logger LOG = LoggerFactory.getLogger(AcmeFeature.class);
+  private static final AlarmKind FAILING = AlarmKind.critical("acme-failing");
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
+
+  public static final class Factory implements FeatureFactory<AcmeFeature> {
+    @Override
+    public AcmeFeature start(FeatureContext context) throws IOException {
+      return new AcmeFeature(context);
+    }
+
+    @Override
+    public Map<String, FileCheck.Reading> files(Configuration configuration) {
+      AcmeConfiguration keys = configuration.acme();
+      return keys == null ? Map.of() : Map.of("acme.ca", () -> tls(keys));
+    }
+  }
+
+  private final FeatureContext context;
+  private final ExecutorService orders =
+      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("relais-acme").factory());
+  private final List<Runnable> closers = new ArrayList<>();
+  private final @Nullable AcmeCertificate certificate;
+
+  private AcmeFeature(FeatureContext context) throws IOException {
+    this.context = context;
+    AcmeConfiguration keys = context.configuration().acme();
+    certificate = keys == null ? null : open(keys);
+    context.alarms(List.of(FAILING), this::troubles);
+  }
+
+  private AcmeCertificate open(AcmeConfiguration keys) throws IOException {
+    ApiParts api = context.node().api();
+    var http = new HttpSolver(context.documents(), api.catchUp()::awaitOthers);
+    Path hook = keys.dnsHook();
+    var authority =
+        new Authority(
+            keys, tls(keys), hook == null ? http : new DnsSolver(hook, keys.dnsWait()), orders);
+    var opened =
+        new AcmeCertificate(
+            context.documents(), keys, context.configuration().data(), authority, context.clock());
+    Worker renewal = Worker.virtual("acme", opened);
+    closers.add(() -> renewal.closeAndWait(CLOSE_MAX));
+    context.on(Stage.OPENING, renewal::start);
+    if (hook == null) {
+      WebServer challenges = listen(keys.bind(), api.refusals());
+      var timer = Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory());
+      challenges.start(http, timer);
+      closers.add(challenges::close);
+      closers.add(timer::shutdownNow);
+    }
+    return opened;
+  }
+
+  private static SSLContext tls(AcmeConfiguration keys) throws IOException {
+    return new ClientTls(keys.ca(), null, null).context();
+  }
+
+  private static WebServer listen(HostPort at, Refusals refusals) throws IOException {
+    try {
+      return new WebServer(new InetSocketAddress(at.host(), at.port()), null, refusals);
+    } catch (IOException e) {
+      throw new IOException(
+          "acme.bind: cannot listen on %s: %s. Choose another port and forward port 80 to it, or use acme.dns-hook"
+              .formatted(at, e.getMessage()),
+          e);
+    }
+  }
+
+  private List<Trouble> troubles() {
+    String problem = certificate == null ? null : certificate.problem();
+    return problem == null ? List.of() : List.of(new Trouble(FAILING, null, problem));
+  }
+
+  @Override
+  public Runnable reconfigure(Configuration next) throws IOException {
+    if (certificate == null
+        && next.listeners().stream().anyMatch(ListenerConfiguration::usesAcme)) {
+      throw new IOException("The section acme is new, so tls.acme needs a restart of the node");
+    }
+    return () -> {};
+  }
+
+  @Override
+  public @Nullable String test(Object entry) throws IOException {
+    if (entry instanceof ListenerConfiguration listener
+        && listener.usesAcme()
+        && context.configuration().acme() == null) {
+      throw new IOException("tls.acme needs the section acme in the configuration file");
+    }
+    return null;
+  }
+
+  @Override
+  public void close() {
+    closers.forEach(Runnable::run);
+    orders.shutdownNow();
+    try {
+      if (!orders.awaitTermination(CLOSE_MAX.toSeconds(), TimeUnit.SECONDS)) {
+        LOG.warn("The node stops while it cleans up the order of a certificate");
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

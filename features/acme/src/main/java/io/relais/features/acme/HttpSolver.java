@@ -1,0 +1,58 @@
+package io.relais.features.acme;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.broker.control.DocumentCollection;
+import io.relais.broker.control.DocumentStore;
+import io.relais.rest.ApiRouter;
+import io.relais.rest.http.Exchange;
+import io.relais.rest.http.WebServer;
+import java.io.IOException;
+import org.shredzone.acme4j.challenge.Challenge;
+import org.shredzone.acme4j.challenge.Http01Challenge;
+
+/// HTTP-01. The answers are in the store, because the authority may ask any node.
+///
+/// Owner: any thread.
+final class HttpSolver implements Solver, WebServer.Handler {
+  private static final String PATH = "/.well-known/acme-challenge/";
+
+  private final DocumentCollection<String> answers;
+  private final Runnable letOthersCatchUp;
+
+  HttpSolver(DocumentStore store, Runnable letOthersCatchUp) {
+    this.answers = new DocumentCollection<>(store, "acme-challenges", String.class);
+    this.letOthersCatchUp = letOthersCatchUp;
+  }
+
+  @Override
+  public String type() {
+    return Http01Challenge.TYPE;
+  }
+
+  @Override
+  public void present(String domain, Challenge challenge) {
+    var http = (Http01Challenge) challenge;
+    answers.put(http.getToken(), http.getAuthorization());
+    letOthersCatchUp.run();
+  }
+
+  @Override
+  public void cleanUp(String domain, Challenge challenge) {
+    answers.drop(((Http01Challenge) challenge).getToken());
+  }
+
+  @Override
+  public String advice(String domain) {
+    return "check that port 80 of %s leads from the internet to acme.bind".formatted(domain);
+  }
+
+  @Override
+  public void handle(Exchange exchange) throws IOException {
+    String path = exchange.getRequestURI().getPath();
+    String answer = path.startsWith(PATH) ? answers.get(path.substring(PATH.length())) : null;
+    String text = answer == null ? "Relais answers only ACME challenges here.\n" : answer;
+    ApiRouter.protect(exchange);
+    ApiRouter.send(exchange, answer == null ? 404 : 200, text.getBytes(UTF_8), "text/plain");
+  }
+}

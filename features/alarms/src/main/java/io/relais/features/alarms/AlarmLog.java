@@ -1,0 +1,115 @@
+package io.relais.features.alarms;
+
+import io.relais.api.Alarm;
+import io.relais.api.Json;
+import io.relais.broker.Administration;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.cluster.ClusterView;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Records when alarms are raised and cleared: in the log, as events, and as documents. It never
+/// waits for the store, because a slow store is one of the alarms.
+///
+/// Owner: any thread. The documents are in the state. Limits: the newest [#KEPT_MAX].
+final class AlarmLog implements Alarms.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(AlarmLog.class);
+  private static final String COLLECTION = "alarms";
+  static final int KEPT_MAX = 1_000;
+
+  private final Administration broker;
+  private final DocumentCollection<Alarm> shelf;
+
+  /// Clears all alarms that were active when the node stopped. Also clears those of nodes that no
+  /// longer belong to the cluster.
+  AlarmLog(Administration broker) {
+    this.broker = broker;
+    this.shelf = new DocumentCollection<>(broker, COLLECTION, Alarm.class);
+    ClusterView cluster = broker.store().cluster();
+    Predicate<Alarm> ofMember =
+        alarm ->
+            cluster != null
+                && alarm.node() != null
+                && (cluster.members().contains(alarm.node())
+                    || cluster.addresses().containsKey(alarm.node()));
+    shelf.putAll(ended(alarm -> isOwn(alarm) || !ofMember.test(alarm)));
+  }
+
+  private boolean isOwn(Alarm alarm) {
+    return !broker.store().isShared() || broker.store().node().equals(alarm.node());
+  }
+
+  private Stream<Alarm> active() {
+    // Every second asks this, so cleared alarms are not even parsed.
+    return broker.store().documents().all(COLLECTION).entrySet().stream()
+        .filter(one -> !one.getValue().contains("\"clearedAt\":\""))
+        .map(one -> shelf.get(one.getKey()))
+        .filter(Objects::nonNull)
+        .filter(alarm -> alarm.clearedAt() == null);
+  }
+
+  private Map<String, Alarm> ended(Predicate<Alarm> which) {
+    Instant now = Instant.ofEpochMilli(broker.store().logTimeMillis());
+    return active()
+        .filter(which)
+        .collect(Collectors.toMap(Alarm::id, alarm -> Alarms.cleared(alarm, now)));
+  }
+
+  /// Active alarms of the other nodes in the cluster.
+  List<Alarm> ofOthers() {
+    return broker.store().isShared() ? active().filter(alarm -> !isOwn(alarm)).toList() : List.of();
+  }
+
+  /// If a node is gone, this also clears its alarms, because nobody checks them any more.
+  @Override
+  public void raised(Alarm alarm) {
+    LOG.warn("Alarm {}{}: {}", alarm.name(), of(alarm), alarm.message());
+    if (alarm.name().equals(NodeAlarm.NODE_GONE.kind.name())) {
+      ended(one -> Objects.equals(one.node(), alarm.subject())).forEach(shelf::putLater);
+    }
+    keep(alarm, "$events/alarm/raised");
+  }
+
+  @Override
+  public void cleared(Alarm alarm) {
+    LOG.info("Alarm {}{} has ended", alarm.name(), of(alarm));
+    keep(alarm, "$events/alarm/cleared");
+  }
+
+  private static String of(Alarm alarm) {
+    return alarm.subject() == null ? "" : " of " + alarm.subject();
+  }
+
+  private void keep(Alarm alarm, String topic) {
+    try {
+      shelf.putLater(alarm.id(), alarm);
+      List<String> beyond =
+          shelf.ids().stream().limit(Math.max(0, shelf.size() - KEPT_MAX)).toList();
+      beyond.forEach(shelf::dropLater);
+      broker
+          .messages()
+          .publishEvent(
+              topic, Json.MAPPER.writeValueAsString(alarm).getBytes(StandardCharsets.UTF_8));
+    } catch (IllegalStateException e) {
+      LOG.debug("The node stops before an alarm is stored and published: {}", e.toString());
+    }
+  }
+
+  NavigableSet<String> newestFirst() {
+    return shelf.ids().descendingSet();
+  }
+
+  @Nullable Alarm get(String id) {
+    return shelf.get(id);
+  }
+}

@@ -1,0 +1,230 @@
+package io.relais.features.alarms;
+
+import io.relais.api.Alarm;
+import io.relais.broker.control.TimeIds;
+import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.Trouble;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The active alarms. An alarm is raised after several bad checks in a row, and cleared after
+/// several good ones. A value between the two thresholds changes nothing, so an alarm is not raised
+/// and cleared again and again.
+///
+/// Owner: its lock. Limits: [#SUBJECTS_MAX] subjects.
+final class Alarms {
+  private static final int SUBJECTS_MAX = 1_000;
+
+  /// Identifies an alarm.
+  private record Key(AlarmKind kind, @Nullable String subject) {}
+
+  private static final class AlarmState {
+    int bad;
+    int good;
+    @Nullable Alarm active; // as it was raised
+    @Nullable Alarm current;
+  }
+
+  /// Is told when an alarm is raised or cleared. Must not wait.
+  interface Listener {
+    void raised(Alarm alarm);
+
+    void cleared(Alarm alarm);
+  }
+
+  private final LongSupplier nowMillis;
+  private final Listener listener;
+  private final Map<Key, AlarmState> states = new HashMap<>();
+  private final String node;
+  private final TimeIds ids;
+
+  /// @param node the name of this node
+  Alarms(String node, LongSupplier nowMillis, TimeIds ids, Listener listener) {
+    this.node = node;
+    this.nowMillis = nowMillis;
+    this.ids = ids;
+    this.listener = listener;
+  }
+
+  static Alarm cleared(Alarm alarm, Instant at) {
+    return new Alarm(
+        alarm.id(),
+        alarm.name(),
+        alarm.subject(),
+        alarm.clientId(),
+        alarm.severity(),
+        alarm.message(),
+        alarm.value(),
+        alarm.threshold(),
+        alarm.raisedAt(),
+        at,
+        alarm.node());
+  }
+
+  /// Reports the result of a check.
+  ///
+  /// @param subject null: there is only one
+  /// @param bad whether the value has reached the threshold
+  /// @param good whether the value is clearly better than the threshold. Never true if `bad` is
+  void see(
+      AlarmKind kind,
+      @Nullable String subject,
+      boolean bad,
+      boolean good,
+      double value,
+      double threshold,
+      Supplier<String> message) {
+    see(kind, subject, null, bad, good, value, threshold, message);
+  }
+
+  /// The same, with the client that is most involved.
+  synchronized void see(
+      AlarmKind kind,
+      @Nullable String subject,
+      @Nullable String clientId,
+      boolean bad,
+      boolean good,
+      double value,
+      double threshold,
+      Supplier<String> message) {
+    var key = new Key(kind, subject);
+    AlarmState state = states.get(key);
+    if (state == null) {
+      if (!bad || states.size() >= SUBJECTS_MAX) {
+        return;
+      }
+      state = new AlarmState();
+      states.put(key, state);
+    }
+    state.bad = bad ? state.bad + 1 : 0;
+    state.good = good ? state.good + 1 : 0;
+    if (state.active == null && state.bad >= kind.raiseAfter()) {
+      state.active = raise(kind, subject, clientId, value, threshold, message.get());
+      state.current = state.active;
+    } else if (state.active != null && state.good >= kind.clearAfter()) {
+      clear(state.active);
+      states.remove(key);
+    } else if (state.active != null) {
+      Alarm first = state.active;
+      state.current =
+          new Alarm(
+              first.id(),
+              first.name(),
+              subject,
+              clientId,
+              first.severity(),
+              good ? "back to normal; the alarm ends if it stays that way" : message.get(),
+              value,
+              threshold,
+              first.raisedAt(),
+              null,
+              node);
+    } else if (!bad) {
+      states.remove(key);
+    }
+  }
+
+  /// Reports all troubles of some kinds, and clears the other alarms of these kinds.
+  void replace(List<AlarmKind> kinds, List<Trouble> troubles) {
+    for (AlarmKind kind : kinds) {
+      Set<@Nullable String> subjects = new HashSet<>();
+      troubles.stream()
+          .filter(trouble -> trouble.kind().equals(kind))
+          .forEach(trouble -> subjects.add(trouble.subject()));
+      keepOnly(kind, subjects);
+    }
+    for (Trouble trouble : troubles) {
+      see(
+          trouble.kind(),
+          trouble.subject(),
+          true,
+          false,
+          trouble.value(),
+          trouble.threshold(),
+          trouble::message);
+    }
+  }
+
+  /// Reports a check that has no value.
+  ///
+  /// @param problem null: all is well
+  void see(AlarmKind kind, @Nullable String subject, @Nullable String problem) {
+    see(kind, subject, problem != null, problem == null, 0, 1, () -> String.valueOf(problem));
+  }
+
+  /// Clears the alarms of subjects that no longer exist.
+  synchronized void keepOnly(AlarmKind kind, Collection<? extends @Nullable String> subjects) {
+    List<Key> gone = new ArrayList<>();
+    states.forEach(
+        (key, state) -> {
+          if (key.kind.equals(kind) && !subjects.contains(key.subject)) {
+            gone.add(key);
+          }
+        });
+    for (Key key : gone) {
+      AlarmState state = states.remove(key);
+      if (state != null && state.active != null) {
+        clear(state.active);
+      }
+    }
+  }
+
+  private Alarm raise(
+      AlarmKind kind,
+      @Nullable String subject,
+      @Nullable String clientId,
+      double value,
+      double threshold,
+      String message) {
+    long now = nowMillis.getAsLong();
+    var alarm =
+        new Alarm(
+            ids.next(now),
+            kind.name(),
+            subject,
+            clientId,
+            kind.severity(),
+            message,
+            value,
+            threshold,
+            Instant.ofEpochMilli(now),
+            null,
+            node);
+    listener.raised(alarm);
+    return alarm;
+  }
+
+  private void clear(Alarm alarm) {
+    listener.cleared(cleared(alarm, Instant.ofEpochMilli(nowMillis.getAsLong())));
+  }
+
+  /// With the results of the last check, oldest first.
+  synchronized List<Alarm> active() {
+    List<Alarm> found = new ArrayList<>();
+    for (AlarmState state : states.values()) {
+      if (state.current != null) {
+        found.add(state.current);
+      }
+    }
+    found.sort(Comparator.comparing(Alarm::id));
+    return found;
+  }
+
+  synchronized int active(AlarmKind kind) {
+    int count = 0;
+    for (Map.Entry<Key, AlarmState> one : states.entrySet()) {
+      count += one.getKey().kind.equals(kind) && one.getValue().active != null ? 1 : 0;
+    }
+    return count;
+  }
+}

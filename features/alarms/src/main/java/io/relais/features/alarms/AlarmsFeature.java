@@ -1,0 +1,163 @@
+package io.relais.features.alarms;
+
+import io.relais.api.Alarm;
+import io.relais.broker.control.DocumentStore;
+import io.relais.broker.control.TimeIds;
+import io.relais.cluster.ClusterControl;
+import io.relais.cluster.ClusterView;
+import io.relais.cluster.Store;
+import io.relais.node.ApiParts;
+import io.relais.node.Feature;
+import io.relais.node.FeatureContext;
+import io.relais.node.FeatureContext.Stage;
+import io.relais.node.FeatureFactory;
+import io.relais.node.Node;
+import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.AlarmSource;
+import io.relais.node.feature.Meters;
+import io.relais.node.feature.Trouble;
+import io.relais.runtime.Worker;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/// Checks the kernel and asks the other features every second, and notifies the channels.
+///
+/// Owner: the thread `relais-alarms`. Any thread may call the public methods. Limits:
+/// [#TROUBLES_MAX] alarms for each feature, so that devices cannot crowd out those of the node.
+public final class AlarmsFeature implements Feature {
+  private static final int TROUBLES_MAX = 400;
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+  private static final AlarmKind CHANNEL_FAILING = AlarmKind.outage("channel-failing");
+
+  public static final class Factory implements FeatureFactory<AlarmsFeature> {
+    @Override
+    public AlarmsFeature start(FeatureContext context) {
+      return new AlarmsFeature(context);
+    }
+  }
+
+  private final Node node;
+  private final Store store;
+  private final AlarmLog log;
+  private final Alarms alarms;
+  private final AlarmWatch kernel;
+  private final ClusterWatch cluster;
+  private final PluginWatch plugins;
+  private final Incidents incidents;
+  private final Notifier notifier;
+  private final List<ValueConditions> conditions = new CopyOnWriteArrayList<>();
+  private final Worker checks = Worker.platform("alarms", this::check);
+  private final Worker notifications;
+
+  private AlarmsFeature(FeatureContext context) {
+    node = context.node();
+    store = context.broker().store();
+    ApiParts api = node.api();
+    log = new AlarmLog(context.broker());
+    alarms = new Alarms(store.node(), store::logTimeMillis, new TimeIds("%019d", store), log);
+    kernel = new AlarmWatch(node, alarms);
+    cluster = new ClusterWatch(alarms);
+    plugins = new PluginWatch(node.plugins(), api.questions(), alarms);
+
+    DocumentStore documents = context.documents();
+    var channels = new Channels(documents);
+    var messenger = new Messenger(context.taps());
+    var queue = new NotificationQueue(documents, context.clock(), messenger::send, this::send);
+    incidents = new Incidents(documents, context.clock());
+    notifier = new Notifier(documents, conditions, channels, incidents, queue);
+    notifications = Worker.virtual("notifier", notifier);
+
+    context.routes(new AlarmCalls(alarms, log, incidents, api.audit(), api.questions())::addTo);
+    context.routes(new ChannelCalls(store, messenger, channels, notifier, api.audit())::addTo);
+    context.alarms(List.of(CHANNEL_FAILING), this::failingChannels);
+    context.metrics(this::measure);
+    context.on(
+        Stage.OPENING,
+        () -> {
+          checks.startAfter(PERIOD);
+          notifications.startAfter(Worker.UNTIL_WOKEN);
+        });
+  }
+
+  /// Lets notifications find the channels and words for alarms on values.
+  public void add(ValueConditions source) {
+    conditions.add(source);
+  }
+
+  /// The alarms on values that have not ended.
+  public List<Alarm.Watch> watches() {
+    return incidents.watches();
+  }
+
+  private Duration check() {
+    kernel.check();
+    ClusterView view = store.cluster();
+    if (view != null) {
+      ClusterControl control = store.control();
+      cluster.checkNodes(view, control != null && control.isUpgradePending());
+      cluster.checkConfiguration(node.running().unfit(), node.running().unappliedLimits());
+    }
+    plugins.check(node.clock().instant());
+    if (node.isReady()) {
+      checkFeatures();
+    }
+    return PERIOD;
+  }
+
+  private void checkFeatures() {
+    Map<String, Trouble.Origin> origins = new HashMap<>();
+    for (AlarmSource source : node.features().alarmSources()) {
+      List<Trouble> troubles = source.troubles().get().stream().limit(TROUBLES_MAX).toList();
+      alarms.replace(source.kinds(), troubles);
+      for (Trouble trouble : troubles) {
+        if (trouble.origin() != null && trouble.subject() != null) {
+          origins.put(trouble.subject(), trouble.origin());
+        }
+      }
+    }
+    List<Alarm> active =
+        store.leads()
+            ? Stream.concat(alarms.active().stream(), log.ofOthers().stream()).toList()
+            : List.of();
+    if (notifier.see(active, origins)) {
+      notifications.wake();
+    }
+  }
+
+  private void send(Runnable message) {
+    Thread.ofVirtual()
+        .name("relais-channel")
+        .start(
+            () -> {
+              message.run();
+              notifications.wake();
+            });
+  }
+
+  private List<Trouble> failingChannels() {
+    return notifier.problems().entrySet().stream()
+        .map(problem -> new Trouble(CHANNEL_FAILING, problem.getKey(), problem.getValue()))
+        .toList();
+  }
+
+  private void measure(Meters meters) {
+    Stream.concat(
+            Stream.of(NodeAlarm.values()).map(alarm -> alarm.kind),
+            node.features().alarmSources().stream().flatMap(source -> source.kinds().stream()))
+        .forEach(
+            kind ->
+                meters.gauge(
+                    "alarm.active", "Active alarms", alarms.active(kind), "name", kind.name()));
+    plugins.measure(meters);
+  }
+
+  @Override
+  public void close() {
+    notifications.close();
+    checks.closeAndWait(Duration.ofSeconds(5));
+  }
+}

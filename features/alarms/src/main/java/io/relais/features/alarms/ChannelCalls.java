@@ -1,0 +1,95 @@
+package io.relais.features.alarms;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.Channel;
+import io.relais.api.Items;
+import io.relais.api.Role;
+import io.relais.broker.control.ApiException;
+import io.relais.cluster.Store;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operation;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
+import java.io.IOException;
+import java.util.Map;
+import java.util.NavigableMap;
+
+/// API calls for the channels that tell people about alarms.
+record ChannelCalls(
+    Store store, Messenger messenger, Channels channels, Notifier notifier, AuditLog audit) {
+  private static final String CHANNEL = "/api/v1/channels/{name}";
+
+  void addTo(Operations operations) {
+    operations
+        .get(
+            "/api/v1/channels",
+            Role.ADMINISTRATOR,
+            "List the channels for alarms, without their secrets")
+        .unbounded()
+        .givesPageOf(Channel.class)
+        .of(NodeScope.leader(store))
+        .by(this::list);
+    operations
+        .put(CHANNEL, Role.ADMINISTRATOR, "Create or replace a channel")
+        .unbounded()
+        .takes(Channel.class)
+        .does(this::put);
+    operations
+        .delete(CHANNEL, Role.ADMINISTRATOR, "Delete a channel that no alarm names")
+        .unbounded()
+        .does(this::delete);
+    operations
+        .post(
+            CHANNEL + "/test",
+            Role.ADMINISTRATOR,
+            "Send a test message through a channel, without saving it")
+        .unbounded()
+        .takes(Channel.class)
+        .gives(Channel.Trial.class)
+        .changes(Operation.Change.NONE)
+        .by(this::test);
+  }
+
+  private Items<Channel> list(Call call) {
+    NavigableMap<String, Channel> all = channels.all();
+    Map<String, String> problems = notifier.problems();
+    return Pages.of(
+        all.navigableKeySet(),
+        call,
+        name -> Channels.withoutSecrets(requireNonNull(all.get(name)), problems.get(name)));
+  }
+
+  private void put(Call call) {
+    String name = call.path("name");
+    Channel channel = channels.completed(name, call.body(Channel.class));
+    channels.put(name, channel);
+    audit.note(call, null, Map.of("name", name, "type", channel.type()));
+  }
+
+  private void delete(Call call) {
+    String name = call.path("name");
+    if (notifier.named().contains(name)) {
+      throw ApiException.conflict(
+          "An alarm of a data rule names the channel '" + name + "'; take it out there first");
+    }
+    if (!channels.remove(name)) {
+      throw ApiException.notFound("There is no channel '" + name + "'");
+    }
+    audit.note(call, Map.of("name", name), null);
+  }
+
+  private Channel.Trial test(Call call) throws InterruptedException {
+    try {
+      String refused =
+          messenger.send(
+              channels.completed(call.path("name"), call.body(Channel.class)),
+              "Test from Relais: your alarms will arrive here.");
+      return new Channel.Trial(refused);
+    } catch (IOException e) {
+      return new Channel.Trial(e.getMessage());
+    }
+  }
+}

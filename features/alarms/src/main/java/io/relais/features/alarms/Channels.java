@@ -1,0 +1,178 @@
+package io.relais.features.alarms;
+
+import io.relais.api.Channel;
+import io.relais.broker.access.Loopback;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.broker.control.DocumentStore;
+import io.relais.broker.control.FieldCheck;
+import io.relais.formats.Urls;
+import io.relais.protocol.Topics;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The stored channels, with their secrets.
+///
+/// Owner: any thread that may wait. Limits: [#CHANNELS_MAX].
+final class Channels {
+  private static final int CHANNELS_MAX = 20;
+  private static final int TEXT_MAX = 2_000;
+
+  private final DocumentCollection<Channel> documents;
+
+  Channels(DocumentStore store) {
+    documents = new DocumentCollection<>(store, "channels", Channel.class);
+  }
+
+  NavigableMap<String, Channel> all() {
+    return new TreeMap<>(documents.all());
+  }
+
+  static Channel withoutSecrets(Channel of, @Nullable String problem) {
+    return new Channel(
+        of.name(),
+        of.type(),
+        of.type() == Channel.Kind.SLACK ? null : of.url(),
+        of.to(),
+        of.from(),
+        of.username(),
+        null,
+        of.insecure(),
+        of.nodeAlarms(),
+        problem);
+  }
+
+  /// Checks a channel, and adds defaults and the stored secret. That never goes to another server.
+  Channel completed(String name, Channel given) {
+    var check = new FieldCheck();
+    check.require(
+        name.matches("[\\p{L}\\p{N}][\\p{L}\\p{N} _'-]{0,63}"),
+        "name",
+        "must have up to 64 letters, digits, spaces, _ and -");
+    check
+        .require(
+            given.type() != null, "type", "is missing; write ntfy, telegram, email, slack or mqtt")
+        .throwIfAny();
+    Optional<Channel> before =
+        Optional.ofNullable(documents.get(name)).filter(one -> one.type() == given.type());
+    String url =
+        text(
+            "url",
+            given.url(),
+            switch (given.type()) {
+              case NTFY -> "https://ntfy.sh";
+              case TELEGRAM -> "https://api.telegram.org";
+              case SLACK -> before.map(Channel::url).orElse("");
+              case EMAIL, MQTT -> "";
+            },
+            check);
+    boolean isInsecure = Boolean.TRUE.equals(given.insecure());
+    String stored =
+        before
+            .filter(
+                one ->
+                    given.secret() == null
+                        && url.equals(one.url())
+                        && Objects.equals(one.insecure(), isInsecure))
+            .map(Channel::secret)
+            .orElse("");
+    String secret = text("secret", given.secret(), stored, check);
+    String to = text("to", given.to(), "", check);
+    String username = text("username", given.username(), "", check);
+    String from =
+        text("from", given.from(), username.contains("@") ? username : to.split(",", 2)[0], check);
+    switch (given.type()) {
+      case NTFY ->
+          check.require(
+              to.matches("[\\w-]{1,64}"),
+              "to",
+              "must be a topic of ntfy: up to 64 letters, digits, _ and -");
+      case TELEGRAM ->
+          check
+              .require(
+                  to.matches("-?\\d+|@\\w+"),
+                  "to",
+                  "must be the ID of a chat, like 123456789 or @channel")
+              .require(
+                  secret.matches("\\d+:[\\w-]+"),
+                  "secret",
+                  "must be the token of a bot, like 123456:ABC-DEF");
+      case EMAIL -> check.none("to", Mail.problemWith(to)).none("from", Mail.problemWith(from));
+      case MQTT ->
+          check.none(
+              "to", to.startsWith("$") ? "must not begin with $" : Topics.problemWithName(to));
+      case SLACK -> {}
+    }
+    check
+        .none(
+            "url",
+            given.type() == Channel.Kind.MQTT ? null : problemWith(url, given.type(), isInsecure))
+        .throwIfAny();
+    return new Channel(
+        name,
+        given.type(),
+        url,
+        to,
+        given.type() == Channel.Kind.EMAIL ? from : null,
+        username,
+        secret,
+        isInsecure,
+        Boolean.TRUE.equals(given.nodeAlarms()),
+        null);
+  }
+
+  private static String text(
+      String field, @Nullable String given, String otherwise, FieldCheck check) {
+    String text = given == null || given.isBlank() ? otherwise : given.strip();
+    check.require(
+        text.length() <= TEXT_MAX && text.chars().noneMatch(Character::isISOControl),
+        field,
+        "must be one line of up to 2,000 characters");
+    return text;
+  }
+
+  private static @Nullable String problemWith(String text, Channel.Kind type, boolean isInsecure) {
+    boolean isMail = type == Channel.Kind.EMAIL;
+    String advice =
+        "must be like "
+            + (isMail
+                ? "smtp://mail.example.com:587, or smtps:// for port 465"
+                : "https://example.com")
+            + ", without a user name";
+    try {
+      var url = new URI(text);
+      String host = Urls.host(url);
+      if (!text.matches(
+              isMail
+                  ? "smtps?://[^/]+/?"
+                  : type == Channel.Kind.SLACK ? "https?://[^#]+" : "https?://[^?#]+")
+          || host == null
+          || Urls.userInfo(url) != null
+          || Urls.port(url) > 65_535) {
+        return advice;
+      }
+      return text.startsWith("http:") && !isInsecure && !Loopback.isHost(host)
+          ? "is not encrypted; use https, or allow this with insecure"
+          : Urls.problemWithHttps(url);
+    } catch (URISyntaxException _) {
+      return advice;
+    }
+  }
+
+  synchronized void put(String name, Channel channel) {
+    if (documents.get(name) == null && documents.size() >= CHANNELS_MAX) {
+      throw ApiException.conflict("There are already " + CHANNELS_MAX + " channels; delete one");
+    }
+    documents.put(name, channel);
+  }
+
+  /// @return whether it existed
+  boolean remove(String name) {
+    return documents.drop(name);
+  }
+}

@@ -1,0 +1,197 @@
+package io.relais.features.alarms;
+
+import io.relais.api.Alarm;
+import io.relais.api.Channel;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentStore;
+import io.relais.features.alarms.Incidents.Incident;
+import io.relais.node.feature.Trouble;
+import io.relais.runtime.Worker;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// On the leader, compares the active alarms with the [Incidents], and tells the channels what has
+/// begun and ended. It sleeps while there are none.
+///
+/// Owner: the thread `relais-notifier` for [#step]. Any thread may call the other methods.
+final class Notifier implements Worker.Task {
+  private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
+
+  /// An alarm about Relais has ended if it stays away this long, which a restart does not take.
+  private static final long SETTLED_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
+  /// A series that is neither wrong nor normal for this long was deleted.
+  private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+  private static final int UNSEEN_MAX = 5_000;
+  private static final Set<String> ON_VALUES =
+      Set.of(ValueConditions.OUT_OF_RANGE.name(), ValueConditions.MISSING.name());
+
+  private record Active(Alarm alarm, Trouble.@Nullable Origin origin) {}
+
+  private record Notice(
+      List<String> channels, String title, String finding, Alarm.@Nullable Watch watch) {}
+
+  private final DocumentStore store;
+  private final List<ValueConditions> conditions;
+  private final Channels channels;
+  private final Incidents incidents;
+  private final NotificationQueue queue;
+
+  /// Keeps a short alarm until the thread has seen it.
+  private final Map<String, Active> unseen = new ConcurrentHashMap<>();
+
+  private final Map<String, Long> absentSince = new HashMap<>();
+
+  private volatile Set<String> activeKeys = Set.of();
+
+  Notifier(
+      DocumentStore store,
+      List<ValueConditions> conditions,
+      Channels channels,
+      Incidents incidents,
+      NotificationQueue queue) {
+    this.store = store;
+    this.conditions = conditions;
+    this.channels = channels;
+    this.incidents = incidents;
+    this.queue = queue;
+  }
+
+  /// Called every second. Does not wait.
+  ///
+  /// @param origins of the alarms on values, by subject. One of an earlier leader has none
+  /// @return whether a [#step] is needed
+  boolean see(List<Alarm> active, Map<String, Trouble.Origin> origins) {
+    activeKeys = active.stream().map(Incidents::key).collect(Collectors.toSet());
+    for (Alarm alarm : active) {
+      boolean isOfValue = ON_VALUES.contains(alarm.name());
+      Trouble.Origin origin = isOfValue ? origins.get(alarm.subject()) : null;
+      if ((origin != null || !isOfValue) && unseen.size() < UNSEEN_MAX) {
+        unseen.put(Incidents.key(alarm), new Active(alarm, origin));
+      }
+    }
+    return !unseen.isEmpty() || !incidents.open.isEmpty() || !queue.isIdle();
+  }
+
+  /// Why channels fail, by their names. Only the leader knows.
+  Map<String, String> problems() {
+    return queue.problems();
+  }
+
+  /// The channels that the alarms of rules name.
+  Set<String> named() {
+    return conditions.stream()
+        .flatMap(source -> source.channels().stream())
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public Duration step() {
+    try {
+      turn();
+    } catch (ApiException | RejectedExecutionException e) {
+      LOG.debug("Notifications wait for the store: {}", e.getMessage());
+    }
+    return Worker.UNTIL_WOKEN;
+  }
+
+  private void turn() {
+    queue.settle();
+    if (!store.leads() || !store.hasQuorum()) {
+      unseen.clear();
+      absentSince.clear();
+      return;
+    }
+    Map<String, Channel> all = channels.all();
+    try {
+      incidents.open.all().forEach(this::endIfOver);
+      unseen.forEach(
+          (key, one) -> {
+            raise(key, one, all);
+            unseen.remove(key, one);
+          });
+    } finally {
+      queue.send(all, named());
+    }
+  }
+
+  private void raise(String key, Active active, Map<String, Channel> all) {
+    Trouble.Origin origin = active.origin;
+    Notice notice = notice(active.alarm, origin, all);
+    Incident before = incidents.open.get(key);
+    Set<String> told = new TreeSet<>(before == null ? Set.of() : before.told());
+    for (String channel : notice.channels) {
+      if (incidents.mutedUntil(key) == null && told.add(channel)) {
+        queue.add(channel, key, notice.title + ": " + notice.finding);
+      }
+    }
+    // The title of an alarm about Relais names the node that raised it first.
+    String title = before != null && origin == null ? before.title() : notice.title;
+    var incident = new Incident(title, origin, notice.watch, told);
+    if (!incident.equals(before)) {
+      incidents.open.put(key, incident);
+    }
+  }
+
+  private Notice notice(Alarm alarm, Trouble.@Nullable Origin origin, Map<String, Channel> all) {
+    if (origin == null) {
+      List<String> wanted =
+          all.entrySet().stream()
+              .filter(channel -> Boolean.TRUE.equals(channel.getValue().nodeAlarms()))
+              .map(Map.Entry::getKey)
+              .toList();
+      return new Notice(wanted, Sentences.title(alarm), alarm.message(), null);
+    }
+    ValueConditions.Condition condition =
+        find(origin).orElse(new ValueConditions.Condition(List.of(), null));
+    Alarm.Watch watch = condition.watch();
+    return watch == null
+        ? new Notice(condition.channels(), origin.condition(), alarm.message(), null)
+        : new Notice(condition.channels(), watch.title(), Sentences.finding(alarm, watch), watch);
+  }
+
+  private Optional<ValueConditions.Condition> find(Trouble.Origin origin) {
+    return conditions.stream()
+        .map(source -> source.find(origin))
+        .filter(Objects::nonNull)
+        .findFirst();
+  }
+
+  private void endIfOver(String key, Incident incident) {
+    if (activeKeys.contains(key) || unseen.containsKey(key)) {
+      absentSince.remove(key);
+      return;
+    }
+    long absent =
+        store.logTimeMillis() - absentSince.computeIfAbsent(key, _ -> store.logTimeMillis());
+    Trouble.Origin origin = incident.origin();
+    boolean isNormal =
+        origin == null
+            ? absent > SETTLED_MILLIS
+            : conditions.stream().anyMatch(source -> source.isNormal(origin));
+    if (isNormal && incidents.mutedUntil(key) == null) {
+      incident
+          .told()
+          .forEach(
+              channel -> queue.add(channel, key + "-end", incident.title() + ": back to normal"));
+    }
+    if (isNormal || absent > FORGOTTEN_MILLIS || (origin != null && find(origin).isEmpty())) {
+      incidents.end(key);
+      absentSince.remove(key);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.relais.features.alarms;
+
+import io.relais.node.extension.InstalledPlugin;
+import io.relais.node.extension.PluginGuard;
+import io.relais.node.extension.RunningPlugins;
+import io.relais.node.feature.Meters;
+import io.relais.rest.NodeRpc;
+import io.relais.telemetry.LastError;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The metrics and alarms of plugins: one that fails, and nodes that have different ones.
+///
+/// Owner: the thread `relais-alarms`, which must not wait for other nodes.
+final class PluginWatch {
+  private static final Duration FAILURE_SHOWN = Duration.ofMinutes(1);
+  private static final int SECONDS_BETWEEN_COMPARISONS = 10;
+
+  private final RunningPlugins plugins;
+  private final Alarms alarms;
+  private final String own;
+  private final NodeRpc.Question<Boolean, String> installed;
+  private volatile @Nullable String difference;
+  private long seconds;
+
+  PluginWatch(RunningPlugins plugins, NodeRpc nodes, Alarms alarms) {
+    this.plugins = plugins;
+    this.alarms = alarms;
+    this.own =
+        plugins.plugins().all().stream()
+            .filter(one -> !one.isBuiltIn())
+            .map(PluginWatch::describe)
+            .collect(Collectors.joining(", "));
+    this.installed = nodes.define("plugins", Boolean.class, String.class, _ -> own);
+  }
+
+  void measure(Meters all) {
+    for (PluginGuard guard : plugins.guards().values()) {
+      Meters meters = all.of("plugin", guard.name());
+      meters.counter(
+          "failures", "Calls of a plugin that have thrown an exception", guard.failures());
+      meters.counter("timeouts", "Calls that a plugin has not answered in time", guard.timeouts());
+    }
+  }
+
+  private static String describe(InstalledPlugin plugin) {
+    return plugin.name()
+        + (plugin.version() == null ? "" : " " + plugin.version())
+        + (plugin.digest().isEmpty() ? "" : " (checksum " + plugin.digest() + ")");
+  }
+
+  void check(Instant now) {
+    for (PluginGuard guard : plugins.guards().values()) {
+      LastError last = guard.lastError();
+      String problem =
+          last != null && last.at().plus(FAILURE_SHOWN).isAfter(now) ? last.message() : null;
+      alarms.see(NodeAlarm.PLUGIN_FAILING.kind, guard.name(), problem);
+    }
+    // A node without plugins need not ask: the one that has some raises the alarm.
+    if (!own.isEmpty() && seconds++ % SECONDS_BETWEEN_COMPARISONS == 0) {
+      Thread.ofVirtual().name("relais-plugin-comparison").start(this::compare);
+    }
+    alarms.see(NodeAlarm.CONFIGURATION_DIFFERS.kind, "plugins", difference);
+  }
+
+  private void compare() {
+    difference =
+        installed.askOthers(true, NodeRpc.PATIENTLY).byNode().entrySet().stream()
+            .filter(other -> !other.getValue().equals(own))
+            .map(
+                other ->
+                    "this node has the plugins %s, but %s has %s; give all nodes the same jars"
+                        .formatted(
+                            own,
+                            other.getKey(),
+                            other.getValue().isEmpty() ? "none" : other.getValue()))
+            .findFirst()
+            .orElse(null);
+  }
+}

@@ -1,0 +1,123 @@
+package io.relais.features.alarms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.api.Alarm;
+import io.relais.broker.control.TimeIds;
+import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.Trouble;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// When alarms are raised and cleared.
+class AlarmsTest {
+  private static final AlarmKind DROPS = NodeAlarm.MESSAGES_DROPPED.kind;
+
+  private final List<String> told = new ArrayList<>();
+  private final long[] now = {1_000};
+  private final Alarms alarms =
+      new Alarms(
+          "n1",
+          () -> now[0],
+          new TimeIds("%019d", ""),
+          new Alarms.Listener() {
+            @Override
+            public void raised(Alarm alarm) {
+              told.add("raised " + alarm.subject() + " at " + alarm.value());
+            }
+
+            @Override
+            public void cleared(Alarm alarm) {
+              told.add("cleared " + alarm.subject() + " at " + alarm.clearedAt());
+            }
+          });
+
+  private void see(String subject, double value, int times) {
+    for (int i = 0; i < times; i++) {
+      now[0] += 1_000;
+      alarms.see(DROPS, subject, value >= 10, value < 9, value, 10, () -> "it drops");
+    }
+  }
+
+  @Test
+  void an_alarm_is_raised_only_when_it_was_bad_for_as_long_as_it_takes() {
+    see("a", 20, DROPS.raiseAfter() - 1);
+    see("a", 9.5, 1);
+    see("a", 20, DROPS.raiseAfter() - 1);
+    List<String> before = List.copyOf(told);
+
+    see("a", 30, 1);
+
+    assertThat(before).isEmpty();
+    assertThat(told).containsExactly("raised a at 30.0");
+    assertThat(alarms.active(DROPS)).isEqualTo(1);
+    assertThat(alarms.active())
+        .singleElement()
+        .satisfies(
+            alarm -> {
+              assertThat(alarm.name()).isEqualTo("messages-dropped");
+              assertThat(alarm.message()).isEqualTo("it drops");
+              assertThat(alarm.threshold()).isEqualTo(10);
+              assertThat(alarm.clearedAt()).isNull();
+            });
+  }
+
+  @Test
+  void an_alarm_is_cleared_once_it_was_good_long_enough_and_not_by_what_is_between() {
+    see("a", 20, DROPS.raiseAfter());
+
+    see("a", 9.5, 100);
+    see("a", 1, DROPS.clearAfter() - 1);
+    see("a", 10, 1);
+    see("a", 1, DROPS.clearAfter() - 1);
+    List<String> before = List.copyOf(told);
+    see("a", 1, 1);
+
+    assertThat(before).hasSize(1);
+    assertThat(told).hasSize(2).last().asString().startsWith("cleared a at 1970-");
+    assertThat(alarms.active()).isEmpty();
+  }
+
+  @Test
+  void alarms_of_several_subjects_stand_beside_each_other_and_go_with_them() {
+    see("a", 20, DROPS.raiseAfter());
+    see("b", 20, DROPS.raiseAfter());
+    int both = alarms.active(DROPS);
+
+    alarms.keepOnly(DROPS, List.of("b"));
+
+    assertThat(both).isEqualTo(2);
+    assertThat(alarms.active()).extracting(Alarm::subject).containsExactly("b");
+    assertThat(told).hasSize(3).last().asString().startsWith("cleared a");
+  }
+
+  @Test
+  void an_active_alarm_says_what_is_true_now() {
+    see("a", 20, DROPS.raiseAfter());
+    alarms.see(DROPS, "a", "pump", true, false, 50, 10, () -> "worse");
+    assertThat(alarms.active().getFirst())
+        .extracting(Alarm::value, Alarm::clientId, Alarm::message)
+        .containsExactly(50.0, "pump", "worse");
+
+    see("a", 1, 1);
+    assertThat(alarms.active().getFirst().message()).startsWith("back to normal");
+    assertThat(told).containsExactly("raised a at 20.0");
+  }
+
+  @Test
+  void the_alarm_of_a_feature_lasts_as_long_as_its_trouble() {
+    AlarmKind outage = AlarmKind.outage("pump-failing");
+    List<Trouble> both = List.of(new Trouble(outage, null, "all"), new Trouble(outage, "b", "b"));
+    see("a", 20, DROPS.raiseAfter());
+    for (int i = 0; i < outage.raiseAfter(); i++) {
+      assertThat(alarms.active(outage)).isZero();
+      alarms.replace(List.of(outage), both);
+    }
+    assertThat(alarms.active(outage)).isEqualTo(2);
+
+    alarms.replace(List.of(outage), both.subList(1, 2));
+
+    assertThat(alarms.active()).extracting(Alarm::subject).containsExactly("a", "b");
+  }
+}

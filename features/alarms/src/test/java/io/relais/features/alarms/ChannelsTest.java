@@ -1,0 +1,59 @@
+package io.relais.features.alarms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.api.Channel;
+import io.relais.api.Problem.FieldError;
+import io.relais.broker.control.ApiException;
+import io.relais.node.feature.MemoryDocuments;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ChannelsTest {
+  private final Channels channels = new Channels(new MemoryDocuments());
+
+  private Channel completed(
+      Channel.Kind type, @Nullable String url, @Nullable String to, @Nullable String secret) {
+    return channels.completed(
+        "phone", new Channel(null, type, url, to, null, null, secret, null, null, null));
+  }
+
+  @Test
+  void the_stored_secret_goes_only_to_its_own_server() {
+    channels.put("phone", completed(Channel.Kind.NTFY, null, "home", "hush"));
+    assertThat(completed(Channel.Kind.NTFY, null, "other", null).secret()).isEqualTo("hush");
+    assertThat(completed(Channel.Kind.NTFY, "https://example.com", "home", null).secret())
+        .isEmpty();
+  }
+
+  @Test
+  void the_url_of_a_chat_is_a_secret_too() {
+    Channel chat = completed(Channel.Kind.SLACK, "https://example.com/T0/hush", null, "hush");
+    assertThat(Channels.withoutSecrets(chat, null))
+        .extracting(Channel::url, Channel::secret)
+        .containsOnlyNulls();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NTFY, http://example.com, home, url",
+    "NTFY, https://ann@example.com, home, url",
+    "NTFY, , a/b, to",
+    "TELEGRAM, , 123, secret",
+    "EMAIL, https://example.com, a@example.com, url",
+    "MQTT, , $SYS/a, to",
+    "MQTT, , a/#, to"
+  })
+  void the_wrong_field_is_named(Channel.Kind type, String url, String to, String field) {
+    assertThatThrownBy(() -> completed(type, url, to, null))
+        .isInstanceOfSatisfying(
+            ApiException.class,
+            e ->
+                assertThat(e.problem().errors())
+                    .extracting(FieldError::field)
+                    .containsExactly(field));
+  }
+}

@@ -1,0 +1,75 @@
+package io.relais.features.alarms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.api.Alarm;
+import io.relais.broker.control.TimeIds;
+import io.relais.cluster.ClusterView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ClusterWatchTest implements Alarms.Listener {
+  private final List<String> events = new ArrayList<>();
+  private final ClusterWatch watch =
+      new ClusterWatch(new Alarms("n1", () -> 0, new TimeIds("%019d", ""), this));
+  private final Map<String, String> nodes = new HashMap<>(Map.of("n1", "a:1", "n2", "b:1"));
+
+  @Override
+  public void raised(Alarm alarm) {
+    events.add("+" + alarm.name());
+  }
+
+  @Override
+  public void cleared(Alarm alarm) {
+    events.add("-" + alarm.name());
+  }
+
+  private void pass(int seconds, @Nullable String leader, Set<String> silent, Set<String> slow) {
+    for (int i = 0; i < seconds; i++) {
+      watch.checkNodes(
+          new ClusterView(leader, nodes.keySet(), silent, nodes, 0, 0, null, slow, Set.of()),
+          false);
+    }
+  }
+
+  @Test
+  void an_election_is_no_alarm_but_five_seconds_without_a_leader_are() {
+    pass(4, null, Set.of(), Set.of());
+    pass(1, "n2", Set.of(), Set.of());
+    assertThat(events).isEmpty();
+    pass(5, null, Set.of(), Set.of());
+    pass(3, "n1", Set.of(), Set.of());
+    assertThat(events).containsExactly("+no-quorum", "-no-quorum");
+  }
+
+  @Test
+  void a_node_is_gone_as_long_as_it_is_silent() {
+    pass(9, "n1", Set.of("n2"), Set.of());
+    pass(1, "n1", Set.of(), Set.of());
+    assertThat(events).containsExactly("+node-gone", "-node-gone");
+  }
+
+  @Test
+  void the_alarm_of_a_slow_node_outlasts_a_good_moment_but_not_its_removal() {
+    pass(1, "n1", Set.of(), Set.of("n2"));
+    pass(5, "n1", Set.of(), Set.of());
+    assertThat(events).containsExactly("+node-slow");
+    nodes.remove("n2");
+    pass(1, "n1", Set.of(), Set.of());
+    assertThat(events).endsWith("-node-slow");
+  }
+
+  @Test
+  void a_changed_limit_has_three_seconds_to_reach_all_nodes() {
+    for (int i = 0; i < 4; i++) {
+      assertThat(events).isEmpty();
+      watch.checkConfiguration(null, "limits.sessions differs");
+    }
+    assertThat(events).containsExactly("+configuration-differs");
+  }
+}

@@ -1,0 +1,277 @@
+package io.relais.features.alarms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.api.Alarm;
+import io.relais.api.AlarmSeverity;
+import io.relais.api.Channel;
+import io.relais.api.StoredField;
+import io.relais.broker.control.DocumentStore;
+import io.relais.features.alarms.ValueConditions.Condition;
+import io.relais.node.feature.MemoryDocuments;
+import io.relais.node.feature.Trouble;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NotifierTest implements ValueConditions {
+  private static final Trouble.Origin FREEZER =
+      new Trouble.Origin("freezer", "Too warm", new TreeMap<>());
+  private static final Alarm WARM = alarm("value-out-of-range", "freezer");
+  private static final Alarm DISK = alarm("disk-nearly-full", null);
+  private static final String TOLD = "phone: Too warm: -4 °C for 5 minutes";
+  private static final String ENDED = "phone: Too warm: back to normal";
+
+  private final MemoryDocuments store = new MemoryDocuments();
+  private final Channels channels = new Channels(store);
+  private final Incidents incidents = new Incidents(store, store.clock);
+  private final List<String> sent = new ArrayList<>();
+  private final Set<String> down = new HashSet<>();
+  private List<String> named = List.of("phone");
+  private boolean isNormal;
+  private boolean isDeleted;
+  private int attempts;
+  private Notifier notifier = start(store);
+
+  private static Alarm alarm(String name, @Nullable String subject) {
+    return new Alarm(
+        "1",
+        name,
+        subject,
+        null,
+        AlarmSeverity.WARNING,
+        "it is bad",
+        -4,
+        -12,
+        Instant.EPOCH,
+        null,
+        "n1");
+  }
+
+  private Notifier start(DocumentStore node) {
+    return new Notifier(
+        node,
+        List.of(this),
+        channels,
+        incidents,
+        new NotificationQueue(node, store.clock, this::send, Runnable::run));
+  }
+
+  private @Nullable String send(Channel channel, String text) throws IOException {
+    attempts++;
+    if (down.contains(channel.name())) {
+      throw new IOException("503");
+    }
+    sent.add(channel.name() + ": " + text);
+    return null;
+  }
+
+  @Override
+  public @Nullable Condition find(Trouble.Origin origin) {
+    var series = new StoredField("freezer", "value", StoredField.tagsOf(Map.of()));
+    return isDeleted
+        ? null
+        : new Condition(named, new Alarm.Watch("Too warm", series, "°C", false, 300));
+  }
+
+  @Override
+  public boolean isNormal(Trouble.Origin origin) {
+    return isNormal;
+  }
+
+  @Override
+  public Set<String> channels() {
+    return Set.copyOf(named);
+  }
+
+  @BeforeEach
+  void addChannels() {
+    addChannel("phone", "a", false);
+    addChannel("ops", "b", true);
+  }
+
+  private void addChannel(String name, String topic, boolean nodeAlarms) {
+    channels.put(
+        name,
+        new Channel(name, Channel.Kind.MQTT, "", topic, null, "", "", false, nodeAlarms, null));
+  }
+
+  private void pass(int seconds, Alarm... active) {
+    for (int i = 0; i < seconds; i++) {
+      store.clock.advance(Duration.ofSeconds(1));
+      if (notifier.see(List.of(active), Map.of("freezer", FREEZER))) {
+        notifier.step();
+      }
+    }
+  }
+
+  @Test
+  void an_alarm_is_told_once_and_its_end_only_when_the_value_is_known_to_be_normal() {
+    pass(10, WARM);
+    pass(600);
+    assertThat(sent).containsExactly(TOLD);
+    isNormal = true;
+    pass(3);
+    assertThat(sent).containsExactly(TOLD, ENDED);
+    assertThat(notifier.see(List.of(), Map.of())).as("work when idle").isFalse();
+  }
+
+  @Test
+  void an_alarm_between_two_steps_is_told() {
+    notifier.see(List.of(WARM), Map.of("freezer", FREEZER));
+    pass(1);
+    assertThat(sent).containsExactly(TOLD);
+  }
+
+  @Test
+  void an_alarm_about_the_node_ends_after_a_minute_without_it() {
+    pass(2, DISK);
+    pass(59);
+    pass(1, DISK);
+    pass(59);
+    assertThat(sent).containsExactly("ops: Relais on n1, disk nearly full: it is bad");
+    pass(3);
+    assertThat(sent).hasSize(2).last().asString().endsWith("back to normal");
+  }
+
+  @Test
+  void an_alarm_on_a_value_of_an_earlier_leader_is_no_alarm_about_the_node() {
+    pass(3, alarm("value-missing", "cellar"));
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void only_a_leader_with_a_majority_tells_and_the_next_one_repeats_nothing() {
+    store.hasQuorum = false;
+    pass(3, WARM);
+    store.hasQuorum = true;
+    store.leads = false;
+    pass(3, WARM);
+    assertThat(sent).isEmpty();
+    store.leads = true;
+    pass(3, WARM);
+    notifier = start(store);
+    pass(3, WARM);
+    assertThat(sent).containsExactly(TOLD);
+  }
+
+  @Test
+  void a_muted_alarm_is_told_when_the_time_is_over() {
+    incidents.mute(WARM, Duration.ofMinutes(10));
+    pass(599, WARM);
+    assertThat(sent).isEmpty();
+    pass(1, WARM);
+    assertThat(sent).containsExactly(TOLD);
+  }
+
+  @Test
+  void an_acknowledgement_ends_with_its_incident() {
+    pass(1, WARM);
+    incidents.acknowledge(WARM, "ann");
+    assertThat(incidents.described(WARM).acknowledgedBy()).isEqualTo("ann");
+    isNormal = true;
+    pass(1);
+    assertThat(incidents.described(WARM).acknowledgedBy()).isNull();
+  }
+
+  @Test
+  void a_deleted_condition_is_not_called_normal() {
+    pass(2, WARM);
+    isDeleted = true;
+    pass(2);
+    assertThat(sent).containsExactly(TOLD);
+    assertThat(incidents.watches()).isEmpty();
+  }
+
+  @Test
+  void a_channel_that_is_down_is_tried_seldom_and_holds_up_no_other() {
+    named = List.of("phone", "ops");
+    down.add("phone");
+    pass(3_600, WARM);
+    assertThat(sent).singleElement().asString().startsWith("ops");
+    assertThat(notifier.problems()).isEqualTo(Map.of("phone", "503"));
+    assertThat(attempts).isBetween(55, 130);
+    down.clear();
+    pass(63, WARM);
+    assertThat(sent).hasSize(2).last().asString().startsWith(TOLD).endsWith(" ago)");
+    assertThat(notifier.problems()).isEmpty();
+  }
+
+  @Test
+  void a_corrected_channel_is_tried_at_once() {
+    down.add("phone");
+    pass(200, WARM);
+    down.clear();
+    addChannel("phone", "corrected", false);
+    pass(1, WARM);
+    assertThat(sent).containsExactly(TOLD);
+  }
+
+  @Test
+  void a_missing_channel_is_a_problem_until_it_is_created() {
+    named = List.of("pager");
+    pass(2, WARM);
+    assertThat(notifier.problems().get("pager")).contains("does not exist");
+    addChannel("pager", "c", false);
+    pass(1, WARM);
+    assertThat(sent).containsExactly(TOLD.replace("phone", "pager"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, 1", "7, 0"})
+  void a_sentence_waits_for_a_week_also_across_a_restart(int days, int messages) {
+    down.add("phone");
+    pass(2, WARM);
+    store.clock.advance(Duration.ofDays(days));
+    down.clear();
+    notifier = start(store);
+    pass(2, WARM);
+    assertThat(sent).hasSize(messages);
+    assertThat(store.texts("notifications")).isEmpty();
+  }
+
+  @Test
+  void a_value_that_swings_sends_ten_messages_and_then_one_a_minute() {
+    isNormal = true;
+    for (int i = 0; i < 315; i++) {
+      pass(1, WARM);
+      pass(1);
+    }
+    assertThat(sent).hasSize(20);
+    pass(60);
+    assertThat(sent.getLast()).endsWith("back to normal");
+  }
+
+  @Test
+  void many_alarms_are_joined_into_messages_that_chats_take() {
+    pass(
+        10,
+        IntStream.range(0, 100)
+            .mapToObj(i -> alarm("sink-failing", "s" + i))
+            .toArray(Alarm[]::new));
+    assertThat(sent).hasSize(3).allMatch(text -> text.length() < 1_600);
+    assertThat(sent.stream().flatMap(String::lines)).hasSize(100).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void a_full_store_delays_an_alarm_and_loses_none() {
+    store.isFull = true;
+    pass(1, WARM);
+    pass(5);
+    store.isFull = false;
+    pass(2);
+    assertThat(sent).containsExactly(TOLD);
+  }
+}

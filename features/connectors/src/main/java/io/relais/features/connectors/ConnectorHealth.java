@@ -1,0 +1,67 @@
+package io.relais.features.connectors;
+
+import io.relais.broker.Broker;
+import io.relais.connectors.Connector;
+import io.relais.connectors.ConnectorStatus;
+import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.Meters;
+import io.relais.node.feature.Trouble;
+import io.relais.storage.KeptSession;
+import io.relais.telemetry.LastError;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// The alarms and metrics of a bridge or source.
+final class ConnectorHealth {
+  private static final AlarmKind BRIDGE_FAILING = AlarmKind.outage("bridge-failing");
+  private static final AlarmKind SOURCE_FAILING = AlarmKind.outage("source-failing");
+  private static final AlarmKind REJECTED = AlarmKind.warning("messages-rejected");
+  private static final Duration REJECTION_SHOWN = Duration.ofMinutes(5);
+
+  static final List<AlarmKind> ALARMS = List.of(BRIDGE_FAILING, SOURCE_FAILING, REJECTED);
+
+  private ConnectorHealth() {}
+
+  static List<Trouble> troubles(List<ConnectorStatus> all, Instant now) {
+    List<Trouble> found = new ArrayList<>();
+    for (ConnectorStatus status : all) {
+      Connector.Id id = status.id();
+      if (status.problem() != null) {
+        AlarmKind kind = id.kind() == Connector.Kind.BRIDGE ? BRIDGE_FAILING : SOURCE_FAILING;
+        found.add(new Trouble(kind, id.name(), status.problem()));
+      }
+      LastError rejection = status.rejection();
+      if (rejection != null && rejection.at().plus(REJECTION_SHOWN).isAfter(now)) {
+        found.add(new Trouble(REJECTED, id.toString(), rejection.message()));
+      }
+    }
+    return found;
+  }
+
+  /// @param sessions of bridges, by client ID, as far as they are known
+  static void measure(ConnectorStatus status, Map<String, KeptSession> sessions, Meters all) {
+    String kind = status.id().kind().word();
+    Meters meters = all.of(kind, status.id().name());
+    meters.gauge("connected", "1 if the " + kind + " is connected", status.connected() ? 1 : 0);
+    meters.counter(
+        "messages.received", "Messages that a " + kind + " has published here", status.received());
+    meters.counter(
+        "messages.rejected", "Messages that a " + kind + " could not pass on", status.rejected());
+    if (status.id().kind() == Connector.Kind.BRIDGE) {
+      meters.counter(
+          "messages.sent",
+          "Messages that a bridge has published at the other broker",
+          status.sent());
+      KeptSession session = sessions.get(Broker.BRIDGE_PREFIX + status.id().name());
+      if (session != null) {
+        meters.gauge(
+            "backlog.messages",
+            "Messages that wait for the other broker",
+            session.queuedMessages());
+      }
+    }
+  }
+}

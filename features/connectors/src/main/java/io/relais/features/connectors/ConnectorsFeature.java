@@ -1,0 +1,104 @@
+package io.relais.features.connectors;
+
+import io.relais.connectors.Connector;
+import io.relais.connectors.ConnectorStatus;
+import io.relais.connectors.Connectors;
+import io.relais.connectors.message.Inlet;
+import io.relais.connectors.message.SourceConnector;
+import io.relais.node.Feature;
+import io.relais.node.FeatureContext;
+import io.relais.node.FeatureContext.Stage;
+import io.relais.node.FeatureFactory;
+import io.relais.node.Node;
+import io.relais.node.extension.RunningPlugins;
+import io.relais.node.feature.EntryTester;
+import io.relais.node.feature.Meters;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.SourceSection;
+import io.relais.spi.toolkit.Template;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the entries of `bridges` and `telemetry.sources`.
+public final class ConnectorsFeature implements Feature, EntryTester {
+  public static final class Factory implements FeatureFactory<ConnectorsFeature> {
+    @Override
+    public ConnectorsFeature start(FeatureContext context) {
+      return new ConnectorsFeature(context);
+    }
+  }
+
+  private final Node node;
+  private final Connectors connectors;
+
+  private ConnectorsFeature(FeatureContext context) {
+    node = context.node();
+    connectors = new Connectors(node.broker(), context.clock());
+    context.on(Stage.OPENING, this::open);
+    context.on(Stage.DRAINING, connectors::close);
+    context.routes(
+        new ConnectorCalls(
+                connectors,
+                context.broker().store(),
+                node.running(),
+                node.api().audit(),
+                context.clock())
+            ::addTo);
+    context.alarms(
+        ConnectorHealth.ALARMS,
+        () -> ConnectorHealth.troubles(connectors.all(), context.clock().instant()));
+    context.metrics(this::measure);
+  }
+
+  private void open() {
+    if (node.running().unfit() == null) {
+      reconfigure(node.configuration()).run();
+    }
+  }
+
+  @Override
+  public Runnable reconfigure(Configuration next) {
+    return () -> connectors.change(connectors(next, node.plugins()), next.limits().payloadBytes());
+  }
+
+  @Override
+  public @Nullable String test(Object entry) throws IOException, InterruptedException {
+    return entry instanceof Connector.Settings bridge ? bridge.test() : null;
+  }
+
+  /// A store that hangs must not hold up the other metrics.
+  private void measure(Meters meters) {
+    List<ConnectorStatus> running =
+        connectors.all().stream().filter(ConnectorStatus::isOnDuty).toList();
+    if (!running.isEmpty()) {
+      var sessions = connectors.sessions().completeOnTimeout(Map.of(), 1, TimeUnit.SECONDS).join();
+      running.forEach(status -> ConnectorHealth.measure(status, sessions, meters));
+    }
+  }
+
+  private static Map<Connector.Id, Connector> connectors(
+      Configuration configuration, RunningPlugins plugins) {
+    Map<Connector.Id, Connector> all = new HashMap<>();
+    configuration
+        .bridges()
+        .forEach(
+            (name, keys) ->
+                all.put(new Connector.Id(Connector.Kind.BRIDGE, name), keys.connector()));
+    configuration
+        .telemetry()
+        .sources()
+        .forEach(
+            (name, keys) ->
+                all.put(new Connector.Id(Connector.Kind.SOURCE, name), source(keys, plugins)));
+    return all;
+  }
+
+  private static Connector source(SourceSection source, RunningPlugins plugins) {
+    var inlet = new Inlet(new Template(source.to()), source.qos(), source.retain());
+    return new SourceConnector(source.type(), plugins.guarded(source.settings()), inlet);
+  }
+}

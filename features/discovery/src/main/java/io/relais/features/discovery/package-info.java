@@ -1,0 +1,5 @@
+/// Devices by name, from the discovery messages of Home Assistant, Tasmota and Homie.
+@NullMarked
+package io.relais.features.discovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,156 @@
+package io.relais.features.signon;
+
+import io.relais.api.Session;
+import io.relais.api.SingleSignOnCode;
+import io.relais.api.SingleSignOnStart;
+import io.relais.broker.access.FairBudget;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.FieldCheck;
+import io.relais.formats.tls.ClientTls;
+import io.relais.node.Feature;
+import io.relais.node.FeatureContext;
+import io.relais.node.FeatureFactory;
+import io.relais.node.FileCheck;
+import io.relais.node.feature.SessionProvider;
+import io.relais.rest.Call;
+import io.relais.rest.Caller;
+import io.relais.rest.Operation;
+import io.relais.rest.Operations;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.OidcConfiguration;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lets people sign in to the API through the provider of `admin.oidc`.
+///
+/// Owner: any thread. Limits: [#WAITING_MAX] callers who wait for the provider.
+public final class SignOnFeature implements Feature, SessionProvider {
+  private static final Logger LOG = LoggerFactory.getLogger(SignOnFeature.class);
+  private static final int WAITING_MAX = 64;
+
+  public static final class Factory implements FeatureFactory<SignOnFeature> {
+    @Override
+    public SignOnFeature start(FeatureContext context) throws IOException {
+      return new SignOnFeature(context);
+    }
+
+    @Override
+    public Map<String, FileCheck.Reading> files(Configuration configuration) {
+      OidcConfiguration keys = configuration.admin().oidc();
+      return keys == null
+          ? Map.of()
+          : Map.of("admin.oidc.ca", new ClientTls(keys.ca(), null, null)::context);
+    }
+  }
+
+  private record Configured(String name, OidcProvider provider, SignOnSessions sessions) {}
+
+  private interface Request<T> {
+    T of(Configured configured) throws InterruptedException;
+  }
+
+  private final @Nullable Configured configured;
+  private final FairBudget waiting = new FairBudget(WAITING_MAX);
+  private final Interval warnings;
+  private String logged = "";
+
+  private SignOnFeature(FeatureContext context) throws IOException {
+    OidcConfiguration keys = context.configuration().admin().oidc();
+    Clock clock = context.clock();
+    configured =
+        keys == null
+            ? null
+            : new Configured(
+                keys.name(),
+                new OidcProvider(keys, clock),
+                new SignOnSessions(context.documents(), keys, clock));
+    warnings = new Interval(clock, Duration.ofMinutes(1));
+    context.routes(this::addTo);
+  }
+
+  private void addTo(Operations operations) {
+    operations
+        .open("POST", "/api/v1/session/sso/start", "Begin to sign in with OpenID Connect")
+        .query("again", boolean.class, "Let the provider ask who you are, even if it knows")
+        .gives(SingleSignOnStart.class)
+        .changes(Operation.Change.NONE)
+        .by(call -> ask(call, with -> with.provider.start(call.flag("again"))));
+    operations
+        .open("POST", "/api/v1/session/sso", "Sign in with the code of the provider")
+        .takes(SingleSignOnCode.class)
+        .gives(Session.class)
+        .changes(Operation.Change.SHARED)
+        .by(this::signInWithCode);
+  }
+
+  private Session signInWithCode(Call call) throws InterruptedException {
+    SingleSignOnCode given = call.body(SingleSignOnCode.class);
+    var check = new FieldCheck();
+    String code = check.present("code", given.code(), "");
+    String verifier = check.present("verifier", given.verifier(), "");
+    check.throwIfAny();
+    return ask(call, with -> with.sessions.open(with.provider.claims(code, verifier)));
+  }
+
+  private <T> T ask(Call call, Request<T> request) throws InterruptedException {
+    if (configured == null) {
+      throw ApiException.notFound("This node has no single sign-on; set admin.oidc");
+    }
+    String address = call.exchange().addressBlock();
+    if (!waiting.take(address, 1)) {
+      throw ApiException.unavailable("Too many sign-ins are waiting; try again");
+    }
+    try {
+      return request.of(configured);
+    } catch (ApiException e) {
+      logSometimes(e);
+      throw e;
+    } finally {
+      waiting.giveBack(address, 1);
+    }
+  }
+
+  /// Strangers can cause failures, so the same one is logged only once a minute.
+  private synchronized void logSometimes(ApiException failure) {
+    String why = String.valueOf(failure.problem().detail());
+    if (warnings.tryStart() || !why.equals(logged)) {
+      LOG.warn("Single sign-on has failed: {}", why);
+      logged = why;
+    }
+  }
+
+  @Override
+  public @Nullable String name() {
+    return configured == null ? null : configured.name;
+  }
+
+  @Override
+  public boolean owns(String token) {
+    return token.startsWith(SignOnSessions.PREFIX);
+  }
+
+  @Override
+  public @Nullable Caller caller(String token) {
+    return configured == null ? null : configured.sessions.caller(token);
+  }
+
+  @Override
+  public void signOut(String tokenId) {
+    if (configured != null) {
+      configured.sessions.end(tokenId);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (configured != null) {
+      configured.provider.close();
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.relais.features.signon;
+
+import io.relais.api.Role;
+import io.relais.api.Session;
+import io.relais.broker.access.JwtSource;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.broker.control.DocumentStore;
+import io.relais.rest.ApiRouter;
+import io.relais.rest.BearerTokens;
+import io.relais.rest.Caller;
+import io.relais.runtime.Clock;
+import io.relais.server.config.OidcConfiguration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The sessions of people whom a provider of OpenID Connect knows. They have no account, and their
+/// role follows from their groups and the configuration of this node.
+///
+/// Owner: any thread. The sessions are in the state. Limits: [BearerTokens#SESSIONS_MAX] for each
+/// person.
+final class SignOnSessions {
+  /// The start of its tokens and their IDs. No other token has a dot.
+  static final String PREFIX = "sso.";
+
+  private static final Logger LOG = LoggerFactory.getLogger(SignOnSessions.class);
+
+  private static final int NAME_CHARS_MAX = 255;
+  private static final int GROUPS_SHOWN_MAX = 20;
+
+  /// @param client the issuer and the client ID
+  /// @param groups only those that had a role
+  record Stored(
+      String client, String subject, String name, List<String> groups, Instant expiresAt) {}
+
+  private final DocumentCollection<Stored> sessions;
+  private final OidcConfiguration settings;
+  private final Clock clock;
+
+  SignOnSessions(DocumentStore store, OidcConfiguration settings, Clock clock) {
+    this.sessions = new DocumentCollection<>(store, "sso-sessions", Stored.class);
+    this.settings = settings;
+    this.clock = clock;
+  }
+
+  /// @param claims that the provider has signed
+  Session open(Map<String, Object> claims) {
+    String subject = String.valueOf(claims.get("sub"));
+    String name = nameOf(settings, claims);
+    List<String> groups = groupsOf(settings, claims);
+    Role role = settings.roleOf(groups);
+    if (role == null) {
+      String why =
+          groups.isEmpty()
+              ? "%s has no role, because the provider names no group in the claim '%s'. Join a group, or check admin.oidc.groups-claim and scopes"
+                  .formatted(name, settings.groupsClaim())
+              : "%s has no role, because admin.oidc names none of the groups %s"
+                  .formatted(
+                      name, String.join(", ", groups.stream().limit(GROUPS_SHOWN_MAX).toList()));
+      int more = groups.size() - GROUPS_SHOWN_MAX;
+      throw ApiException.forbidden(more > 0 ? why + " and " + more + " more" : why);
+    }
+    Instant now = clock.instant();
+    makeRoom(subject, now);
+    String token = PREFIX + BearerTokens.random();
+    var session =
+        new Stored(
+            clientOf(settings),
+            subject,
+            name,
+            groups.stream()
+                .filter(one -> settings.roleOf(List.of(one)) != null)
+                .distinct()
+                .toList(),
+            now.plus(settings.sessionExpiry()));
+    sessions.put(idOf(token), session);
+    LOG.info("Single sign-on: {} (subject {}) is {}", name, subject, ApiRouter.label(role));
+    return new Session(token, session.expiresAt, role, false);
+  }
+
+  private static String nameOf(OidcConfiguration settings, Map<String, Object> claims) {
+    for (String claim : List.of(settings.usernameClaim(), "email", "sub")) {
+      if (JwtSource.claim(claims, claim) instanceof String name
+          && !name.isBlank()
+          && name.length() <= NAME_CHARS_MAX) {
+        return name.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
+      }
+    }
+    throw ApiException.forbidden(
+        "The provider has sent no name of up to %d characters".formatted(NAME_CHARS_MAX));
+  }
+
+  private static List<String> groupsOf(OidcConfiguration settings, Map<String, Object> claims) {
+    if (settings.groupsClaim().equals("email")
+        && !String.valueOf(claims.get("email_verified")).equals("true")) {
+      throw ApiException.forbidden("The provider has not verified your email address");
+    }
+    Collection<?> groups =
+        switch (JwtSource.claim(claims, settings.groupsClaim())) {
+          case List<?> list -> list;
+          case Map<?, ?> byName -> byName.keySet(); // as Zitadel sends roles
+          case String one -> List.of(one);
+          case null, default -> List.of();
+        };
+    return groups.stream().filter(Objects::nonNull).map(Object::toString).toList();
+  }
+
+  /// Removes expired sessions, and the oldest ones of this person if there are too many.
+  private void makeRoom(String subject, Instant now) {
+    var all = sessions.all().entrySet();
+    sessions.dropAll(
+        Stream.concat(
+                all.stream().filter(one -> !now.isBefore(one.getValue().expiresAt)),
+                all.stream()
+                    .filter(one -> one.getValue().subject.equals(subject))
+                    .sorted(
+                        Map.Entry.comparingByValue(
+                            Comparator.comparing(Stored::expiresAt).reversed()))
+                    .skip(BearerTokens.SESSIONS_MAX - 1))
+            .map(Map.Entry::getKey)
+            .toList());
+  }
+
+  private static String clientOf(OidcConfiguration settings) {
+    return settings.issuer() + " " + settings.clientId();
+  }
+
+  private static String idOf(String token) {
+    return PREFIX + BearerTokens.hash(token);
+  }
+
+  /// The name cannot be taken for an account, because people may choose it at the provider.
+  @Nullable Caller caller(String token) {
+    String id = idOf(token);
+    Stored session = sessions.get(id);
+    if (session == null
+        || !clock.instant().isBefore(session.expiresAt)
+        || !session.client.equals(clientOf(settings))) {
+      return null;
+    }
+    Role role = settings.roleOf(session.groups);
+    return role == null
+        ? null
+        : new Caller(session.name + " (SSO)", role, id, false, session.expiresAt, null, null);
+  }
+
+  void end(String tokenId) {
+    sessions.drop(tokenId);
+  }
+}

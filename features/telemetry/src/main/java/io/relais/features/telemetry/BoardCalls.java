@@ -1,0 +1,225 @@
+package io.relais.features.telemetry;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.api.Alarm;
+import io.relais.api.Board;
+import io.relais.api.BoardValues;
+import io.relais.api.Role;
+import io.relais.broker.Administration;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.broker.control.FieldCheck;
+import io.relais.rest.ApiRouter;
+import io.relais.rest.AuditLog;
+import io.relais.rest.BearerTokens;
+import io.relais.rest.Call;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
+import io.relais.rest.Times;
+import io.relais.runtime.Clock;
+import io.relais.telemetry.history.Query;
+import io.relais.telemetry.rule.Rule;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// API calls for boards and their read-only links.
+///
+/// Limits: [#BOARDS_MAX], each with [#TILES_MAX].
+final class BoardCalls {
+  private static final int BOARDS_MAX = 50;
+  private static final int TILES_MAX = 50;
+  private static final int LIST_MAX = 16;
+  private static final String BOARD = "/api/v1/boards/{name}";
+  private static final String START = "start";
+
+  private final DocumentCollection<Board> boards;
+  private final DocumentCollection<String> linkHashes; // by board
+  private final DocumentCollection<String> choices;
+  private final BoardReader reader;
+  private final AuditLog audit;
+
+  BoardCalls(
+      Administration broker,
+      HistoryCalls history,
+      Supplier<List<Alarm.Watch>> watches,
+      AuditLog audit,
+      Clock clock) {
+    this.audit = audit;
+    boards = new DocumentCollection<>(broker, "boards", Board.class);
+    linkHashes = new DocumentCollection<>(broker, "board-links", String.class);
+    choices = new DocumentCollection<>(broker, "board-choices", String.class);
+    reader = new BoardReader(history, watches, clock);
+  }
+
+  void addTo(Operations operations) {
+    operations
+        .get("/api/v1/boards", Role.VIEWER, "List boards")
+        .givesPageOf(Board.class)
+        .by(call -> Pages.of(boards.ids(), call, this::find));
+    operations
+        .get(BOARD, Role.VIEWER, "Show a board with its values")
+        .gives(BoardValues.class)
+        .by(call -> reader.read(get(call.path("name"))));
+    operations
+        .put(BOARD, Role.OPERATOR, "Create or replace a board")
+        .unbounded()
+        .takes(Board.class)
+        .does(this::put);
+    operations
+        .delete(BOARD, Role.OPERATOR, "Delete a board, and its link")
+        .unbounded()
+        .does(this::delete);
+    operations
+        .post(
+            BOARD + "/link",
+            Role.ADMINISTRATOR,
+            "Make a read-only link to a board; an earlier one ends")
+        .unbounded()
+        .gives(Board.Link.class)
+        .creates()
+        .by(this::share);
+    operations
+        .delete(BOARD + "/link", Role.ADMINISTRATOR, "End the read-only link to a board")
+        .unbounded()
+        .does(this::unshare);
+    operations
+        .open(
+            "GET", "/api/v1/wall", "Show the board whose link has the bearer token of this request")
+        .gives(BoardValues.class)
+        .by(this::wall);
+  }
+
+  private @Nullable Board find(String name) {
+    Board stored = boards.get(name);
+    return stored == null
+        ? null
+        : new Board(
+            name, stored.tiles(), name.equals(choices.get(START)), linkHashes.get(name) != null);
+  }
+
+  private Board get(String name) {
+    return Optional.ofNullable(find(name))
+        .orElseThrow(() -> ApiException.notFound("There is no board '" + name + "'"));
+  }
+
+  private synchronized void put(Call call) {
+    String name = call.path("name");
+    Board given = call.body(Board.class);
+    var check = new FieldCheck();
+    text(check, "name", name);
+    check
+        .require(
+            given.tiles() != null
+                && given.tiles().size() <= TILES_MAX
+                && given.tiles().stream().allMatch(Objects::nonNull),
+            "tiles",
+            "must be a list of up to " + TILES_MAX + " tiles")
+        .throwIfAny();
+    for (int i = 0; i < given.tiles().size(); i++) {
+      check(given.tiles().get(i), "tiles[" + i + "].", check);
+    }
+    check.throwIfAny();
+    if (find(name) == null && boards.size() >= BOARDS_MAX) {
+      throw ApiException.conflict("There are already " + BOARDS_MAX + " boards; delete one");
+    }
+    boards.put(name, new Board(null, given.tiles(), null, null));
+    if (given.start() != null) {
+      setStart(name, given.start());
+    }
+    audit.note(call, null, Map.of("name", name, "tiles", given.tiles().size()));
+  }
+
+  private static void check(Board.Tile tile, String at, FieldCheck check) {
+    check.require(tile.kind() != null, at + "kind", "is missing; write chart or value");
+    text(check, at + "title", tile.title());
+    text(check, at + "measurement", tile.measurement());
+    text(check, at + "field", tile.field());
+    Optional.ofNullable(tile.unit()).ifPresent(unit -> text(check, at + "unit", unit));
+    list(
+        check,
+        at + "tags",
+        tile.tags(),
+        one -> Rule.isName(one) && one.indexOf(':') > 0,
+        "tags like site:lyon");
+    list(check, at + "states", tile.states(), Rule::isName, "words");
+    list(check, at + "thresholds", tile.thresholds(), Double::isFinite, "numbers");
+    long seconds = requireNonNullElse(tile.rangeSeconds(), 60L);
+    check.require(
+        seconds >= 60 && seconds <= TimeUnit.DAYS.toSeconds(3_650),
+        at + "rangeSeconds",
+        "must be between a minute and ten years");
+    String aggregate = requireNonNullElse(tile.aggregate(), "mean");
+    check.require(
+        Query.isAggregate(aggregate) && !aggregate.equals("none"),
+        at + "aggregate",
+        "must be mean, min, max, last, count, sum, increase, or p1 to p99");
+    var _ = Times.zone(at + "timeZone", tile.timeZone());
+  }
+
+  private static void text(FieldCheck check, String field, @Nullable String text) {
+    check.require(
+        text != null && !text.isBlank() && Rule.isName(text),
+        field,
+        "must have 1 to 200 characters, in one line");
+  }
+
+  private static <T> void list(
+      FieldCheck check, String field, @Nullable List<T> list, Predicate<T> fits, String what) {
+    check.require(
+        list == null
+            || (list.size() <= LIST_MAX
+                && list.stream().allMatch(one -> one != null && fits.test(one))),
+        field,
+        "must be up to " + LIST_MAX + " " + what);
+  }
+
+  private void setStart(String name, boolean isStart) {
+    if (isStart) {
+      choices.put(START, name);
+    } else if (name.equals(choices.get(START))) {
+      choices.drop(START);
+    }
+  }
+
+  private synchronized void delete(Call call) {
+    String name = call.path("name");
+    Board before = get(name);
+    linkHashes.drop(name);
+    setStart(name, false);
+    boards.drop(name);
+    audit.note(call, before, null);
+  }
+
+  private synchronized Board.Link share(Call call) {
+    String name = call.path("name");
+    var _ = get(name);
+    String token = UUID.randomUUID().toString().replace("-", "");
+    linkHashes.put(name, BearerTokens.hash(token));
+    audit.note(call, null, Map.of("name", name));
+    return new Board.Link(token);
+  }
+
+  private void unshare(Call call) {
+    if (!linkHashes.drop(call.path("name"))) {
+      throw ApiException.notFound("There is no link to a board '" + call.path("name") + "'");
+    }
+    audit.note(call, Map.of("name", call.path("name")), null);
+  }
+
+  private BoardValues wall(Call call) {
+    String hash = BearerTokens.hash(requireNonNullElse(ApiRouter.bearerToken(call.exchange()), ""));
+    return linkHashes.all().entrySet().stream()
+        .filter(one -> one.getValue().equals(hash))
+        .findFirst()
+        .map(one -> reader.read(get(one.getKey())))
+        .orElseThrow(() -> ApiException.unauthorized("This link is unknown, or has ended"));
+  }
+}

@@ -1,0 +1,131 @@
+package io.relais.features.telemetry;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.api.Alarm;
+import io.relais.api.Board;
+import io.relais.api.BoardValues;
+import io.relais.api.Curves;
+import io.relais.api.LatestValues;
+import io.relais.api.StoredField;
+import io.relais.broker.control.ApiException;
+import io.relais.rest.Times;
+import io.relais.runtime.Clock;
+import io.relais.telemetry.history.Query;
+import io.relais.telemetry.history.TagFilter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Fills boards from the history, one at a time. Tablets that show the same board share an answer.
+///
+/// Owner: its lock. Limits: [#SERIES_MAX] in a tile, and about [#POINTS] in a curve.
+final class BoardReader {
+  private static final int SERIES_MAX = 10;
+  private static final int POINTS = 150;
+  private static final long DAY_SECONDS = 86_400;
+
+  private record Recent(BoardValues values, long untilNanos) {}
+
+  private final HistoryCalls history;
+  private final Supplier<List<Alarm.Watch>> watches;
+  private final Clock clock;
+  private final Map<Board, Recent> recent = new HashMap<>();
+
+  BoardReader(HistoryCalls history, Supplier<List<Alarm.Watch>> watches, Clock clock) {
+    this.watches = watches;
+    this.clock = clock;
+    this.history = history;
+  }
+
+  synchronized BoardValues read(Board board) {
+    long begun = clock.nanos();
+    recent.values().removeIf(one -> begun - one.untilNanos > 0);
+    return recent.computeIfAbsent(
+            board,
+            _ -> {
+              List<Alarm.Watch> alarms = watches.get();
+              var values =
+                  new BoardValues(
+                      board, board.tiles().stream().map(tile -> fill(tile, alarms)).toList());
+              // A board that is slow to read is read less often.
+              return new Recent(
+                  values,
+                  begun + Math.max(TimeUnit.SECONDS.toNanos(1), 4 * (clock.nanos() - begun)));
+            })
+        .values;
+  }
+
+  private BoardValues.Tile fill(Board.Tile tile, List<Alarm.Watch> alarms) {
+    try {
+      TagFilter tags = HistoryCalls.tags(requireNonNullElse(tile.tags(), List.of()));
+      List<LatestValues> latest =
+          history.latestOf(tile.measurement(), tile.field(), tags).limit(SERIES_MAX + 1).toList();
+      if (latest.size() > SERIES_MAX) {
+        return failed("More than " + SERIES_MAX + " series match; choose some by their tags");
+      }
+
+      long now = clock.millis();
+
+      return new BoardValues.Tile(
+          latest,
+          aggregates(tile, latest).stream()
+              .map(aggregate -> curves(tile, tags, aggregate, now))
+              .toList(),
+          alarms.stream()
+              .filter(one -> shows(tile, latest, one.series()))
+              .map(Alarm.Watch::title)
+              .toList(),
+          null);
+    } catch (ApiException e) {
+      return failed(String.valueOf(e.problem().detail()));
+    }
+  }
+
+  /// One for each curve of a tile.
+  private static List<String> aggregates(Board.Tile tile, List<LatestValues> latest) {
+    if (tile.kind() == Board.Kind.VALUE) {
+      return List.of();
+    }
+    boolean isState =
+        !requireNonNullElse(tile.states(), List.of()).isEmpty()
+            || latest.stream().allMatch(series -> series.values().getFirst().value().isString());
+    if (isState) {
+      return List.of(requireNonNullElse(tile.aggregate(), "last"));
+    }
+    String aggregate = requireNonNullElse(tile.aggregate(), "mean");
+    boolean hasBand = Boolean.TRUE.equals(tile.band()) && !aggregate.matches("increase|sum|count");
+    return hasBand ? List.of(aggregate, "min", "max") : List.of(aggregate);
+  }
+
+  private static boolean shows(Board.Tile tile, List<LatestValues> latest, StoredField watched) {
+    return watched.measurement().equalsIgnoreCase(tile.measurement())
+        && (watched.field().isEmpty() || watched.field().equals(tile.field()))
+        && latest.stream().anyMatch(one -> StoredField.tagsOf(one.tags()).equals(watched.tags()));
+  }
+
+  private static BoardValues.Tile failed(String why) {
+    return new BoardValues.Tile(List.of(), List.of(), List.of(), why);
+  }
+
+  private Curves curves(Board.Tile tile, TagFilter tags, String aggregate, long nowMillis) {
+    long seconds = requireNonNullElse(tile.rangeSeconds(), DAY_SECONDS);
+    long stepMillis =
+        aggregate.equals("increase")
+            ? 1_000 * (seconds > 3 * DAY_SECONDS ? DAY_SECONDS : seconds > 3_600 ? 3_600 : 60)
+            : Query.stepFor(1_000 * seconds * 600 / POINTS);
+    return history.curves(
+        new Query(
+            tile.measurement(),
+            tile.field(),
+            tags,
+            nowMillis - 1_000 * seconds,
+            nowMillis,
+            aggregate,
+            stepMillis,
+            Times.zone("timeZone", tile.timeZone()),
+            aggregate.equals("last")));
+  }
+}

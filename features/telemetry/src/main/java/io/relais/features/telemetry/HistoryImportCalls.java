@@ -1,0 +1,97 @@
+package io.relais.features.telemetry;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.api.HistoryImport;
+import io.relais.api.Role;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.FieldCheck;
+import io.relais.features.telemetry.imports.Import;
+import io.relais.features.telemetry.stream.Telemetry;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.Operations;
+import io.relais.rest.Times;
+import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.rule.PayloadTime;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The API call that brings a file into the history.
+final class HistoryImportCalls {
+  private final Telemetry telemetry;
+  private final AuditLog audit;
+
+  HistoryImportCalls(Telemetry telemetry, AuditLog audit) {
+    this.telemetry = telemetry;
+    this.audit = audit;
+  }
+
+  void addTo(Operations operations) {
+    operations
+        .post(
+            "/api/v1/history/import",
+            Role.ADMINISTRATOR,
+            "Add the rows of a CSV or Parquet file to the history of a rule")
+        .query("measurement", String.class, "The name of the rule")
+        .query(
+            "tag",
+            String[].class,
+            "A further column that is a tag, or a tag for all rows, like `site:lyon`. Repeatable")
+        .query("timeColumn", String.class, "Default: `time`, `timestamp` or a similar name")
+        .query(
+            "timeZone",
+            String.class,
+            "Of times without an offset; default: that of the rule, or UTC")
+        .query("timeFormat", String.class, "Like `dd/MM/yyyy HH:mm`; default: the usual spellings")
+        .unbounded()
+        .takesFile()
+        .gives(HistoryImport.class)
+        .by(this::run);
+  }
+
+  private HistoryImport run(Call call) throws InterruptedException {
+    String name = requireNonNullElse(call.query("measurement"), "");
+    List<String> tags = call.repeated("tag");
+    new FieldCheck()
+        .require(!name.isEmpty(), "measurement", "is missing; it is the name of a rule")
+        .require(
+            tags.stream().allMatch(tag -> tag.matches("[^:\\p{Cc}]+(:\\P{Cc}+)?")),
+            "tag",
+            "must be the name of a column, or like site:lyon")
+        .throwIfAny();
+    var options =
+        new Import.Options(
+            tags,
+            call.query("timeColumn"),
+            Times.zone("timeZone", call.query("timeZone")),
+            timeFormat(call));
+    Import into = telemetry.importTo(name);
+    if (into == null) {
+      throw ApiException.notFound(
+          "No data rule '"
+              + name
+              + "' writes to the history; create one first, with a retention that is long enough");
+    }
+    try {
+      Import.Result result = into.run(call.exchange().getRequestBody(), options);
+      audit.note(call, null, Map.of("measurement", name, "points", result.points()));
+      return new HistoryImport(result.points(), result.rejected());
+    } catch (QueryFailure e) {
+      throw ApiException.badRequest(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw ApiException.unavailable(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static @Nullable String timeFormat(Call call) {
+    try {
+      var _ = new PayloadTime(null, null, call.query("timeFormat"));
+      return call.query("timeFormat");
+    } catch (IllegalArgumentException e) {
+      throw ApiException.invalid("timeFormat", String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.relais.features.telemetry;
+
+import io.relais.features.telemetry.stream.Telemetry;
+import io.relais.features.telemetry.stream.TelemetrySettings;
+import io.relais.node.feature.MessageInspector;
+import io.relais.node.feature.MessageInspector.View;
+import io.relais.protocol.Topics;
+import io.relais.storage.Births;
+import io.relais.storage.Message;
+import io.relais.telemetry.rule.Arrival;
+import io.relais.telemetry.rule.Decoded;
+import io.relais.telemetry.rule.Decoder;
+import io.relais.telemetry.rule.Format;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.rule.Trees;
+import io.relais.telemetry.rule.Unreadable;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes binary payloads for one subscriber of the API, with the formats of the data rules.
+///
+/// Owner: the thread of its stream. Limits: [#PAYLOAD_BYTES_MAX].
+final class PayloadViewer implements MessageInspector.Viewer {
+  private static final int PAYLOAD_BYTES_MAX = 64 << 10;
+
+  private final Telemetry telemetry;
+  private final Births births;
+  private final Map<String, Decoder> byFilter = new LinkedHashMap<>();
+  private final Decoder standard;
+  private List<Rule> rules = List.of();
+
+  PayloadViewer(Telemetry telemetry, Births births) {
+    this.telemetry = telemetry;
+    this.births = births;
+    standard = new Decoder(Format.AUTO, telemetry.settings().libraries());
+  }
+
+  @Override
+  public @Nullable View view(Message message) {
+    if (message.payload().length > PAYLOAD_BYTES_MAX) {
+      return null;
+    }
+    try {
+      Decoded decoded = decoder(message.topic()).reveal(Arrival.now(message, births::current));
+      return decoded == null ? null : new View(Trees.json(decoded.tree()), decoded.format().word());
+    } catch (Unreadable _) {
+      return null; // the failures of its rule say why
+    }
+  }
+
+  private Decoder decoder(String topic) {
+    TelemetrySettings settings = telemetry.settings();
+    if (!rules.equals(settings.rules())) {
+      byFilter.clear();
+      for (Rule rule : settings.rules()) {
+        if (rule.layout().format() != Format.AUTO || rule.layout().proto() != null) {
+          byFilter.computeIfAbsent(
+              rule.topicFilter(),
+              _ -> new Decoder(rule.name(), rule.layout(), settings.libraries()));
+        }
+      }
+    }
+    rules = settings.rules();
+    return byFilter.entrySet().stream()
+        .filter(one -> Topics.matches(one.getKey(), topic))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(standard);
+  }
+}

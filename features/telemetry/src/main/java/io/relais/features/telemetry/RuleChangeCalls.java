@@ -1,0 +1,217 @@
+package io.relais.features.telemetry;
+
+import io.relais.api.Problem.FieldError;
+import io.relais.api.ProposalRequest;
+import io.relais.api.ProposedRule;
+import io.relais.api.Role;
+import io.relais.api.RuleDefinition;
+import io.relais.api.RulePreview;
+import io.relais.api.RuleSamples;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.FieldCheck;
+import io.relais.features.telemetry.proposal.RuleProposal;
+import io.relais.features.telemetry.stream.Telemetry;
+import io.relais.features.telemetry.stream.TelemetrySettings;
+import io.relais.node.ConfigurationCalls;
+import io.relais.node.RunningConfiguration;
+import io.relais.protocol.Topics;
+import io.relais.rest.Call;
+import io.relais.rest.Operations;
+import io.relais.rest.Times;
+import io.relais.server.config.ConfigurationLoader;
+import io.relais.server.config.InvalidConfiguration;
+import io.relais.server.config.TelemetryRuleConfiguration;
+import io.relais.spi.InvalidSettings;
+import io.relais.spi.Violations;
+import io.relais.storage.Births;
+import io.relais.telemetry.rule.Arrival;
+import io.relais.telemetry.rule.Rule;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// API calls that propose, try, set and delete telemetry rules. Rules are part of the
+/// configuration, so each change is a revision.
+public final class RuleChangeCalls {
+  private static final String RULES = "telemetry.rules.";
+  private static final int SAMPLES_MAX = 100;
+
+  private static final int PROPOSAL_SAMPLES_MAX = 1_000;
+
+  private final RunningConfiguration running;
+  private final ConfigurationCalls configuration;
+  private final Telemetry telemetry;
+  private final Births births;
+
+  public RuleChangeCalls(
+      RunningConfiguration running,
+      ConfigurationCalls configuration,
+      Telemetry telemetry,
+      Births births) {
+    this.telemetry = telemetry;
+    this.births = births;
+    this.running = running;
+    this.configuration = configuration;
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .post(
+            "/api/v1/rules/preview",
+            Role.OPERATOR,
+            "Show what a data rule would store and publish for some messages")
+        .query("name", String.class, "The name of the rule. It only matters for line protocol")
+        .looks()
+        .takes(RuleSamples.class)
+        .givesArrayOf(RulePreview.class)
+        .by(this::preview);
+    operations
+        .post(
+            "/api/v1/rules/proposal",
+            Role.OPERATOR,
+            "Propose a data rule that stores some messages")
+        .looks()
+        .takes(ProposalRequest.class)
+        .gives(ProposedRule.class)
+        .by(this::propose);
+    operations
+        .put("/api/v1/rules/{name}", Role.ADMINISTRATOR, "Create or replace a data rule")
+        .unbounded()
+        .takes(RuleDefinition.class)
+        .does(this::put);
+    operations
+        .delete(
+            "/api/v1/rules/{name}",
+            Role.ADMINISTRATOR,
+            "Delete a data rule; its history stays until it expires")
+        .unbounded()
+        .does(this::delete);
+  }
+
+  /// One at a time, because an expression may take much memory.
+  private synchronized List<RulePreview> preview(Call call) {
+    RuleSamples samples = call.body(RuleSamples.class);
+    new FieldCheck()
+        .require(samples.rule() != null, "rule", "is missing")
+        .require(
+            samples.messages() != null && samples.messages().size() <= SAMPLES_MAX,
+            "messages",
+            "must be a list of up to " + SAMPLES_MAX + " messages")
+        .throwIfAny();
+    Rule rule =
+        rule(
+            Objects.requireNonNullElse(call.query("name"), "preview"),
+            RuleDefinitions.setting(samples.rule()),
+            "rule.");
+    return RulePreviews.arrivals(samples.messages(), births).stream()
+        .map(new RulePreviews(rule, telemetry.settings())::of)
+        .toList();
+  }
+
+  private synchronized ProposedRule propose(Call call) {
+    ProposalRequest request = call.body(ProposalRequest.class);
+    if (request.messages() == null
+        || request.messages().isEmpty()
+        || request.messages().size() > PROPOSAL_SAMPLES_MAX) {
+      throw ApiException.invalid("messages", "must be a list of 1 to 1,000 messages");
+    }
+    List<Arrival> messages = RulePreviews.arrivals(request.messages(), births);
+    String topic = messages.getFirst().topic();
+    new FieldCheck()
+        .none(
+            "messages[0].topic",
+            topic.length() > 1_000
+                ? "has more than 1,000 characters"
+                : Topics.problemWithName(topic))
+        .throwIfAny();
+    ZoneId zone = Times.zone("timeZone", request.timeZone());
+    TelemetrySettings settings = telemetry.settings();
+    List<String> taken =
+        settings.rules().stream().map(one -> one.name().toLowerCase(Locale.ROOT)).toList();
+    try {
+      Rule rule = RuleProposal.of(messages, zone, taken, settings.libraries());
+      return new ProposedRule(rule.name(), RuleDefinitions.of(rule));
+    } catch (IllegalArgumentException e) {
+      throw ApiException.invalid(
+          "messages[0].topic", "cannot have a rule, because a filter " + e.getMessage());
+    }
+  }
+
+  private void put(Call call) {
+    put(call, call.path("name"), call.body(RuleDefinition.class));
+  }
+
+  public void put(Call call, String name, RuleDefinition definition) {
+    JsonNode setting = RuleDefinitions.setting(definition);
+    String key = RULES + rule(name, setting, "").name();
+    try {
+      configuration.put(call, key, setting);
+    } catch (ApiException failure) {
+      List<FieldError> errors = failure.problem().errors();
+      throw errors == null ? failure : invalid(key, errors, "");
+    }
+  }
+
+  public void setFilter(Call call, Rule rule, String filter) {
+    configuration.put(
+        call,
+        RULES + rule.name(),
+        ((ObjectNode) RuleDefinitions.setting(RuleDefinitions.of(rule))).put("filter", filter));
+  }
+
+  private void delete(Call call) {
+    if (!configuration.remove(call, RULES + call.path("name"))) {
+      throw ApiException.notFound("There is no rule '" + call.path("name") + "'");
+    }
+  }
+
+  private Rule rule(String name, JsonNode setting, String prefix) {
+    try {
+      return read(name, setting);
+    } catch (RunningConfiguration.Unfit e) {
+      throw invalid(RULES + name, e.errors(), prefix);
+    }
+  }
+
+  /// Names the fields of the request instead of the keys of the configuration.
+  ///
+  /// @param prefix where the rule is in the request
+  private static ApiException invalid(String key, List<FieldError> errors, String prefix) {
+    List<FieldError> named = new ArrayList<>();
+    for (FieldError error : errors) {
+      if (error.message().startsWith(key + ".")) {
+        String[] parts = error.message().substring(key.length() + 1).split(" ", 2);
+        named.add(new FieldError(prefix + RuleDefinitions.field(parts[0]), parts[1]));
+      } else {
+        named.add(
+            error.field().startsWith(RULES) ? new FieldError("name", error.message()) : error);
+      }
+    }
+    return ApiException.invalid(named);
+  }
+
+  /// Reads an entry of `telemetry.rules` without setting it.
+  private Rule read(String name, JsonNode value) throws RunningConfiguration.Unfit {
+    try {
+      TelemetryRuleConfiguration rule = ConfigurationLoader.rule(name, value);
+      var violations = new Violations();
+      rule.check(
+          running.configuration().telemetry().libraries(),
+          "telemetry.rules." + name + ".",
+          violations);
+      violations.throwIfAny();
+      return rule.rule(name);
+    } catch (InvalidSettings e) {
+      throw new RunningConfiguration.Unfit(
+          e.violations().stream()
+              .map(one -> new FieldError(one.key(), one.key() + " " + one.message()))
+              .toList());
+    } catch (InvalidConfiguration e) {
+      throw new RunningConfiguration.Unfit(e);
+    }
+  }
+}

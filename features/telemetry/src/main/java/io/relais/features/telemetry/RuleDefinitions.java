@@ -1,0 +1,141 @@
+package io.relais.features.telemetry;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.relais.api.Json;
+import io.relais.api.RuleDefinition;
+import io.relais.broker.released.Conversion;
+import io.relais.telemetry.rule.Rule;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Translates telemetry rules for the API, by the names and types of their components.
+final class RuleDefinitions {
+  private static final Map<TimeUnit, String> UNITS =
+      Map.of(
+          TimeUnit.SECONDS,
+          "s",
+          TimeUnit.MILLISECONDS,
+          "ms",
+          TimeUnit.MICROSECONDS,
+          "us",
+          TimeUnit.NANOSECONDS,
+          "ns");
+
+  /// The fields whose keys in the configuration have another name.
+  private static final Map<String, String> KEYS =
+      Stream.of(RuleDefinition.class.getNestMembers())
+          .flatMap(type -> Stream.of(type.getRecordComponents()))
+          .map(RecordComponent::getName)
+          .filter(name -> name.matches(".*[A-Z].*"))
+          .collect(
+              Collectors.toUnmodifiableMap(
+                  name -> name,
+                  name ->
+                      name.replace("Seconds", "")
+                          .replaceAll("[A-Z]", "-$0")
+                          .toLowerCase(Locale.ROOT)));
+
+  private RuleDefinitions() {}
+
+  static RuleDefinition of(Rule rule) {
+    Map<String, Object> values = Conversion.components(rule);
+    values.putAll(Conversion.components(rule.layout()));
+    return definition(RuleDefinition.class, values);
+  }
+
+  private static <T> T definition(Class<T> type, Map<String, Object> values) {
+    return Conversion.construct(
+        type,
+        field -> {
+          Object value =
+              written(field.getGenericType(), values.get(field.getName().replace("Seconds", "")));
+          // Clients of earlier releases refuse fields that they do not know, so unused ones are
+          // left out.
+          boolean isNewer = field.getAccessor().isAnnotationPresent(JsonInclude.class);
+          return isNewer && List.of().equals(value) ? null : value;
+        });
+  }
+
+  private static @Nullable Object written(Type wanted, @Nullable Object value) {
+    return switch (value) {
+      case Duration duration -> duration.toSeconds();
+      case ZoneId zone -> zone.getId();
+      case TimeUnit unit -> UNITS.get(unit);
+      case Enum<?> choice when choice.name().equals("AUTO") -> null;
+      case Enum<?> choice -> choice.name().toLowerCase(Locale.ROOT).replace('_', '-');
+      case String text when wanted.equals(JsonNode.class) ->
+          JsonNodeFactory.instance.stringNode(text);
+      case Record part -> definition((Class<?>) wanted, Conversion.components(part));
+      case Map<?, ?> pairs -> written(pairs);
+      case List<?> items -> {
+        Type element = ((ParameterizedType) wanted).getActualTypeArguments()[0];
+        yield items.stream().map(item -> written(element, item)).toList();
+      }
+      case null, default -> value;
+    };
+  }
+
+  /// Numbers like `ON=1` keep their order. Tags like `site:lyon` have none, and are sorted.
+  private static List<String> written(Map<?, ?> pairs) {
+    List<String> numbers = new ArrayList<>();
+    List<String> tags = new ArrayList<>();
+    pairs.forEach(
+        (name, value) -> {
+          if (value instanceof Double number) {
+            numbers.add(
+                name + "=" + BigDecimal.valueOf(number).stripTrailingZeros().toPlainString());
+          } else {
+            tags.add(name + ":" + value);
+          }
+        });
+    return Stream.concat(numbers.stream(), tags.stream().sorted()).toList();
+  }
+
+  /// The rule as an entry of `telemetry.rules`.
+  static JsonNode setting(RuleDefinition rule) {
+    // Parsed from text, so that its numbers equal those of a stored revision.
+    JsonNode json = Json.MAPPER.readTree(Json.MAPPER.writeValueAsBytes(rule));
+    if (json.path("schema").isContainer()) {
+      ((ObjectNode) json).put("schema", json.get("schema").toString());
+    }
+    renameFields(json);
+    return json;
+  }
+
+  private static void renameFields(JsonNode json) {
+    if (json instanceof ObjectNode object) {
+      object.removeNulls();
+      KEYS.forEach(
+          (field, key) -> {
+            if (object.has(field)) {
+              object.set(key, object.remove(field));
+            }
+          });
+    }
+    json.forEach(RuleDefinitions::renameFields);
+  }
+
+  /// Translates a key like `alarms.0.silence` to the field `alarms[0].silenceSeconds`.
+  static String field(String key) {
+    String field = key.replaceAll("\\.(\\d+)", "[$1]");
+    for (Map.Entry<String, String> names : KEYS.entrySet()) {
+      field = field.replaceFirst("(?<![^.])" + names.getValue() + "$", names.getKey());
+    }
+    return field;
+  }
+}

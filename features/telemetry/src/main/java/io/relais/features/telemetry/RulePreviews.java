@@ -1,0 +1,164 @@
+package io.relais.features.telemetry;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.api.Encoding;
+import io.relais.api.RulePreview;
+import io.relais.api.RuleSamples;
+import io.relais.broker.control.ApiException;
+import io.relais.features.telemetry.republish.Reshaper;
+import io.relais.features.telemetry.stream.TelemetrySettings;
+import io.relais.formats.protobuf.Birth;
+import io.relais.formats.protobuf.Sparkplug;
+import io.relais.rest.Payloads;
+import io.relais.spi.Point;
+import io.relais.storage.Births;
+import io.relais.telemetry.rule.Arrival;
+import io.relais.telemetry.rule.Decoded;
+import io.relais.telemetry.rule.NamedFilter;
+import io.relais.telemetry.rule.PointReader;
+import io.relais.telemetry.rule.Points;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.rule.Unreadable;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/// Shows what a data rule would make of messages that a caller has sent along.
+///
+/// Owner: the thread of the call.
+final class RulePreviews {
+  /// A preview shows no further points of a message after this many tags and fields.
+  private static final int VALUES_MAX = 200;
+
+  /// And no further messages after this many bytes.
+  private static final int PUBLISHED_BYTES_MAX = 64 << 10;
+
+  private final Rule rule;
+  private final NamedFilter filter;
+  private final PointReader reader;
+  private final @Nullable Reshaper reshaper;
+
+  RulePreviews(Rule rule, TelemetrySettings settings) {
+    this.rule = rule;
+    filter = new NamedFilter(rule.filter());
+    reader = new PointReader(rule, settings.libraries());
+    reshaper =
+        rule.republish() == null
+            ? null
+            : new Reshaper(rule, settings.libraries(), settings.payloadBytesMax());
+  }
+
+  /// Sparkplug births among the messages count before those of the store.
+  static List<Arrival> arrivals(List<RuleSamples.Sample> samples, Births stored) {
+    Map<String, String> births = new HashMap<>();
+    List<Arrival> arrivals = new ArrayList<>();
+    for (RuleSamples.Sample sample : samples) {
+      byte[] payload = payload(sample, "messages[" + arrivals.size() + "]");
+      if (Sparkplug.isBirth(sample.topic())) {
+        births.put(sample.topic(), Birth.summary(payload));
+      }
+      arrivals.add(
+          Arrival.now(
+              sample.topic(),
+              payload,
+              sample.contentType(),
+              topic -> births.getOrDefault(topic, stored.current(topic))));
+    }
+    return arrivals;
+  }
+
+  private static byte[] payload(RuleSamples.@Nullable Sample sample, String field) {
+    if (sample == null
+        || sample.topic() == null
+        || sample.topic().isEmpty()
+        || sample.payload() == null) {
+      throw ApiException.invalid(field, "needs a topic and a payload");
+    }
+    try {
+      return sample.encoding() == Encoding.BASE64
+          ? Base64.getDecoder().decode(sample.payload())
+          : sample.payload().getBytes(UTF_8);
+    } catch (IllegalArgumentException e) {
+      throw ApiException.invalid(field + ".payload", "is not base64: " + e.getMessage());
+    }
+  }
+
+  RulePreview of(Arrival arrival) {
+    if (!filter.matches(arrival.topic())) {
+      return new RulePreview(arrival.topic(), false, List.of(), null);
+    }
+    List<Unreadable> leftOut = new ArrayList<>();
+    List<RulePreview.Row> rows = List.of();
+    List<RulePreview.Published> published = null;
+    String error = null;
+    try {
+      if (reader.isSelective() && reader.admit(arrival) == null) {
+        return new RulePreview(arrival.topic(), true, rows, null, null, true, null);
+      }
+      published = reshaper == null ? null : published(reshaper.reshape(arrival, leftOut::add));
+      Decoded payload = rule.to().isEmpty() ? null : reader.admit(arrival);
+      if (payload != null) {
+        Points points = reader.read(arrival, payload, false);
+        Optional.ofNullable(points.problem()).ifPresent(leftOut::add);
+        rows = rows(points.points());
+      }
+    } catch (Unreadable e) {
+      error = e.getMessage();
+    }
+    return new RulePreview(
+        arrival.topic(),
+        true,
+        rows,
+        error,
+        leftOut.isEmpty() ? null : leftOut.getFirst().getMessage(),
+        null,
+        published);
+  }
+
+  private static List<RulePreview.Published> published(List<Reshaper.Output> outputs) {
+    List<RulePreview.Published> shown = new ArrayList<>();
+    for (int bytes = 0; shown.size() < outputs.size() && bytes < PUBLISHED_BYTES_MAX; ) {
+      var message = outputs.get(shown.size()).message();
+      Payloads.Told payload =
+          Payloads.tell(
+              Arrays.copyOf(
+                  message.payload(), Math.min(PUBLISHED_BYTES_MAX, message.payload().length)));
+      shown.add(new RulePreview.Published(message.topic(), payload.payload(), payload.encoding()));
+      bytes += message.bytes();
+    }
+    return shown;
+  }
+
+  private static List<RulePreview.Row> rows(List<Point> points) {
+    List<RulePreview.Row> rows = new ArrayList<>();
+    for (int values = 0; rows.size() < points.size() && values < VALUES_MAX; ) {
+      Point point = points.get(rows.size());
+      Map<String, JsonNode> fields = new LinkedHashMap<>();
+      point.fields().forEach(field -> fields.put(field.name(), value(field)));
+      rows.add(
+          new RulePreview.Row(Instant.EPOCH.plusNanos(point.timeNanos()), point.tags(), fields));
+      values += point.tags().size() + fields.size();
+    }
+    return rows;
+  }
+
+  private static JsonNode value(Point.Field field) {
+    JsonNodeFactory nodes = JsonNodeFactory.instance;
+    if (field.text() != null) {
+      return nodes.stringNode(field.text());
+    }
+    return field.integer() == null
+        ? nodes.numberNode(field.number())
+        : nodes.numberNode(field.integer());
+  }
+}

@@ -1,0 +1,56 @@
+package io.relais.features.telemetry;
+
+import io.relais.api.Explanation.Step;
+import io.relais.spi.Units;
+import io.relais.telemetry.rule.NamedFilter;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.rule.TopicTemplate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What the data rules would do with a message, as steps of an explanation.
+final class RuleSteps {
+  private RuleSteps() {}
+
+  static List<Step> of(List<Rule> rules, String topic) {
+    List<Step> steps = new ArrayList<>();
+    for (Rule rule : rules) {
+      var filter = new NamedFilter(rule.filter());
+      if (!filter.matches(topic)) {
+        continue;
+      }
+      String subject = "the data rule '" + rule.name() + "' ";
+      String when =
+          (rule.schema() == null ? "" : ", if it fits the schema")
+              + (rule.condition() == null ? "" : ", if " + rule.condition());
+      if (!rule.to().isEmpty()) {
+        steps.add(
+            new Step(
+                "data-rule",
+                "kept",
+                subject + "sends it to " + String.join(", ", rule.to()) + when));
+      }
+      Rule.Republish to = rule.republish();
+      if (to != null) {
+        Map<String, String> known = new HashMap<>(filter.levelsOf(topic));
+        known.putIfAbsent("topic", topic);
+        steps.add(
+            new Step(
+                "data-rule",
+                "republished",
+                subject
+                    + (to.split() ? "publishes each value below '" : "publishes it to '")
+                    + new TopicTemplate(to.topic()).with(known)
+                    + "'"
+                    + when
+                    + (to.onChange() ? ", only on change" : "")
+                    + (to.throttle().isZero()
+                        ? ""
+                        : ", at most every " + Units.duration(to.throttle()))));
+      }
+    }
+    return steps;
+  }
+}

@@ -1,0 +1,141 @@
+package io.relais.features.telemetry;
+
+import io.relais.api.Explanation;
+import io.relais.cluster.Store;
+import io.relais.features.alarms.AlarmsFeature;
+import io.relais.features.telemetry.stream.Telemetry;
+import io.relais.features.telemetry.stream.TelemetryHealth;
+import io.relais.features.telemetry.stream.TelemetrySettings;
+import io.relais.node.Feature;
+import io.relais.node.FeatureContext;
+import io.relais.node.FeatureFactory;
+import io.relais.node.Node;
+import io.relais.node.extension.RunningPlugins;
+import io.relais.node.feature.MessageInspector;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Operations;
+import io.relais.runtime.Clock;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.SinkSection;
+import io.relais.storage.Backup;
+import io.relais.storage.DataDirectory;
+import io.relais.telemetry.history.NoHistory;
+import io.relais.telemetry.rule.Rule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
+/// Runs the rules and sinks of the section `telemetry`, and serves the history and the boards.
+public final class TelemetryFeature implements Feature, MessageInspector, Backup.Lender {
+  public static final class Factory implements FeatureFactory<TelemetryFeature> {
+    @Override
+    public TelemetryFeature start(FeatureContext context) throws IOException {
+      return new TelemetryFeature(context);
+    }
+  }
+
+  private final Node node;
+  private final Store store;
+  private final AlarmsFeature alarms;
+  private final Telemetry telemetry;
+  private final RuleChangeCalls ruleChanges;
+
+  private TelemetryFeature(FeatureContext context) throws IOException {
+    node = context.node();
+    store = context.broker().store();
+    alarms = context.require(new AlarmsFeature.Factory());
+    TelemetrySettings settings = settings(context.configuration(), node.plugins());
+    Path data = node.data();
+    telemetry =
+        new Telemetry(
+            store,
+            data == null ? null : data.resolve(DataDirectory.HISTORY),
+            node.options().memoryBytes(),
+            settings,
+            context.clock());
+    // Without the settings of the API, it would delete their backlogs and use the wrong retention.
+    if (node.running().unfit() == null) {
+      try {
+        telemetry.change(settings);
+      } catch (RuntimeException e) {
+        telemetry.close();
+        throw e;
+      }
+    }
+    ruleChanges =
+        new RuleChangeCalls(node.running(), node.api().configuration(), telemetry, store.births());
+    alarms.add(new RuleConditions(this::rules, telemetry::isNormal));
+    context.routes(this::addTo);
+    context.alarms(TelemetryHealth.ALARMS, telemetry::troubles);
+    context.metrics(
+        meters -> TelemetryHealth.measure(telemetry.rules(), telemetry.sinks(), meters));
+  }
+
+  private void addTo(Operations operations) {
+    AuditLog audit = node.api().audit();
+    Clock clock = node.clock();
+    var history = new HistoryCalls(telemetry, audit, clock);
+    new TelemetryCalls(telemetry, store, node.running(), audit, clock).addTo(operations);
+    history.addTo(operations);
+    new BoardCalls(node.broker().administration(), history, alarms::watches, audit, clock)
+        .addTo(operations);
+    new HistoryImportCalls(telemetry, audit).addTo(operations);
+    ruleChanges.addTo(operations);
+  }
+
+  public List<Rule> rules() {
+    return telemetry.settings().rules();
+  }
+
+  public RuleChangeCalls ruleChanges() {
+    return ruleChanges;
+  }
+
+  @Override
+  public Runnable reconfigure(Configuration next) {
+    return () -> telemetry.change(settings(next, node.plugins()));
+  }
+
+  private static TelemetrySettings settings(Configuration configuration, RunningPlugins plugins) {
+    var telemetry = configuration.telemetry();
+    return new TelemetrySettings(
+        telemetry.rules().entrySet().stream()
+            .map(rule -> rule.getValue().rule(rule.getKey()))
+            .toList(),
+        telemetry.sinks().entrySet().stream()
+            .map(sink -> sink(sink.getKey(), sink.getValue(), plugins))
+            .toList(),
+        Objects.requireNonNullElseGet(telemetry.history(), NoHistory::new),
+        telemetry.backlogBytes(),
+        telemetry.backlogAge(),
+        telemetry.libraries(),
+        configuration.limits().payloadBytes());
+  }
+
+  private static TelemetrySettings.NamedSink sink(
+      String name, SinkSection sink, RunningPlugins plugins) {
+    return new TelemetrySettings.NamedSink(
+        name, sink.type(), plugins.guarded(sink.settings()), sink.batchPoints(), sink.batchTime());
+  }
+
+  @Override
+  public MessageInspector.Viewer newViewer() {
+    return new PayloadViewer(telemetry, store.births());
+  }
+
+  @Override
+  public List<Explanation.Step> explain(String topic) {
+    return RuleSteps.of(rules(), topic);
+  }
+
+  @Override
+  public void lend(Backup.Reader to) throws IOException {
+    telemetry.lendHistory(to);
+  }
+
+  @Override
+  public void close() {
+    telemetry.close();
+  }
+}

@@ -1,0 +1,148 @@
+package io.relais.features.telemetry.proposal;
+
+import io.relais.telemetry.rule.Libraries;
+import io.relais.telemetry.rule.PlainValue;
+import io.relais.telemetry.rule.PointReader;
+import io.relais.telemetry.rule.Points;
+import io.relais.telemetry.rule.Quantities;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.rule.Texts;
+import io.relais.telemetry.rule.Trees;
+import io.relais.telemetry.rule.Unreadable;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Proposes a type for the fields that would be misread without one.
+final class TypeProposal {
+  private static final Pattern ID_NAME =
+      Pattern.compile(
+          "(?i:.*(version|firmware|serial|build|imei|imsi|iccid|eui|uuid|rfid|phone|barcode)[a-z_]*|(.*[._ -])?(id|uid|sn|fw|sw|hw|ver|mac|tid|zip|pin|card|tag|code|addr|address|batch|lot|adco|adsc|prm))|.*[a-z](Id|ID|Code)|RfReceived\\.Data");
+  private static final List<List<String>> STATES =
+      Stream.of(
+              "ON OFF",
+              "OPEN CLOSED CLOSE",
+              "online offline",
+              "true false",
+              "yes no",
+              "LOCKED UNLOCKED",
+              "wet dry",
+              "detected clear")
+          .map(one -> List.of(one.split(" ")))
+          .toList();
+
+  private TypeProposal() {}
+
+  /// @param rule says everything else
+  static List<Rule.Mapping> of(Rule rule, List<Sample> samples, Libraries libraries) {
+    var reader = new PointReader(rule, libraries);
+    Map<String, List<Object>> values = new LinkedHashMap<>();
+    Set<String> alone = new HashSet<>();
+    for (Sample sample : samples) {
+      for (Points.Row row : rows(reader, sample)) {
+        row.values()
+            .forEach(
+                (name, value) -> {
+                  boolean isText = value instanceof String;
+                  if (!isText
+                      || !(sample.payload().isTyped()
+                          || value.toString().isBlank()
+                          || Quantities.isNoValue(value.toString()))) {
+                    values
+                        .computeIfAbsent(name, _ -> new ArrayList<>())
+                        .add(
+                            sample.isPlain() && value instanceof Number
+                                ? Trees.text(value)
+                                : value);
+                  }
+                });
+        if (row.values().size() == 1) {
+          alone.addAll(row.values().keySet());
+        }
+      }
+    }
+    return values.entrySet().stream()
+        .map(one -> mapping(one.getKey(), one.getValue(), alone.contains(one.getKey())))
+        .filter(one -> one.type() != Rule.Type.AUTO || !one.map().isEmpty())
+        .limit(Rule.FIELDS_MAX)
+        .toList();
+  }
+
+  private static List<Points.Row> rows(PointReader reader, Sample sample) {
+    try {
+      return reader.read(sample.arrival(), sample.payload(), true).rows();
+    } catch (Unreadable _) {
+      return List.of(); // the preview of the rule shows why
+    }
+  }
+
+  private static Rule.Mapping mapping(String name, List<Object> values, boolean isAlone) {
+    List<String> texts =
+        values.stream().filter(String.class::isInstance).map(Object::toString).distinct().toList();
+    Map<String, Double> map = new TreeMap<>();
+    for (List<String> words : STATES) {
+      if (texts.size() >= (isAlone ? 1 : 2)
+          && texts.stream().allMatch(text -> words.stream().anyMatch(text::equalsIgnoreCase))) {
+        words.forEach(word -> map.put(word, word.equals(words.getFirst()) ? 1.0 : 0.0));
+      }
+    }
+    return new Rule.Mapping(name, name, 1, 0, type(name, values, texts), map);
+  }
+
+  private static Rule.Type type(String name, List<Object> values, List<String> texts) {
+    if (texts.isEmpty()) {
+      return values.stream()
+                  .anyMatch(
+                      one ->
+                          one instanceof Long whole
+                              && Math.abs((double) whole) >= PlainValue.EXACT_MAX)
+              && values.stream().allMatch(one -> one instanceof Long || one instanceof Integer)
+          ? Rule.Type.INTEGER
+          : Rule.Type.AUTO;
+    }
+    // Where many things share a field, one ID among them must not make all numbers texts.
+    boolean areCodes =
+        texts.stream().allMatch(one -> one.matches("\\p{XDigit}{4,}"))
+            && texts.stream().anyMatch(one -> one.matches("\\d{16,}|.*[A-Fa-f].*"));
+    boolean areVersions =
+        texts.stream().allMatch(one -> one.matches("v?\\d+\\.[\\d.]+"))
+            && texts.size() <= 5
+            && texts.stream().anyMatch(one -> !Texts.isNumber(one));
+    if (ID_NAME.matcher(name).matches() || areCodes || areVersions) {
+      return texts.stream().anyMatch(one -> one.matches("[-+.\\p{XDigit}]+"))
+          ? Rule.Type.TEXT
+          : Rule.Type.AUTO;
+    }
+    List<String> numbers =
+        texts.stream()
+            .filter(
+                one ->
+                    Quantities.guess(one) != null
+                        && !one.matches(".*,.*,.*|.*\\..*\\..*|\\+\\d{7,}|0\\d{12,}|\\d{12}W"))
+            .toList();
+    // 950 W beside 1.2 kW, 1.235 beside 1.234,5 and 70.6 W as a longitude would be wrong numbers.
+    boolean isUnclear =
+        numbers.stream()
+                    .map(one -> one.replaceAll("[-+−.,'\\d\\h]", ""))
+                    .filter(unit -> !unit.isEmpty())
+                    .distinct()
+                    .count()
+                > 1
+            || (numbers.stream().anyMatch(one -> one.contains(".") && one.contains(","))
+                && numbers.stream()
+                    .anyMatch(one -> one.matches("-?\\d{1,3}[.,]\\d{3}(?![.,\\d]).*")))
+            || (name.matches("(?i)(.*\\.)?(lon|lng|longitude)")
+                && texts.stream().anyMatch(one -> one.endsWith("W")));
+    return !isUnclear
+            && 2 * numbers.size() >= texts.size()
+            && !numbers.stream().allMatch(Texts::isQuantity)
+        ? Rule.Type.NUMBER
+        : Rule.Type.AUTO;
+  }
+}

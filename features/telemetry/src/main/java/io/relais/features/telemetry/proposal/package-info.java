@@ -1,0 +1,5 @@
+/// Proposes a rule from the messages that it will read.
+@NullMarked
+package io.relais.features.telemetry.proposal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,288 @@
+package io.relais.features.telemetry.republish;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.storage.Message;
+import io.relais.telemetry.rule.Arrival;
+import io.relais.telemetry.rule.Decoded;
+import io.relais.telemetry.rule.Format;
+import io.relais.telemetry.rule.Layout;
+import io.relais.telemetry.rule.Libraries;
+import io.relais.telemetry.rule.NamedFilter;
+import io.relais.telemetry.rule.PointReader;
+import io.relais.telemetry.rule.Points;
+import io.relais.telemetry.rule.Points.Row;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.rule.Texts;
+import io.relais.telemetry.rule.TopicTemplate;
+import io.relais.telemetry.rule.Trees;
+import io.relais.telemetry.rule.Unreadable;
+import io.relais.telemetry.rule.Unreadable.Reason;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the messages that a rule publishes for one that it has recorded. It remembers nothing.
+///
+/// Their publisher names the rules that they have passed, like `$rule/first/second`.
+///
+/// Owner: one thread at a time. Limits: the constants below, for one recorded message.
+public final class Reshaper {
+  private static final String PUBLISHER = "$rule";
+  private static final int RULES_MAX = 4;
+  private static final int MESSAGES_MAX = 1_000;
+  private static final int MORE_BYTES_MAX = 1 << 20;
+
+  /// @param message without an expiry
+  /// @param content its payload without the added time and publisher
+  public record Output(Message message, byte[] content) {}
+
+  private final Rule rule;
+  private final Rule.Republish to;
+  private final int payloadBytesMax;
+  private final PointReader reader;
+  private final PointReader resultReader;
+  private final NamedFilter filter;
+  private final TopicTemplate topic;
+  private final Libraries.@Nullable Expression expression;
+  private final boolean choosesFields;
+  private final boolean readsPayload;
+
+  public Reshaper(Rule rule, Libraries libraries, int payloadBytesMax) {
+    this.rule = rule;
+    this.payloadBytesMax = payloadBytesMax;
+    to = requireNonNull(rule.republish());
+    reader = new PointReader(rule, libraries);
+    resultReader = new PointReader(Rule.of(rule.name(), "#"));
+    filter = new NamedFilter(rule.filter());
+    topic = new TopicTemplate(to.topic());
+    expression = to.payload() == null ? null : libraries.expression(to.payload());
+    Layout layout = rule.layout();
+    choosesFields =
+        !rule.fields().isEmpty()
+            || !rule.computed().isEmpty()
+            || !layout.ignore().isEmpty()
+            || layout.readings() != null
+            || layout.nameField() != null
+            || layout.valueField() != null;
+    readsPayload =
+        choosesFields
+            || expression != null
+            || to.split()
+            || adds()
+            || convertsFormat()
+            || reader.isSelective()
+            || !topic.names().stream()
+                .allMatch(
+                    name ->
+                        filter.position(name) >= 0
+                            || name.equals("topic")
+                            || name.equals("client"));
+  }
+
+  private boolean adds() {
+    return to.addTime() || to.addPublisher();
+  }
+
+  private boolean convertsFormat() {
+    return rule.layout().proto() != null
+        || (rule.layout().format() != Format.AUTO && rule.layout().format() != Format.JSON);
+  }
+
+  /// @param leftOut hears of a part of the message that gives no output
+  public List<Output> reshape(Arrival arrival, Consumer<Unreadable> leftOut) throws Unreadable {
+    String publisher = requireNonNullElse(arrival.message().publisher(), "");
+    List<String> passed =
+        publisher.startsWith(PUBLISHER + "/")
+            ? List.of(publisher.split("/", RULES_MAX + 1))
+            : List.of(PUBLISHER);
+    if (passed.getLast().equals(rule.name())) {
+      return List.of(); // its filter matches its own output
+    }
+    Decoded payload =
+        readsPayload ? reader.admit(arrival) : new Decoded(Format.AUTO, null, null, null);
+    if (payload == null) {
+      return List.of();
+    }
+    if (passed.contains(rule.name()) || passed.size() > RULES_MAX) {
+      throw new Unreadable(
+          Reason.LOOP,
+          "The message has passed the rules %s. It can pass %d rules, and each only once."
+              .formatted(String.join(", ", passed.subList(1, passed.size())), RULES_MAX));
+    }
+    return new Pass(arrival, payload, String.join("/", passed) + "/" + rule.name())
+        .outputs(leftOut);
+  }
+
+  /// The work on one message.
+  private final class Pass {
+    private final Arrival arrival;
+    private final Decoded payload;
+    private final String publisher;
+    private final Map<String, String> levels;
+    private final List<Output> outputs = new ArrayList<>(1);
+    private long bytes;
+
+    Pass(Arrival arrival, Decoded payload, String publisher) {
+      this.arrival = arrival;
+      this.payload = payload;
+      this.publisher = publisher;
+      levels = filter.levelsOf(arrival.topic());
+    }
+
+    List<Output> outputs(Consumer<Unreadable> leftOut) throws Unreadable {
+      Message original = arrival.message();
+      Object tree = payload.tree();
+      if (expression != null && tree != null) {
+        addResult(reader.evaluate(expression, arrival, tree));
+      } else if (to.split() || (choosesFields && tree != null)) {
+        Points points = reader.read(arrival, payload, true);
+        Optional.ofNullable(points.problem()).ifPresent(leftOut);
+        for (Row row : points.rows()) {
+          addRow(row);
+        }
+      } else if (tree != null && (adds() || convertsFormat())) {
+        addValue(topic(null), tree);
+      } else {
+        add(topic(null), original.payload(), original.payload(), original.properties());
+      }
+      return outputs;
+    }
+
+    private void addResult(@Nullable Object result) throws Unreadable {
+      if (to.split()) {
+        for (Row row :
+            resultReader.read(arrival, new Decoded(Format.JSON, result, null, null), true).rows()) {
+          addRow(row);
+        }
+      } else if (result != null) {
+        addValue(topic(null), result);
+      }
+    }
+
+    private void addRow(Row row) throws Unreadable {
+      String base = topic(row);
+      if (to.split()) {
+        for (Map.Entry<String, Object> one : row.values().entrySet()) {
+          addValue(
+              base + (base.endsWith("/") ? "" : "/") + TopicTemplate.levels(one.getKey()),
+              one.getValue());
+        }
+      } else if (!Trees.isContainer(payload.tree()) && row.values().size() == 1) {
+        addValue(base, row.values().values().iterator().next());
+      } else {
+        Map<String, Object> all = new LinkedHashMap<>(row.tags());
+        all.keySet().removeIf(filter::givesTag);
+        if (row.timeNanos() != arrival.nanos()) {
+          all.put("time", Instant.EPOCH.plusNanos(row.timeNanos()).toString());
+        }
+        all.putAll(row.values());
+        addValue(base, all);
+      }
+    }
+
+    private String topic(@Nullable Row row) throws Unreadable {
+      return topic.fill(
+          name -> {
+            if (name.equals("topic") && !levels.containsKey(name)) {
+              return arrival.topic();
+            }
+            String text = value(name, row);
+            return text == null ? null : TopicTemplate.level(text);
+          });
+    }
+
+    private @Nullable String value(String name, @Nullable Row row) {
+      if (filter.position(name) >= 0) {
+        return levels.get(name);
+      }
+      if (name.equals("client")) {
+        return requireNonNullElse(arrival.message().publisher(), "");
+      }
+      Object own =
+          row == null
+              ? null
+              : row.tags().containsKey(name) ? row.tags().get(name) : row.values().get(name);
+      Object tree = payload.tree();
+      return own != null
+          ? Trees.text(own)
+          : Trees.textAt(
+              tree == null || Trees.isContainer(tree) ? tree : Map.of("value", tree), name);
+    }
+
+    private void addValue(String name, Object value) throws Unreadable {
+      byte[] content = Trees.text(value).getBytes(UTF_8);
+      if (!adds()) {
+        add(name, content, content, keptProperties());
+        return;
+      }
+      Map<Object, @Nullable Object> all =
+          new LinkedHashMap<>(value instanceof Map<?, ?> map ? map : Map.of("value", value));
+      if (to.addTime()) {
+        all.put("received_at", Instant.ofEpochMilli(arrival.millis()).toString());
+      }
+      if (to.addPublisher()) {
+        all.put("client_id", arrival.message().publisher());
+      }
+      add(name, Trees.json(all).getBytes(UTF_8), content, keptProperties());
+    }
+
+    /// Those that do not describe the payload.
+    private byte[] keptProperties() {
+      Message original = arrival.message();
+      if (original.properties().length == 0) {
+        return original.properties();
+      }
+      Properties all = PacketDecoder.trustedProperties(original.properties());
+      Properties.Builder kept = Properties.builder();
+      Optional.ofNullable(all.string(Property.RESPONSE_TOPIC))
+          .ifPresent(one -> kept.add(Property.RESPONSE_TOPIC, one));
+      Optional.ofNullable(all.binary(Property.CORRELATION_DATA))
+          .ifPresent(one -> kept.add(Property.CORRELATION_DATA, one));
+      all.userProperties().forEach(one -> kept.addUser(one.name(), one.value()));
+      return PacketEncoder.properties(kept.build());
+    }
+
+    private void add(String name, byte[] body, byte[] content, byte[] properties)
+        throws Unreadable {
+      if (!TopicTemplate.isAllowed(name)) {
+        throw new Unreadable(
+            Reason.INVALID_TOPIC,
+            "A rule cannot publish to \""
+                + Texts.cut(name, 100)
+                + "\": it is empty or too long, begins with $, or has control characters.");
+      }
+      Message original = arrival.message();
+      var message =
+          new Message(
+              name,
+              Message.topicBytes(name),
+              body,
+              properties,
+              requireNonNullElse(to.qos(), original.qos()),
+              requireNonNullElse(to.retain(), original.retain()),
+              0,
+              publisher);
+      bytes += message.bytes();
+      if (body.length > payloadBytesMax
+          || outputs.size() == MESSAGES_MAX
+          || bytes - original.bytes() > MORE_BYTES_MAX) {
+        throw new Unreadable(
+            Reason.TOO_LARGE,
+            "The result has more than 1,000 messages, is 1 MiB larger than the original, or has a payload above limits.payload-bytes.");
+      }
+      outputs.add(new Output(message, content));
+    }
+  }
+}

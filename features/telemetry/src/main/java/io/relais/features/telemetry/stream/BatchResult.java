@@ -1,0 +1,61 @@
+package io.relais.features.telemetry.stream;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.spi.Batch;
+import io.relais.spi.Point;
+import io.relais.spi.Sink;
+import io.relais.telemetry.Failures;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What a sink has said about one batch.
+///
+/// Owner: the thread that writes the batch, and then the follower.
+final class BatchResult implements Sink.Rejections {
+  private final Batch batch;
+  private final IdentityHashMap<Point, Batch.Entry> origins = new IdentityHashMap<>();
+  private final Map<Long, Map.Entry<Batch.Entry, String>> refusals =
+      new LinkedHashMap<>(); // by offset
+  long rejected;
+  long refused; // of those
+  @Nullable String reason;
+
+  BatchResult(Batch batch) {
+    this.batch = batch;
+  }
+
+  @Override
+  public void add(int points, String why) {
+    rejected += points;
+    reason = why;
+  }
+
+  @Override
+  public void refuse(Batch.Entry message, String why) {
+    add(1, why);
+    refused++;
+    refusals.putIfAbsent(message.offset(), Map.entry(message, why));
+  }
+
+  @Override
+  public void refuse(Point point, String why) {
+    if (origins.isEmpty()) {
+      batch.entries().forEach(entry -> entry.points().forEach(one -> origins.put(one, entry)));
+    }
+    refuse(requireNonNull(origins.get(point), "The point is not of this batch"), why);
+  }
+
+  @Nullable String firstRefusal() {
+    return refusals.values().stream().findFirst().map(Map.Entry::getValue).orElse(null);
+  }
+
+  void keepIn(Failures failures) {
+    for (var one : refusals.values()) {
+      var message = one.getKey().message();
+      failures.onRefused(message.topic(), message.payload(), one.getValue());
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.relais.features.telemetry.stream;
+
+import io.relais.features.telemetry.imports.ImportedPoints;
+import io.relais.spi.Point;
+import io.relais.spi.Sink;
+import io.relais.storage.Births;
+import io.relais.storage.StreamBlock;
+import io.relais.telemetry.history.History;
+import io.relais.telemetry.rule.Arrival;
+import io.relais.telemetry.rule.Decoded;
+import io.relais.telemetry.rule.PointReader;
+import io.relais.telemetry.rule.Points;
+import io.relais.telemetry.rule.Unreadable;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Says what one sink gets of the entries in a rule's stream.
+///
+/// Owner: the follower of that sink.
+final class EntryReader {
+  private final ActiveRule active;
+  private final long stream;
+  private final Sink sink;
+  private final Births births;
+  private final PointReader reader;
+
+  EntryReader(ActiveRule active, long stream, Sink sink, Births births) {
+    this.active = active;
+    this.stream = stream;
+    this.sink = sink;
+    this.births = births;
+    reader = new PointReader(active.rule(), active.libraries());
+  }
+
+  /// @return null if the entry is not for this sink
+  @Nullable List<Point> read(StreamBlock.Entry entry) throws Unreadable {
+    if (ImportedPoints.isIn(entry.message())) {
+      return sink instanceof History ? ImportedPoints.read(entry.message()) : null;
+    }
+    // The republisher checks the condition itself.
+    if (sink instanceof Republisher || !(sink.needsPoints() || reader.isSelective())) {
+      return List.of();
+    }
+    Arrival arrival = Arrival.of(entry, stream, births);
+    Decoded payload = reader.admit(arrival);
+    if (payload == null) {
+      return null;
+    }
+    if (!sink.needsPoints()) {
+      return List.of();
+    }
+    Points points = reader.read(arrival, payload, false);
+    Unreadable problem = points.problem();
+    if (problem != null) {
+      active.errors().onUnreadable(entry, problem);
+    }
+    return points.points();
+  }
+}

@@ -1,0 +1,511 @@
+package io.relais.features.telemetry.stream;
+
+import io.relais.cluster.Lane;
+import io.relais.cluster.Store;
+import io.relais.runtime.Backoff;
+import io.relais.runtime.Clock;
+import io.relais.runtime.OutageLog;
+import io.relais.runtime.Retry;
+import io.relais.runtime.Worker;
+import io.relais.runtime.delivery.Action;
+import io.relais.runtime.delivery.Answer;
+import io.relais.runtime.delivery.DeliveryMachine;
+import io.relais.spi.Batch;
+import io.relais.spi.Point;
+import io.relais.spi.Sink;
+import io.relais.storage.Command;
+import io.relais.storage.StreamBlock;
+import io.relais.storage.StreamState;
+import io.relais.telemetry.Failures;
+import io.relais.telemetry.LastError;
+import io.relais.telemetry.rule.NamedFilter;
+import io.relais.telemetry.rule.Unreadable;
+import io.relais.telemetry.sink.StreamBatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings the streams of some rules to one sink: reads messages, turns them into points, writes
+/// these, and then moves its offset in the store. If the sink fails, the messages wait in the
+/// store, and this thread sleeps.
+///
+/// Owner: its thread. Any thread may call the methods that are neither private nor of the worker.
+/// Limits: one page of [#PAGE_BYTES] and one batch of about [#BATCH_BYTES] in memory.
+final class Follower implements Worker.Task {
+  private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+  private static final long PAGE_BYTES = 1 << 20;
+  private static final long BATCH_BYTES = 6 << 20;
+  private static final Duration IDLE = Duration.ofMillis(50);
+  private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
+
+  /// @param name of the sink
+  /// @param key its name in streams
+  /// @param isOnDuty whether this node writes to the sink now
+  record Task(
+      String name, String key, int batchPoints, Duration batchTime, BooleanSupplier isOnDuty) {}
+
+  /// Can replace the contents of the sink between two batches.
+  interface Repair {
+    /// @return whether it has done so
+    boolean look() throws IOException, InterruptedException;
+  }
+
+  /// @param send the part of the action that has fitted into the batch
+  /// @param commit counts the batch, and moves the offset behind it
+  private record Attempt(Action.Send send, Answer answer, Runnable commit) {}
+
+  /// The place in the stream of one rule.
+  private final class Place {
+    final long stream;
+    final ActiveRule active;
+    final EntryReader reader;
+    final NamedFilter filter;
+    final DeliveryMachine delivery =
+        new DeliveryMachine(clock, Backoff.DEFAULT, PROBE_PAUSE, new SplittableRandom());
+    final TreeMap<Long, Runnable> commits = new TreeMap<>(); // by the offset that they lead to
+    final ArrayDeque<StreamBlock.Entry> page = new ArrayDeque<>(); // only during its turn
+    long end;
+    boolean hasAskedSink;
+    boolean couldSkip;
+    long dueNanos = clock.nanos();
+    volatile long offset;
+    volatile long upToMillis;
+
+    Place(long stream, ActiveRule active) {
+      this.stream = stream;
+      this.active = active;
+      this.reader = new EntryReader(active, stream, sink, store.births());
+      this.filter = new NamedFilter(active.rule().filter());
+    }
+
+    Action next() {
+      return failures.wantsSkip() ? delivery.nextToSkip() : delivery.next();
+    }
+  }
+
+  final Task task;
+  final Failures failures;
+  private final Clock clock;
+  private final OutageLog outage;
+  private final Sink sink;
+  private final Repair repair;
+  private final Store store;
+  private final Lane lane;
+  private final Worker worker;
+  private final Map<Long, Long> endsAtStart = new HashMap<>(); // by stream
+  private final Map<String, Place> places = new ConcurrentHashMap<>(); // by rule
+  private final Retry upkeep;
+  private volatile List<ActiveRule> rules;
+  private volatile @Nullable LastError lastError;
+  private volatile @Nullable LastError lastRejection;
+  private volatile long wokenNanos;
+  private volatile boolean hasStarted;
+
+  /// @param sink is closed when the follower stops
+  Follower(Task task, Sink sink, Store store, Clock clock) {
+    this(task, sink, store, clock, () -> false);
+  }
+
+  Follower(Task task, Sink sink, Store store, Clock clock, Repair repair) {
+    this.clock = clock;
+    this.failures = new Failures(clock);
+    this.upkeep = new Retry(clock, Backoff.DEFAULT);
+    this.wokenNanos = clock.nanos() - task.batchTime.toNanos();
+    this.repair = repair;
+    this.task = task;
+    this.outage = new OutageLog(LOG, "sink " + task.name);
+    this.sink = sink;
+    this.store = store;
+    this.rules = List.of();
+    this.lane = store.lane(Runnable::run);
+    store.streams().all().forEach(stream -> endsAtStart.put(stream.id(), stream.next()));
+    this.worker = Worker.platform("sink-" + task.name, this);
+  }
+
+  /// Sets the rules. The first call starts the thread.
+  void follow(List<ActiveRule> wanted) {
+    setRules(wanted);
+    if (!hasStarted) {
+      hasStarted = true;
+      worker.start();
+    }
+  }
+
+  void setRules(List<ActiveRule> wanted) {
+    rules = wanted;
+  }
+
+  @Override
+  public Duration step() throws InterruptedException {
+    Duration pause = ignoresWakes() ? task.batchTime : IDLE;
+    return turn() ? Duration.ZERO : pause;
+  }
+
+  /// One wake for each batch is enough.
+  private boolean ignoresWakes() {
+    return clock.nanos() - wokenNanos < task.batchTime.toNanos();
+  }
+
+  @Override
+  public void onStop() {
+    sink.close();
+  }
+
+  /// Gives each rule one page, so that a long backlog does not hold up the other rules.
+  ///
+  /// @return whether it has tried to write something
+  private boolean turn() throws InterruptedException {
+    if (upkeep.isDue()) {
+      maintain();
+    }
+    List<ActiveRule> current = task.isOnDuty.getAsBoolean() ? rules : List.of();
+    Set<String> followed = new HashSet<>();
+    boolean hasWritten = false;
+    for (ActiveRule active : current) {
+      long lookedMillis = clock.millis();
+      StreamState stream = store.streams().get(active.rule().name());
+      StreamState.Position stored = stream == null ? null : stream.followers().get(task.key);
+      if (stream == null || stored == null || worker.isStopped()) {
+        continue;
+      }
+      followed.add(stream.name());
+      Place place = place(active, stream, stored);
+      long waiting = stream.next() - place.offset;
+      if (waiting <= 0 && store.hasQuorum()) {
+        place.upToMillis = lookedMillis;
+      }
+      boolean isDue =
+          waiting >= task.batchPoints || waiting > 0 && clock.nanos() - place.dueNanos >= 0;
+      if (isDue) {
+        hasWritten |= writePage(place);
+      }
+    }
+    places.keySet().retainAll(followed);
+    failures.setWaiting(isWaiting());
+    if (!worker.isStopped() && task.isOnDuty.getAsBoolean()) {
+      outage.see(problem());
+    }
+    return hasWritten;
+  }
+
+  private void maintain() throws InterruptedException {
+    try {
+      sink.maintain();
+      if (repair.look()) {
+        places.clear();
+        endsAtStart.clear();
+      }
+      upkeep.onSuccess();
+    } catch (IOException | RuntimeException e) {
+      String problem = forOperators(e);
+      lastError = new LastError(problem, clock.instant());
+      upkeep.onFailure(problem);
+    }
+  }
+
+  private Place place(ActiveRule active, StreamState stream, StreamState.Position stored) {
+    Place place = places.get(stream.name());
+    // The store is ahead if it has deleted messages, or another node has written them.
+    long offset =
+        place == null || place.stream != stream.id()
+            ? stored.offset()
+            : Math.max(stored.offset(), place.offset);
+    if (place == null || place.stream != stream.id() || !place.active.equals(active)) {
+      place = new Place(stream.id(), active);
+      places.put(stream.name(), place);
+    }
+    place.offset = offset;
+    place.end = stream.next();
+    place.delivery.onQueued(offset, place.end);
+    commit(place);
+    return place;
+  }
+
+  /// Moves the offset as far as messages are finished. A batch can be taken before earlier ones.
+  private void commit(Place place) {
+    place.delivery.onRemoved(place.offset);
+    place.commits.headMap(place.offset, true).clear();
+    while (place.commits.floorKey(place.delivery.first()) != null) {
+      place.commits.pollFirstEntry().getValue().run();
+    }
+    if (place.couldSkip != place.delivery.canSkip()) {
+      place.couldSkip = place.delivery.canSkip();
+      failures.cancelSkip(); // it was meant for an earlier outage
+    }
+  }
+
+  private String forOperators(Exception failure) {
+    if (failure instanceof IOException) {
+      return String.valueOf(failure.getMessage());
+    }
+    LOG.error(
+        "The sink {} fails because of an internal error, and its messages wait",
+        task.name,
+        failure);
+    return "An internal error occurred; see the log";
+  }
+
+  /// @return whether it has tried to write something
+  private boolean writePage(Place place) throws InterruptedException {
+    long begun = clock.nanos();
+    boolean hasTried = false;
+    while (place.next() instanceof Action.Send send) {
+      Attempt attempt = attempt(place, send);
+      if (attempt == null) {
+        break;
+      }
+      hasTried = true;
+      onAnswer(place, attempt);
+      boolean pageContinues =
+          !place.page.isEmpty() && place.page.getFirst().offset() == place.offset;
+      if (!pageContinues || worker.isStopped() || !task.isOnDuty.getAsBoolean()) {
+        break;
+      }
+    }
+    place.page.clear();
+    if (place.offset >= place.end) {
+      place.dueNanos = begun + task.batchTime.toNanos();
+    }
+    return hasTried;
+  }
+
+  /// @return null if the sink has these messages already, or the store does not have them
+  private @Nullable Attempt attempt(Place place, Action.Send send) throws InterruptedException {
+    try {
+      long own = place.hasAskedSink ? 0 : offsetOfSink(place);
+      if (own > place.offset) {
+        advance(place, own, 0, 0, 0);
+        return null;
+      }
+      return read(place, send.from(), send.below()) ? writeBatch(place, send) : null;
+    } catch (IOException | RuntimeException e) {
+      place.hasAskedSink = false; // it may have stored the batch after all
+      return new Attempt(send, new Answer.NoAnswer(forOperators(e)), () -> {});
+    }
+  }
+
+  private void onAnswer(Place place, Attempt attempt) throws InterruptedException {
+    place.delivery.onSent(attempt.send);
+    switch (place.delivery.onAnswer(attempt.send, attempt.answer)) {
+      case SETTLE -> place.commits.put(attempt.send.below(), attempt.commit);
+      case SKIP -> skipFirst(place, ((Answer.Failure) attempt.answer).why());
+      case KEEP -> {
+        String problem = place.delivery.problem();
+        if (problem != null) {
+          lastError = new LastError(problem, clock.instant());
+          place.active.errors().onSinkError(task.name, problem);
+        }
+      }
+    }
+    commit(place);
+    failures.setWaiting(isWaiting());
+  }
+
+  private boolean isWaiting() {
+    return places.values().stream().anyMatch(place -> place.delivery.problem() != null);
+  }
+
+  private void skipFirst(Place place, String why) throws InterruptedException {
+    failures.takeSkip();
+    if (read(place, place.offset, place.offset + 1)) {
+      var message = place.page.remove().message();
+      failures.onSkipped(message.topic(), message.payload(), why);
+    }
+    advance(place, place.offset + 1, 0, 0, 1);
+  }
+
+  /// After a crash, the history is ahead of its offset in the store. But if it is ahead of the
+  /// whole stream, the store comes from a backup, and uses these offsets again for new messages.
+  private long offsetOfSink(Place place) throws IOException {
+    long own = sink.offset(place.active.rule().name(), place.stream);
+    long end = endsAtStart.getOrDefault(place.stream, Long.MAX_VALUE);
+    place.hasAskedSink = true;
+    if (own <= end) {
+      endsAtStart.remove(place.stream);
+    }
+    return Math.min(own, Math.min(end, place.end));
+  }
+
+  /// Lets the page begin in a range.
+  ///
+  /// @return false if the store has deleted that range
+  private boolean read(Place place, long from, long below) throws InterruptedException {
+    ArrayDeque<StreamBlock.Entry> page = place.page;
+    if (page.isEmpty() || page.getFirst().offset() != from) {
+      var answer = new ArrayBlockingQueue<List<StreamBlock>>(1);
+      lane.readStream(place.stream, from, PAGE_BYTES, answer::add);
+      lane.flush();
+      page.clear();
+      answer.take().forEach(block -> page.addAll(block.entries()));
+      page.removeIf(entry -> entry.offset() < from);
+    }
+    return !page.isEmpty() && page.getFirst().offset() < below;
+  }
+
+  private Attempt writeBatch(Place place, Action.Send send)
+      throws IOException, InterruptedException {
+    ArrayDeque<StreamBlock.Entry> entries = place.page;
+    StreamBlock.Entry first = entries.getFirst();
+    StreamBlock.Entry last = first;
+    List<Point> points = new ArrayList<>();
+    long bytes = 0;
+    long unread = 0;
+    int count = 0;
+    List<Batch.Entry> messages = new ArrayList<>();
+    while (!entries.isEmpty()
+        && entries.getFirst().offset() < send.below()
+        && count < task.batchPoints
+        && bytes < BATCH_BYTES) {
+      last = entries.remove();
+      try {
+        List<Point> read = place.reader.read(last);
+        if (read == null) {
+          continue;
+        }
+        messages.add(new StreamBatch.Recorded(last, place.filter, read));
+        count += sink.needsPoints() ? read.size() : 1;
+        for (Point point : read) {
+          points.add(point);
+          bytes += bytes(point);
+        }
+      } catch (Unreadable why) {
+        unread++;
+        place.active.errors().onUnreadable(last, why);
+      }
+    }
+    var batch =
+        new StreamBatch(
+            place.active.rule().name(),
+            place.stream,
+            first.offset(),
+            last.offset() + 1,
+            first.arrivalMillis(),
+            last.arrivalMillis(),
+            points,
+            messages);
+    return write(place, send.limit(batch.nextOffset() - send.from()), batch, count, unread);
+  }
+
+  private Attempt write(Place place, Action.Send send, Batch batch, int points, long unread)
+      throws IOException, InterruptedException {
+    var result = new BatchResult(batch);
+    sink.write(batch, result);
+    endsAtStart.remove(place.stream);
+    Runnable commit =
+        () -> {
+          String reason = result.reason;
+          if (reason != null) {
+            lastError = new LastError(reason, clock.instant());
+            lastRejection = lastError;
+            place.active.errors().onSinkError(task.name, reason);
+            result.keepIn(failures);
+          }
+          place.upToMillis = batch.lastMillis();
+          advance(
+              place,
+              batch.nextOffset(),
+              unread,
+              Math.max(0, points - result.rejected),
+              result.rejected);
+        };
+    return new Attempt(send, answer(send, result, points), commit);
+  }
+
+  private static Answer answer(Action.Send send, BatchResult result, int points) {
+    String why = result.firstRefusal();
+    if (why != null) {
+      return result.refused < points ? Answer.TAKEN_IN_PART : new Answer.Refused(why);
+    }
+    if (points == 0 && send.purpose() == Action.Purpose.PROBE) {
+      return new Answer.Refused("An empty batch does not show that the sink takes anything");
+    }
+    return Answer.TAKEN;
+  }
+
+  /// About what a point needs in memory.
+  private static long bytes(Point point) {
+    long bytes = 64;
+    for (Map.Entry<String, String> tag : point.tags().entrySet()) {
+      bytes += 64L + tag.getKey().length() + tag.getValue().length();
+    }
+    for (Point.Field field : point.fields()) {
+      bytes += 64L + field.name().length() + (field.text() == null ? 0 : field.text().length());
+    }
+    return bytes;
+  }
+
+  private void advance(Place place, long offset, long unread, long written, long rejected) {
+    place.offset = offset;
+    lane.submitLater(
+        new Command.Followed(place.stream, task.key, offset, unread, written, rejected), _ -> {});
+    lane.flush();
+  }
+
+  // ---- for other threads
+
+  /// Lets a follower with a short batch time look for new messages at once.
+  void wake() {
+    if (!ignoresWakes()) {
+      wokenNanos = clock.nanos();
+      worker.wake();
+    }
+  }
+
+  List<ActiveRule> rules() {
+    return rules;
+  }
+
+  /// Why the sink fails now; null: it works.
+  @Nullable String problem() {
+    return places.values().stream()
+        .map(place -> place.delivery.outage())
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(upkeep.problem());
+  }
+
+  @Nullable LastError lastError() {
+    return lastError;
+  }
+
+  /// Why the sink has rejected a point in the last five minutes; null: it has not.
+  @Nullable String rejection() {
+    LastError last = lastRejection;
+    return last != null && last.at().isAfter(clock.instant().minus(Duration.ofMinutes(5)))
+        ? last.message()
+        : null;
+  }
+
+  /// The sink has the messages of a rule that arrived before this time; 0: it is not known yet.
+  long upToMillis(String rule) {
+    Place place = places.get(rule);
+    return place == null ? 0 : place.upToMillis;
+  }
+
+  void stop() {
+    worker.close();
+  }
+
+  void awaitEnd(Duration timeout) throws InterruptedException {
+    if (!hasStarted) {
+      sink.close();
+    } else if (!worker.awaitEnd(timeout)) {
+      LOG.warn("The sink {} did not stop within {} s", task.name, timeout.toSeconds());
+    }
+  }
+}

@@ -1,0 +1,213 @@
+package io.relais.features.telemetry.stream;
+
+import io.relais.cluster.ClusterView;
+import io.relais.cluster.Lane;
+import io.relais.cluster.Store;
+import io.relais.cluster.peer.Transfers;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.storage.StreamState;
+import io.relais.telemetry.history.Coverage;
+import io.relais.telemetry.history.Curves;
+import io.relais.telemetry.history.History;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives a node the history of another one that has all of its points and more. That is the case if
+/// the node is new, has lost its disk, or was away for longer than the backlog lasts. It compares
+/// with each other node after a start, and whenever its own history gets a gap.
+///
+/// Owner: the follower of the history, which writes nothing meanwhile. So the copy only has to be
+/// as far as this node, and the streams have the rest.
+final class HistoryRepair {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryRepair.class);
+  private static final String COVERAGE = "history coverage";
+  private static final String FILES = "history";
+  private static final Duration LOOKS_EACH = Duration.ofSeconds(2);
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(30);
+  private static final Duration CATCHES_UP_MAX = Duration.ofSeconds(3);
+  private static final Duration ASKS_EACH = Duration.ofMillis(100);
+
+  private final Clock clock;
+  private final Store store;
+  private final Transfers transfers;
+  private final History history;
+  private final String follower;
+  private final Lane lane;
+  private final Set<String> compared = new HashSet<>();
+  private Set<Curves.Gap> knownGaps = Set.of();
+  private final Interval looks;
+
+  /// @param follower the name under which the history follows streams
+  HistoryRepair(Store store, Transfers transfers, History history, String follower, Clock clock) {
+    this.clock = clock;
+    looks = new Interval(clock, LOOKS_EACH);
+    this.store = store;
+    this.transfers = transfers;
+    this.history = history;
+    this.follower = follower;
+    this.lane = store.lane(Runnable::run);
+    transfers.offer(COVERAGE, (_, _, out) -> history.coverage().write(out));
+    transfers.offer(FILES, (_, _, out) -> send(out));
+  }
+
+  private void send(DataOutputStream out) throws IOException {
+    history.lend(
+        files -> {
+          long bytes = 0;
+          for (var file : files) {
+            bytes += Files.size(file);
+          }
+          out.writeLong(bytes);
+          Transfers.send(files, Map.of(), out);
+        });
+  }
+
+  /// @return whether the history was replaced
+  boolean look() throws IOException, InterruptedException {
+    if (!looks.tryStart()) {
+      return false;
+    }
+
+    Coverage own = history.coverage();
+    Set<Curves.Gap> gaps =
+        own.parts().values().stream()
+            .flatMap(part -> part.gaps().stream())
+            .collect(Collectors.toSet());
+    if (!knownGaps.containsAll(gaps)) {
+      compared.clear();
+    }
+    knownGaps = gaps;
+    for (String other : others()) {
+      if (!compared.contains(other) && transfers.isKnownBy(other) && repairsFrom(other, own)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Set<String> others() {
+    ClusterView cluster = Objects.requireNonNull(store.cluster());
+    Set<String> others = new TreeSet<>(cluster.addresses().keySet());
+    others.remove(store.node());
+    return others;
+  }
+
+  private boolean repairsFrom(String other, Coverage own) throws InterruptedException {
+    Coverage theirs = ask(other);
+    if (theirs == null) {
+      return false;
+    }
+    if (!theirs.includes(own) || own.includes(withoutBacklog(theirs, own))) {
+      compared.add(other);
+      return false;
+    }
+    long start = clock.nanos();
+    while (theirs != null && !isAsFar(theirs, own)) {
+      Thread.sleep(ASKS_EACH);
+      theirs = clock.nanos() - start < CATCHES_UP_MAX.toNanos() ? ask(other) : null;
+    }
+    if (theirs == null || !copies(other)) {
+      looks.endAfter(AFTER_FAILURE);
+      return false;
+    }
+    var caughtUp = new CountDownLatch(1); // the copy can be ahead of the streams of this node
+    lane.catchUp();
+    lane.look(_ -> true, _ -> caughtUp.countDown());
+    lane.flush();
+    caughtUp.await();
+    return true;
+  }
+
+  /// @return null if it does not answer, as while it starts
+  private @Nullable Coverage ask(String other) {
+    try {
+      return transfers.ask(other, COVERAGE, (in, _) -> Coverage.read(in));
+    } catch (IOException e) {
+      LOG.debug("{} does not say what its history has: {}", other, e.toString());
+      return null;
+    }
+  }
+
+  /// Leaves out new measurements whose messages all wait for this node.
+  private Coverage withoutBacklog(Coverage theirs, Coverage own) {
+    Map<String, Coverage.Part> parts = new TreeMap<>(theirs.parts());
+    parts
+        .entrySet()
+        .removeIf(
+            one ->
+                !own.parts().containsKey(one.getKey())
+                    && !own.parts().isEmpty()
+                    && offsetIn(one.getKey(), one.getValue().stream()) == 0);
+    return new Coverage(parts);
+  }
+
+  /// Whether the other history has all messages that the streams no longer keep for this one.
+  private boolean isAsFar(Coverage theirs, Coverage own) {
+    for (Map.Entry<String, Coverage.Part> one : theirs.parts().entrySet()) {
+      Coverage.Part part = one.getValue();
+      Coverage.Part here = own.parts().get(one.getKey());
+      long written = here != null && here.stream() == part.stream() ? here.offset() : 0;
+      if (part.offset() < Math.max(written, offsetIn(one.getKey(), part.stream()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// @return -1 if this node does not follow that stream
+  private long offsetIn(String name, long streamId) {
+    StreamState stream = store.streams().get(name);
+    StreamState.Position position =
+        stream == null || stream.id() != streamId ? null : stream.followers().get(follower);
+    return position == null ? -1 : position.offset();
+  }
+
+  private boolean copies(String other) {
+    LOG.info("Copying the history of {}, which has more than that of this node", other);
+    try {
+      history.replace(
+          into ->
+              transfers.ask(
+                  other,
+                  FILES,
+                  (in, _) -> {
+                    requireRoom(in);
+                    Transfers.receive(in, into);
+                    return true;
+                  }));
+      LOG.info("Copied the history of {}", other);
+      return true;
+    } catch (IOException e) {
+      LOG.warn(
+          "The history of {} could not be copied: {}. This node tries again",
+          other,
+          e.getMessage());
+      return false;
+    }
+  }
+
+  private void requireRoom(DataInputStream in) throws IOException {
+    long bytes = in.readLong();
+    if (bytes == 0) {
+      throw new IOException("it has none any more");
+    }
+    if (!history.hasRoomFor(bytes)) {
+      throw new IOException("the disk has no room for its %d MiB".formatted(bytes >> 20));
+    }
+  }
+}

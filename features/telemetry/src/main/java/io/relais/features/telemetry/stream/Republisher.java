@@ -1,0 +1,190 @@
+package io.relais.features.telemetry.stream;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.cluster.Lane;
+import io.relais.cluster.Store;
+import io.relais.features.telemetry.republish.Reshaper;
+import io.relais.features.telemetry.republish.Throttle;
+import io.relais.runtime.Clock;
+import io.relais.spi.Batch;
+import io.relais.spi.Sink;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.StreamBlock;
+import io.relais.telemetry.rule.Arrival;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.rule.Unreadable;
+import io.relais.telemetry.sink.StreamBatch;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+
+/// The sink of the rules that republish. For each message, its output and the new offset are one
+/// command. So neither a kill nor a second leader loses or doubles any.
+///
+/// Owner: its follower. Limits: about [#PENDING_BYTES_MAX] are on their way to the store.
+final class Republisher implements Sink {
+  static final String NAME = "republish";
+
+  /// Its name in streams, which no sink can have.
+  static final String KEY = "$republish";
+
+  private static final int PENDING_BYTES_MAX = 1 << 20;
+
+  /// A rule, for as long as this node has seen all of its messages.
+  private static final class Run {
+    final ActiveRule active;
+    final long number;
+    final long stream;
+    final Reshaper reshaper;
+    long offset;
+
+    Run(ActiveRule active, long number, Batch first) {
+      this.active = active;
+      this.number = number;
+      stream = first.stream();
+      offset = first.firstOffset();
+      reshaper = new Reshaper(active.rule(), active.libraries(), active.payloadBytesMax());
+    }
+  }
+
+  private final Clock clock;
+  private final Store store;
+  private final Lane lane;
+  private final Map<String, ActiveRule> rules;
+  private final Map<String, Run> runs = new HashMap<>();
+  private final Throttle throttle = new Throttle();
+  private long lastRun;
+
+  /// @param rules a live view, by name
+  Republisher(Store store, Map<String, ActiveRule> rules, Clock clock) {
+    this.clock = clock;
+    this.store = store;
+    this.rules = rules;
+    lane = store.lane(Runnable::run);
+  }
+
+  @Override
+  public boolean needsPoints() {
+    return false;
+  }
+
+  @Override
+  public void maintain() {
+    runs.keySet().retainAll(rules.keySet());
+  }
+
+  @Override
+  public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
+    ActiveRule active = rules.get(batch.measurement());
+    if (active == null || active.rule().republish() == null) {
+      return; // the rule has just changed
+    }
+    Run run = runs.get(batch.measurement());
+    if (run == null
+        || !run.active.equals(active)
+        || run.stream != batch.stream()
+        || run.offset != batch.firstOffset()) {
+      run = new Run(active, ++lastRun, batch);
+      runs.put(batch.measurement(), run);
+    }
+    try {
+      publish(run, batch);
+    } finally {
+      throttle.settle(run.offset);
+    }
+  }
+
+  private void publish(Run run, Batch batch) throws IOException, InterruptedException {
+    List<Command.Republish> commands = new ArrayList<>();
+    long from = batch.firstOffset();
+    long unread = 0;
+    long bytes = 0;
+    for (Batch.Entry one : batch.entries()) {
+      StreamBlock.Entry entry = ((StreamBatch.Recorded) one).stored();
+      try {
+        List<Message> messages = messages(run, entry);
+        if (!messages.isEmpty()) {
+          commands.add(command(run, from, entry.offset() + 1, unread, messages));
+          from = entry.offset() + 1;
+          unread = 0;
+        }
+        for (Message message : messages) {
+          bytes += message.bytes();
+        }
+      } catch (Unreadable why) {
+        unread++;
+        run.active.errors().onUnreadable(entry, why);
+      }
+      if (bytes >= PENDING_BYTES_MAX) {
+        submit(run, commands);
+        bytes = 0;
+      }
+    }
+    if (from < batch.nextOffset()) {
+      commands.add(command(run, from, batch.nextOffset(), unread, List.of()));
+    }
+    submit(run, commands);
+  }
+
+  private static Command.Republish command(
+      Run run, long from, long next, long unread, List<Message> messages) {
+    return new Command.Republish(
+        from, new Command.Followed(run.stream, KEY, next, unread, messages.size(), 0), messages);
+  }
+
+  private List<Message> messages(Run run, StreamBlock.Entry entry) throws Unreadable {
+    Rule.Republish rule = requireNonNull(run.active.rule().republish());
+    long now = store.logTimeMillis();
+    long expiresAt = entry.message().expiresAtMillis();
+    if (rule.expiry() != null) {
+      long own =
+          now + rule.expiry().toMillis() - Math.max(0, clock.millis() - entry.arrivalMillis());
+      expiresAt = expiresAt == 0 ? own : Math.min(own, expiresAt);
+    }
+    List<Message> messages = new ArrayList<>(1);
+    for (Reshaper.Output output :
+        run.reshaper.reshape(
+            Arrival.of(entry, run.stream, store.births()),
+            why -> run.active.errors().onUnreadable(entry, why))) {
+      Message message = output.message().withExpiry(expiresAt);
+      if (!message.isExpired(now) && throttle.passes(run.number, rule, output, entry)) {
+        messages.add(message);
+      }
+    }
+    return messages;
+  }
+
+  /// If the store refuses a command, the later ones find the wrong offset, and do nothing.
+  private void submit(Run run, List<Command.Republish> commands)
+      throws IOException, InterruptedException {
+    var outcomes = new Outcome[commands.size()];
+    var answered = new CountDownLatch(outcomes.length);
+    for (int i = 0; i < outcomes.length; i++) {
+      int at = i;
+      lane.submit(
+          commands.get(at),
+          outcome -> {
+            outcomes[at] = outcome;
+            answered.countDown();
+          });
+    }
+    lane.flush();
+    answered.await();
+    for (int i = 0; i < outcomes.length; i++) {
+      if (!outcomes[i].equals(new Outcome.Found(true))) {
+        throw new IOException(
+            outcomes[i] instanceof Outcome.Refused refused
+                ? refused.why()
+                : "Another node has republished these messages, or the backlog has lost them");
+      }
+      run.offset = commands.get(i).followed().offset();
+    }
+    commands.clear();
+  }
+}

@@ -1,0 +1,46 @@
+package io.relais.features.telemetry.stream;
+
+import io.relais.storage.StreamState;
+import io.relais.telemetry.RuleErrors;
+import io.relais.telemetry.rule.Rule;
+import java.util.Collection;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// How a rule is doing. The numbers count messages, and are the same on all nodes.
+///
+/// @param failed could not be read
+/// @param backlog wait for the slowest destination
+/// @param lost were deleted before a destination had them
+/// @param republished were published by the rule
+public record RuleStatus(
+    Rule rule,
+    RuleErrors errors,
+    long received,
+    long failed,
+    long backlog,
+    long backlogBytes,
+    long lost,
+    long republished) {
+  static RuleStatus of(ActiveRule active, @Nullable StreamState stream) {
+    if (stream == null) {
+      return new RuleStatus(active.rule(), active.errors(), 0, 0, 0, 0, 0, 0);
+    }
+    Collection<StreamState.Position> all = stream.followers().values();
+    return new RuleStatus(
+        active.rule(),
+        active.errors(),
+        stream.next(),
+        all.stream().mapToLong(StreamState.Position::unread).max().orElse(0),
+        stream.next() - stream.passed(),
+        stream.bytes(),
+        all.stream().mapToLong(StreamState.Position::lost).max().orElse(0),
+        Optional.ofNullable(stream.followers().get(Republisher.KEY))
+            .map(StreamState.Position::written)
+            .orElse(0L));
+  }
+
+  public long written() {
+    return Math.max(0, received - backlog - failed - lost);
+  }
+}

@@ -1,0 +1,241 @@
+package io.relais.features.telemetry.stream;
+
+import io.relais.cluster.ClusterView;
+import io.relais.cluster.Lane;
+import io.relais.cluster.Store;
+import io.relais.node.feature.Trouble;
+import io.relais.storage.Command;
+import io.relais.storage.StreamState;
+import io.relais.telemetry.rule.Rule;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the streams of the store in line with the rules, and their backlog within its limits.
+///
+/// Owner: the lock of [Telemetry].
+final class StreamKeeper {
+  private static final Logger LOG = LoggerFactory.getLogger(StreamKeeper.class);
+
+  /// The backlog may have this size however full the disk is. It is also the limit of a store in
+  /// memory.
+  private static final long SMALL_BYTES = 64 << 20;
+
+  /// After a start, sinks get this long before messages expire. The node may have been off for
+  /// weeks.
+  private static final long GRACE_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+  private static final long LOSS_TOLD_MILLIS = TimeUnit.MINUTES.toMillis(1);
+  private static final long ANSWER_SECONDS = 10;
+
+  private record Loss(long messages, long toldUntilMillis) {}
+
+  private final Store store;
+  private final Lane lane;
+  private final String self;
+  private final long startMillis;
+  private final Map<Long, Loss> losses = new HashMap<>(); // by stream
+  private CountDownLatch answered = new CountDownLatch(0);
+
+  StreamKeeper(Store store) {
+    this.store = store;
+    this.lane = store.lane(Runnable::run);
+    this.self = store.isShared() ? store.node() : ""; // the name of a single node can change
+    this.startMillis = store.logTimeMillis();
+  }
+
+  /// The name under which the history of this node follows streams.
+  String ownHistory() {
+    return historyOf(self);
+  }
+
+  private static String historyOf(String node) {
+    return node.isEmpty() ? Rule.HISTORY : Rule.HISTORY + " of " + node;
+  }
+
+  private Set<String> members() {
+    Set<String> members = new TreeSet<>(Set.of(self));
+    ClusterView cluster = store.cluster();
+    if (cluster != null) {
+      members.addAll(cluster.members());
+      members.addAll(cluster.addresses().keySet());
+    }
+    return members;
+  }
+
+  /// Includes the history of every node, so that a node that is away now misses nothing.
+  private List<String> followers(Rule rule) {
+    Set<String> names = new TreeSet<>(rule.to());
+    if (names.remove(Rule.HISTORY)) {
+      members().forEach(node -> names.add(historyOf(node)));
+    }
+    if (!rule.alarms().isEmpty()) {
+      names.add(ValueAlarms.NAME);
+    }
+    if (rule.republish() != null) {
+      names.add(Republisher.KEY);
+    }
+    return List.copyOf(names);
+  }
+
+  /// Returns when the store records messages for these rules, unless the cluster has no majority.
+  void want(TelemetrySettings settings) throws InterruptedException {
+    if (settings.rules().isEmpty() && store.streams().all().isEmpty() && answered.getCount() == 0) {
+      return;
+    }
+    if (store.leads()) {
+      submit(new Command.TrimStreams(bytesMax(settings), 0));
+    }
+    store.streams().all().forEach(stream -> warnOfDeletedBacklog(stream, settings.rules()));
+    submit(wanted(settings.rules()));
+    if (!answered.await(ANSWER_SECONDS, TimeUnit.SECONDS)) {
+      LOG.warn("The data rules take effect when the store answers again");
+    }
+  }
+
+  private void warnOfDeletedBacklog(StreamState stream, List<Rule> rules) {
+    long waiting = stream.next() - stream.passed();
+    if (waiting > 0
+        && stream.wanted().containsKey(self)
+        && rules.stream().noneMatch(rule -> rule.name().equals(stream.name()))) {
+      LOG.warn(
+          "The rule {} is no longer configured, so its {} waiting messages are given up",
+          stream.name(),
+          waiting);
+    }
+  }
+
+  private Command wanted(List<Rule> rules) {
+    return new Command.WantStreams(
+        self,
+        rules.stream()
+            .map(
+                rule ->
+                    new Command.WantedStream(
+                        rule.name(),
+                        ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE),
+                        rule.topicFilter(),
+                        followers(rule)))
+            .toList());
+  }
+
+  /// Called several times a second. Submits a command only if there is something to do.
+  void look(TelemetrySettings settings) {
+    List<StreamState> streams = store.streams().all();
+    if (answered.getCount() > 0 || streams.isEmpty() && settings.rules().isEmpty()) {
+      return;
+    }
+    if (!settings.rules().stream().allMatch(this::hasFollowers)) {
+      submit(wanted(settings.rules())); // the members have changed
+    }
+    if (!store.leads()) {
+      return;
+    }
+    Set<String> members = members();
+    streams.stream()
+        .flatMap(stream -> stream.wanted().keySet().stream())
+        .distinct()
+        .filter(node -> !members.contains(node))
+        .forEach(gone -> submit(new Command.WantStreams(gone, List.of())));
+    long bytesMax = bytesMax(settings);
+    long age = ageMillis(settings);
+    long now = store.logTimeMillis();
+    long oldest = now - startMillis < Math.min(age, GRACE_MILLIS) ? 0 : Math.max(0, now - age);
+    if (Math.abs(bytesMax - store.streams().bytesMax()) > bytesMax / 10
+        || streams.stream()
+            .anyMatch(
+                one ->
+                    one.first() < one.next()
+                        && (one.passed() == one.next() || one.oldestMillis() < oldest))) {
+      submit(new Command.TrimStreams(bytesMax, oldest));
+    }
+  }
+
+  private boolean hasFollowers(Rule rule) {
+    StreamState stream = store.streams().get(rule.name());
+    return stream != null && followers(rule).equals(stream.wanted().get(self));
+  }
+
+  /// The backlog is never larger than the free space, so it gives way before publishers are
+  /// refused.
+  private long bytesMax(TelemetrySettings settings) {
+    return Math.min(
+        settings.backlogBytes(), Math.max(SMALL_BYTES, store.isDurable() ? store.spareBytes() : 0));
+  }
+
+  private static long ageMillis(TelemetrySettings settings) {
+    return TimeUnit.MILLISECONDS.convert(settings.backlogAge());
+  }
+
+  private void submit(Command command) {
+    var latch = new CountDownLatch(1);
+    answered = latch;
+    lane.submit(command, _ -> latch.countDown());
+    lane.flush();
+  }
+
+  /// The rules whose backlog has reached half of a limit, or has just lost messages.
+  List<Trouble> troubles(TelemetrySettings settings) {
+    List<StreamState> streams =
+        store.streams().all().stream().filter(one -> !one.wanted().isEmpty()).toList();
+    losses.keySet().retainAll(streams.stream().map(StreamState::id).toList());
+    long now = store.logTimeMillis();
+    long bytesMax = store.streams().bytesMax();
+    long total = streams.stream().mapToLong(StreamState::bytes).sum();
+    List<Trouble> found = new ArrayList<>();
+    for (StreamState stream : streams) {
+      long waited = stream.passed() == stream.next() ? 0 : now - stream.oldestMillis();
+      double percent =
+          100
+              * Math.max(
+                  (double) waited / ageMillis(settings),
+                  stream.bytes() >= total / streams.size() ? (double) total / bytesMax : 0);
+      boolean loses = isLosing(stream, now);
+      if ((loses || percent >= 50) && store.leads()) {
+        String slowest =
+            stream.followers().entrySet().stream()
+                .filter(one -> one.getValue().offset() == stream.passed())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.joining(", "));
+        found.add(
+            new Trouble(
+                TelemetryHealth.BACKLOG_HIGH,
+                stream.name(),
+                percent,
+                50,
+                "%d messages with %d MiB wait for %s, the oldest for %d s; Relais %s the oldest at %d MiB (telemetry.backlog-bytes, or the free disk space) or after telemetry.backlog-age"
+                    .formatted(
+                        stream.next() - stream.passed(),
+                        stream.bytes() >> 20,
+                        slowest,
+                        waited / 1_000,
+                        loses ? "is deleting" : "will delete",
+                        bytesMax >> 20)));
+      }
+    }
+    return found;
+  }
+
+  private boolean isLosing(StreamState stream, long now) {
+    long lost = stream.followers().values().stream().mapToLong(StreamState.Position::lost).sum();
+    Loss before = losses.getOrDefault(stream.id(), new Loss(lost, 0));
+    if (lost > before.messages && now >= before.toldUntilMillis) {
+      LOG.warn(
+          "The rule {} loses its oldest messages, because its backlog has reached a limit",
+          stream.name());
+    }
+    var loss =
+        new Loss(lost, lost > before.messages ? now + LOSS_TOLD_MILLIS : before.toldUntilMillis);
+    losses.put(stream.id(), loss);
+    return now < loss.toldUntilMillis;
+  }
+}

@@ -1,0 +1,349 @@
+package io.relais.features.telemetry.stream;
+
+import io.relais.cluster.Store;
+import io.relais.cluster.peer.Transfers;
+import io.relais.features.telemetry.imports.Import;
+import io.relais.features.telemetry.stream.TelemetrySettings.NamedSink;
+import io.relais.node.feature.Trouble;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Worker;
+import io.relais.storage.Backup;
+import io.relais.storage.StreamState;
+import io.relais.telemetry.Failures;
+import io.relais.telemetry.RuleErrors;
+import io.relais.telemetry.history.History;
+import io.relais.telemetry.history.Queries;
+import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.rule.Rule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The telemetry of a node. Each rule has a stream in the store, and each sink has a [Follower].
+/// Every node of a cluster writes its own history, and [HistoryRepair] fills its gaps. The leader
+/// writes to the other sinks, republishes, and watches the values. Without rules, nothing runs.
+///
+/// Owner: its lock for changes. Any thread may ask.
+public final class Telemetry implements AutoCloseable {
+
+  private static final int BATCH_POINTS = 20_000;
+  private static final Duration BATCH_TIME = Duration.ofMillis(250);
+  private static final Duration REPUBLISH_TIME = Duration.ofMillis(10);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+  private record Running(NamedSink settings, Follower follower) {}
+
+  private final Clock clock;
+  private final Store store;
+  private final StreamKeeper keeper;
+  private final History history;
+  private final String historyAddress;
+  private final Follower historyFollower;
+  private final ValueAlarms alarms;
+  private final Follower alarmFollower;
+  private final Follower republisher;
+  private final Map<String, Running> sinks = new ConcurrentSkipListMap<>();
+  private final Map<String, ActiveRule> rules = new ConcurrentSkipListMap<>();
+  private final Worker checks = Worker.platform("telemetry", this::look);
+  private volatile List<Trouble> backlogs = List.of();
+  private volatile TelemetrySettings settings;
+  private boolean hasBegun;
+  private boolean isLooking;
+
+  /// Nothing runs before the first [#change]. Until then, the streams of the last run keep
+  /// recording.
+  ///
+  /// @param store has been started
+  /// @param folder for the history; null: it stays in memory
+  /// @param heapBytes how much of the heap the node may use
+  public Telemetry(
+      Store store, @Nullable Path folder, long heapBytes, TelemetrySettings settings, Clock clock) {
+    this.clock = clock;
+    this.store = store;
+    this.settings = settings;
+    keeper = new StreamKeeper(store);
+    history = settings.history().open(folder, store::spareBytes, heapBytes);
+    historyAddress = folder == null ? "memory" : "disk";
+    Transfers transfers = store.transfers();
+    historyFollower =
+        new Follower(
+            new Follower.Task(
+                Rule.HISTORY, keeper.ownHistory(), BATCH_POINTS, BATCH_TIME, () -> true),
+            history,
+            store,
+            clock,
+            transfers == null
+                ? () -> false
+                : new HistoryRepair(store, transfers, history, keeper.ownHistory(), clock)::look);
+    alarms = new ValueAlarms(history.queries()::measurements, store::logTimeMillis, clock);
+    alarmFollower =
+        new Follower(
+            new Follower.Task(
+                ValueAlarms.NAME, ValueAlarms.NAME, BATCH_POINTS, BATCH_TIME, store::leads),
+            alarms,
+            store,
+            clock);
+    republisher =
+        new Follower(
+            new Follower.Task(
+                Republisher.NAME, Republisher.KEY, BATCH_POINTS, REPUBLISH_TIME, store::leads),
+            new Republisher(store, rules, clock),
+            store,
+            clock);
+  }
+
+  /// When this returns, the store records messages for the rules. Sinks and rules that have not
+  /// changed continue undisturbed.
+  public synchronized void change(TelemetrySettings next) {
+    if (!(hasBegun && next.equals(settings)) && !checks.isStopped()) {
+      hasBegun = true;
+      settings = next;
+      apply();
+    }
+  }
+
+  private synchronized void apply() {
+    rules.keySet().retainAll(settings.rules().stream().map(Rule::name).toList());
+    for (Rule rule : settings.rules()) {
+      rules.compute(
+          rule.name(),
+          (_, before) ->
+              new ActiveRule(
+                  rule,
+                  before == null ? new RuleErrors() : before.errors(),
+                  settings.libraries(),
+                  settings.payloadBytesMax()));
+    }
+    List<ActiveRule> kept = rulesOf(Rule.HISTORY);
+    history.change(settings.history(), kept.stream().map(ActiveRule::rule).toList());
+    if (history.isUsed() || store.transfers() != null || !historyFollower.rules().isEmpty()) {
+      historyFollower.follow(kept);
+    }
+    watchValues();
+    republish();
+    changeSinks();
+    try {
+      keeper.want(settings);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    if (!isLooking && (store.isShared() || !store.streams().all().isEmpty() || !rules.isEmpty())) {
+      isLooking = true;
+      checks.start();
+    }
+  }
+
+  private List<ActiveRule> rulesOf(String sink) {
+    return rules.values().stream().filter(one -> one.rule().to().contains(sink)).toList();
+  }
+
+  private void watchValues() {
+    List<ActiveRule> watched =
+        rules.values().stream()
+            .filter(one -> !one.rule().alarms().isEmpty() && store.leads())
+            .toList();
+    if (!watched.equals(alarmFollower.rules())) {
+      alarms.watch(watched.stream().map(ActiveRule::rule).toList());
+      alarmFollower.follow(watched);
+    }
+  }
+
+  private void republish() {
+    List<ActiveRule> wanted =
+        rules.values().stream().filter(one -> one.rule().republish() != null).toList();
+    if (!wanted.equals(republisher.rules())) {
+      republisher.follow(wanted);
+      store.streams().whenChanged(wanted.isEmpty() ? () -> {} : republisher::wake);
+    }
+  }
+
+  private void changeSinks() {
+    for (Running running : List.copyOf(sinks.values())) {
+      if (!settings.sinks().contains(running.settings)) {
+        running.follower.stop();
+        sinks.remove(running.settings.name());
+      }
+    }
+    for (NamedSink sink : settings.sinks()) {
+      var task =
+          new Follower.Task(
+              sink.name(), sink.name(), sink.batchPoints(), sink.batchTime(), store::leads);
+      sinks
+          .computeIfAbsent(
+              sink.name(),
+              _ -> new Running(sink, new Follower(task, sink.destination().open(), store, clock)))
+          .follower
+          .follow(rulesOf(sink.name()));
+    }
+  }
+
+  private synchronized Duration look() {
+    if (!checks.isStopped()) {
+      keeper.look(settings);
+      backlogs = keeper.troubles(settings);
+      watchValues(); // the leader may have changed
+    }
+    return BATCH_TIME;
+  }
+
+  // ---- for operators
+
+  /// By name.
+  public List<RuleStatus> rules() {
+    return rules.values().stream()
+        .map(one -> RuleStatus.of(one, store.streams().get(one.rule().name())))
+        .toList();
+  }
+
+  /// The history, then the others by name.
+  public List<SinkStatus> sinks() {
+    List<SinkStatus> all = new ArrayList<>();
+    all.add(SinkStatus.of(historyFollower, Rule.HISTORY, historyAddress, store.streams()));
+    for (Running one : sinks.values()) {
+      NamedSink to = one.settings;
+      all.add(SinkStatus.of(one.follower, to.type(), to.destination().address(), store.streams()));
+    }
+    return all;
+  }
+
+  /// Checks whether a sink can be reached.
+  ///
+  /// @return what has answered; null: there is no such sink
+  /// @throws IOException with what is wrong
+  public @Nullable String test(String sink) throws IOException, InterruptedException {
+    if (sink.equals(Rule.HISTORY)) {
+      String problem = historyFollower.problem();
+      if (problem != null) {
+        throw new IOException(problem);
+      }
+      return "The history has %d series"
+          .formatted(queries().measurements().stream().mapToInt(one -> one.series().size()).sum());
+    }
+    Running running = sinks.get(sink);
+    return running == null ? null : running.settings.destination().test();
+  }
+
+  /// @return null if there is no such sink
+  public @Nullable Failures failures(String sink) {
+    if (sink.equals(Rule.HISTORY)) {
+      return historyFollower.failures;
+    }
+    Running running = sinks.get(sink);
+    if (running == null) {
+      return sink.equals(Republisher.NAME) ? republisher.failures : null;
+    }
+    return running.follower.failures;
+  }
+
+  public TelemetrySettings settings() {
+    return settings;
+  }
+
+  /// @return null if no rule of this name writes to the history
+  public @Nullable Import importTo(String rule) {
+    ActiveRule active = rules.get(rule);
+    return active == null || !active.rule().to().contains(Rule.HISTORY)
+        ? null
+        : new Import(
+            active.rule(), store, history, keeper.ownHistory(), historyFollower::problem, clock);
+  }
+
+  public Queries queries() {
+    return history.queries();
+  }
+
+  /// Lets a backup read the files of the history. New points wait meanwhile.
+  public void lendHistory(Backup.Reader to) throws IOException {
+    history.lend(to);
+  }
+
+  /// The history has the messages that arrived before this time.
+  public Instant upTo(String measurement) {
+    long known = historyFollower.upToMillis(measurement);
+    if (known != 0) {
+      return Instant.ofEpochMilli(known);
+    }
+    StreamState stream = store.streams().get(measurement);
+    if (stream == null
+        || !stream.followers().containsKey(keeper.ownHistory())
+        || stream.passed() == stream.next()) {
+      return clock.instant();
+    }
+    return clock.instant().minusMillis(store.logTimeMillis() - stream.oldestMillis());
+  }
+
+  /// Deletes series from the history of this node, and ends their alarms.
+  ///
+  /// @return how many there were
+  public int delete(String measurement, TagFilter tags) throws IOException {
+    alarms.forget(measurement, tags);
+    return queries().delete(measurement, tags);
+  }
+
+  /// What should have an alarm now. Only one caller may ask, because a short excursion of a value
+  /// is told only once.
+  public List<Trouble> troubles() {
+    List<Trouble> found = new ArrayList<>(backlogs);
+    for (Follower follower : followers()) {
+      String rejection = follower.rejection();
+      if (rejection != null) {
+        found.add(new Trouble(TelemetryHealth.POINTS_REJECTED, follower.task.name(), rejection));
+      }
+      String problem = follower.problem();
+      if (problem != null && follower != alarmFollower) {
+        found.add(new Trouble(TelemetryHealth.SINK_FAILING, follower.task.name(), problem));
+      }
+    }
+    try {
+      for (Path aside : history.damaged()) {
+        found.add(
+            new Trouble(
+                TelemetryHealth.HISTORY_DAMAGED,
+                aside.getFileName().toString(),
+                "the history was damaged and has begun again; move or delete "
+                    + aside
+                    + " to end this alarm"));
+      }
+    } catch (IOException e) {
+      found.add(
+          new Trouble(
+              TelemetryHealth.HISTORY_DAMAGED, Rule.HISTORY, "its folder cannot be read: " + e));
+    }
+    found.addAll(alarms.troubles());
+    return found;
+  }
+
+  /// Whether the values of an earlier alarm are known to be in order.
+  public boolean isNormal(Trouble.Origin origin) {
+    return alarms.isNormal(origin);
+  }
+
+  private List<Follower> followers() {
+    return Stream.concat(
+            Stream.of(historyFollower, alarmFollower, republisher),
+            sinks.values().stream().map(Running::follower))
+        .toList();
+  }
+
+  /// Call this before the store is closed. Messages that were not written yet wait there for the
+  /// next start.
+  @Override
+  public synchronized void close() {
+    checks.stop();
+    followers().forEach(Follower::stop);
+    try {
+      for (Follower follower : followers()) {
+        follower.awaitEnd(STOP_TIMEOUT);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

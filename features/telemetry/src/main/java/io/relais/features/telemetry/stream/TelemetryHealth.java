@@ -1,0 +1,53 @@
+package io.relais.features.telemetry.stream;
+
+import io.relais.features.alarms.ValueConditions;
+import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.Meters;
+import java.util.List;
+
+/// The kinds of alarms and the metrics of rules and sinks.
+public final class TelemetryHealth {
+  static final AlarmKind SINK_FAILING = AlarmKind.outage("sink-failing");
+  static final AlarmKind POINTS_REJECTED = AlarmKind.warning("points-rejected");
+  static final AlarmKind BACKLOG_HIGH = AlarmKind.critical("backlog-high");
+  static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
+
+  public static final List<AlarmKind> ALARMS =
+      List.of(
+          SINK_FAILING,
+          POINTS_REJECTED,
+          BACKLOG_HIGH,
+          HISTORY_DAMAGED,
+          ValueConditions.OUT_OF_RANGE,
+          ValueConditions.MISSING);
+
+  private TelemetryHealth() {}
+
+  public static void measure(List<RuleStatus> rules, List<SinkStatus> sinks, Meters all) {
+    for (RuleStatus rule : rules) {
+      Meters meters = all.of("rule", rule.rule().name());
+      meters.counter(
+          "messages.received", "Messages that a data rule has recorded", rule.received());
+      meters.counter("messages.failed", "Messages that a data rule could not read", rule.failed());
+      meters.gauge(
+          "backlog.bytes",
+          "Size of the messages that wait for the sinks of a rule",
+          rule.backlogBytes());
+    }
+    for (SinkStatus sink : sinks) {
+      if (sink.isOnDuty() && !sink.rules().isEmpty()) {
+        Meters meters = all.of("sink", sink.name());
+        meters.counter("points.written", "Points that a sink has stored", sink.written());
+        meters.counter(
+            "points.rejected",
+            "Points that a sink has rejected, or stored only in part",
+            sink.rejected());
+        meters.counter(
+            "messages.lost",
+            "Messages that a sink has missed because the backlog reached a limit",
+            sink.lost());
+        meters.gauge("backlog.messages", "Messages that wait for a sink", sink.backlog());
+      }
+    }
+  }
+}

@@ -1,0 +1,350 @@
+package io.relais.features.telemetry.stream;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.features.alarms.ValueConditions;
+import io.relais.node.feature.Trouble;
+import io.relais.runtime.Clock;
+import io.relais.spi.Batch;
+import io.relais.spi.Point;
+import io.relais.spi.Sink;
+import io.relais.telemetry.history.Measurement;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.rule.NamedFilter;
+import io.relais.telemetry.rule.Rule;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Watches the points of rules for values beyond a threshold, and for series that fall silent. It
+/// is a sink of its own, so it also works while the others fail. After a start, it takes the latest
+/// values from the history.
+///
+/// Owner: its lock. Limits: [#HEAP_BYTES_MAX] for the series that it watches. Each condition raises
+/// up to [#TOLD_MAX] alarms, and one more for the rest.
+final class ValueAlarms implements Sink {
+  static final String NAME = "alarms";
+  private static final long HEAP_BYTES_MAX = 48 << 20;
+  private static final int TOLD_MAX = 20;
+  private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(30);
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /// After a start, devices get this long to connect again before their silence counts.
+  private static final long GRACE_MILLIS = 60_000;
+
+  interface Past {
+    List<Measurement> measurements() throws IOException;
+  }
+
+  private record Key(String rule, String filter, Rule.Condition condition) {
+    Trouble.Origin origin(@Nullable SortedMap<String, String> tags) {
+      return new Trouble.Origin(rule, condition.name(), tags);
+    }
+  }
+
+  /// One series under one condition.
+  private static final class Watched {
+    long seenMillis;
+    long pointNanos;
+    double value; // the last one beyond a threshold
+    long beyondSinceMillis = NEVER;
+    boolean isUntold; // it met the condition, perhaps only between two looks
+  }
+
+  private static final class Watch {
+    final Map<String, Watched> series = new TreeMap<>();
+    final long sinceMillis;
+    boolean knowsPast;
+
+    Watch(long sinceMillis) {
+      this.sinceMillis = sinceMillis;
+    }
+  }
+
+  private final Clock clock;
+  private final Past past;
+  private final LongSupplier steadyMillis;
+  private final Map<Key, Watch> watches = new LinkedHashMap<>();
+  private long heapBytes;
+
+  ValueAlarms(Past past, LongSupplier steadyMillis, Clock clock) {
+    this.clock = clock;
+    this.past = past;
+    this.steadyMillis = steadyMillis;
+  }
+
+  /// A condition keeps what it knows, unless it or the filter of its rule has changed.
+  synchronized void watch(List<Rule> rules) {
+    List<Key> keys =
+        rules.stream()
+            .flatMap(
+                rule -> rule.alarms().stream().map(one -> new Key(rule.name(), rule.filter(), one)))
+            .toList();
+    watches.keySet().retainAll(Set.copyOf(keys));
+    keys.forEach(key -> watches.computeIfAbsent(key, _ -> new Watch(steadyMillis.getAsLong())));
+  }
+
+  @Override
+  public void maintain() throws IOException {
+    if (needsPast()) {
+      learn(past.measurements());
+    }
+  }
+
+  private synchronized boolean needsPast() {
+    return watches.values().stream().anyMatch(watch -> !watch.knowsPast);
+  }
+
+  private synchronized void learn(List<Measurement> measurements) {
+    watches.forEach(
+        (key, watch) -> {
+          for (Measurement measurement : measurements) {
+            if (!watch.knowsPast && measurement.name().equalsIgnoreCase(key.rule)) {
+              var filter = new NamedFilter(key.filter);
+              measurement.series().values().stream()
+                  .filter(series -> filter.fits(series.tags()))
+                  .forEach(series -> learn(key.condition, watch, series));
+            }
+          }
+          watch.knowsPast = true;
+        });
+  }
+
+  private void learn(Rule.Condition condition, Watch watch, Series series) {
+    long wall = clock.millis();
+    SortedMap<String, String> tags = series.tags();
+    for (Series.Value value : series.latest()) {
+      long age = Math.max(0, wall - TimeUnit.NANOSECONDS.toMillis(value.timeNanos()));
+      var field = new Point.Field(value.column().name(), value.number(), value.text());
+      see(
+          condition,
+          watch,
+          new Point(value.timeNanos(), tags, List.of(field)),
+          wall,
+          steadyMillis.getAsLong() - age);
+    }
+  }
+
+  @Override
+  public synchronized void write(Batch batch, Rejections rejections) {
+    long now = steadyMillis.getAsLong();
+    watches.forEach(
+        (key, watch) -> {
+          if (key.rule.equals(batch.measurement())) {
+            batch
+                .points()
+                .forEach(point -> see(key.condition, watch, point, batch.lastMillis(), now));
+          }
+        });
+  }
+
+  private void see(
+      Rule.Condition condition, Watch watch, Point point, long arrivalMillis, long now) {
+    Point.Field field = field(condition, point);
+    if (field == null || !point.tags().entrySet().containsAll(condition.tags().entrySet())) {
+      return;
+    }
+    String key = Series.key(point.tags());
+    Watched series = watch.series.get(key);
+    if (series == null) {
+      if (heapBytes >= HEAP_BYTES_MAX) {
+        return; // see #troubles
+      }
+      heapBytes += heapBytes(key);
+      series = new Watched();
+      series.seenMillis = now;
+      watch.series.put(key, series);
+    }
+    if (field.text() != null
+        && series.pointNanos != 0
+        && (condition.field() != null || field.name().equals("value"))) {
+      return; // a probe that sends an error in place of its number is silent
+    }
+    series.seenMillis = Math.max(series.seenMillis, now);
+    // A late point says nothing about the present. One from the future must not make all others
+    // late.
+    if (field.text() != null || point.timeNanos() < series.pointNanos) {
+      return;
+    }
+    series.pointNanos = Math.min(point.timeNanos(), TimeUnit.MILLISECONDS.toNanos(arrivalMillis));
+    if (isAbove(condition, field.number())
+        || condition.below() != null && field.number() < condition.below()) {
+      series.value = field.number();
+      series.beyondSinceMillis = Math.min(series.beyondSinceMillis, now);
+      series.isUntold |= now - series.beyondSinceMillis >= condition.duration().toMillis();
+    } else {
+      series.beyondSinceMillis = NEVER;
+    }
+  }
+
+  private static Point.@Nullable Field field(Rule.Condition condition, Point point) {
+    for (Point.Field field : point.fields()) {
+      if (condition.field() == null || field.name().equals(condition.field())) {
+        return field;
+      }
+    }
+    return null;
+  }
+
+  private static boolean isAbove(Rule.Condition condition, double value) {
+    return condition.above() != null && value > condition.above();
+  }
+
+  private static long heapBytes(String key) {
+    return 130 + 2L * key.length();
+  }
+
+  /// Stops watching series that were deleted, until they send again.
+  synchronized void forget(String rule, TagFilter tags) {
+    watches.forEach(
+        (key, watch) -> {
+          if (key.rule.equalsIgnoreCase(rule)) {
+            watch.series.keySet().removeIf(series -> tags.matches(Series.tags(series)));
+          }
+        });
+  }
+
+  /// The conditions that are met now, or were met since the last call.
+  synchronized List<Trouble> troubles() {
+    List<Trouble> found = new ArrayList<>();
+    heapBytes = 0;
+    watches.forEach((key, watch) -> look(key, watch, steadyMillis.getAsLong(), found));
+    if (heapBytes >= HEAP_BYTES_MAX) {
+      found.addFirst(
+          new Trouble(
+              TelemetryHealth.SINK_FAILING,
+              NAME,
+              0,
+              0,
+              "the alarms watch too many series to add new ones; limit them with tags"));
+    }
+    return found;
+  }
+
+  /// Whether the values are known to be in order. A missing alarm does not prove that, because it
+  /// takes its time to come again after a start.
+  synchronized boolean isNormal(Trouble.Origin origin) {
+    long now = steadyMillis.getAsLong();
+    for (Map.Entry<Key, Watch> one : watches.entrySet()) {
+      if (one.getKey().origin(origin.tags()).equals(origin)) {
+        Duration silence = one.getKey().condition.silence();
+        Map<String, Watched> all = one.getValue().series;
+        Collection<Watched> meant =
+            origin.tags() == null
+                ? all.values()
+                : Stream.ofNullable(all.get(Series.key(origin.tags()))).toList();
+        return !meant.isEmpty()
+            && meant.stream()
+                .allMatch(
+                    series ->
+                        silence == null
+                            ? series.pointNanos != 0 && series.beyondSinceMillis == NEVER
+                            : now - series.seenMillis < silence.toMillis());
+      }
+    }
+    return false;
+  }
+
+  private void look(Key key, Watch watch, long now, List<Trouble> found) {
+    Duration silence = key.condition.silence();
+    long limit = (silence == null ? key.condition.duration() : silence).toMillis();
+    String name = key.rule + "/" + key.condition.name();
+    watch.series.values().removeIf(series -> now - series.seenMillis - FORGOTTEN_MILLIS > limit);
+    int met = 0;
+    for (Map.Entry<String, Watched> one : watch.series.entrySet()) {
+      heapBytes += heapBytes(one.getKey());
+      Watched series = one.getValue();
+      boolean isMet =
+          silence == null
+              ? series.isUntold || series.beyondSinceMillis <= now - limit
+              : now - series.seenMillis >= limit
+                  && now - watch.sinceMillis >= Math.min(limit, GRACE_MILLIS);
+      series.isUntold = false;
+      if (isMet && ++met <= TOLD_MAX) {
+        String subject =
+            name
+                + Series.tags(one.getKey()).entrySet().stream()
+                    .map(
+                        tag -> " " + tag.getKey() + ":" + tag.getValue().replaceAll("\\p{Cc}", "?"))
+                    .collect(Collectors.joining());
+        Trouble trouble =
+            silence == null
+                ? beyond(subject, key.condition, series.value)
+                : silent(subject, key.condition, now - series.seenMillis, limit);
+        found.add(trouble.from(key.origin(Series.tags(one.getKey()))));
+      }
+    }
+    if (met > TOLD_MAX) {
+      found.add(
+          new Trouble(
+                  found.getLast().kind(),
+                  name,
+                  met,
+                  TOLD_MAX,
+                  "%d series meet this condition; only the first %d have their own alarm"
+                      .formatted(met, TOLD_MAX))
+              .from(key.origin(null)));
+    } else if (silence != null && watch.series.isEmpty() && now - watch.sinceMillis >= limit) {
+      found.add(silent(name, key.condition, now - watch.sinceMillis, limit).from(key.origin(null)));
+    }
+  }
+
+  private static Trouble beyond(String subject, Rule.Condition condition, double value) {
+    boolean above = isAbove(condition, value);
+    double threshold = requireNonNull(above ? condition.above() : condition.below());
+    return new Trouble(
+        ValueConditions.OUT_OF_RANGE,
+        subject,
+        value,
+        threshold,
+        "%s is %s, %s %s%s"
+            .formatted(
+                condition.field(),
+                number(value),
+                above ? "above" : "below",
+                number(threshold),
+                condition.duration().isZero()
+                    ? ""
+                    : " for " + time(condition.duration().toMillis())));
+  }
+
+  private static Trouble silent(String subject, Rule.Condition condition, long millis, long limit) {
+    return new Trouble(
+        ValueConditions.MISSING,
+        subject,
+        millis / 1e3,
+        limit / 1e3,
+        "no %s for %s"
+            .formatted(
+                condition.field() == null ? "data" : "value of " + condition.field(),
+                time(millis)));
+  }
+
+  private static String number(double value) {
+    return new BigDecimal(value).round(new MathContext(7)).stripTrailingZeros().toPlainString();
+  }
+
+  /// Like `1h30m`.
+  private static String time(long millis) {
+    return Duration.ofSeconds(millis / 1_000).toString().substring(2).toLowerCase(Locale.ROOT);
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,17 @@
+package io.relais.features.telemetry;
+
+import io.relais.api.Json;
+import io.relais.server.config.ConfigurationLoader;
+import io.relais.telemetry.rule.Rule;
+
+/// Data rules for tests.
+public final class SampleRules {
+  private SampleRules() {}
+
+  /// @param keys as in the configuration, in JSON with single quotes
+  public static Rule air(String keys) {
+    String json = "{'filter': 'air/{room}', " + keys + "}";
+    return ConfigurationLoader.rule("air", Json.MAPPER.readTree(json.replace('\'', '"')))
+        .rule("air");
+  }
+}

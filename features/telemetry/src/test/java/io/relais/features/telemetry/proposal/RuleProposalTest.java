@@ -1,0 +1,121 @@
+package io.relais.features.telemetry.proposal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.telemetry.rule.Arrival;
+import io.relais.telemetry.rule.NoLibraries;
+import io.relais.telemetry.rule.Rule;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RuleProposalTest {
+  private static final String OBJECT = "{\"t\":1}";
+
+  private static Arrival message(String topic, String payload) {
+    return Arrival.now(topic, payload.getBytes(UTF_8), null, _ -> "");
+  }
+
+  private static Rule propose(Stream<Arrival> messages, String... taken) {
+    return RuleProposal.of(messages.toList(), null, List.of(taken), new NoLibraries());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      plant/boiler                                            | {"t":1} | plant/{machine}
+      plant/lyon/press                                        | {"t":1} | plant/{site}/{machine}
+      zigbee2mqtt/bedroom                                     | {"t":1} | zigbee2mqtt/{device}
+      tele/plug/SENSOR                                        | {"t":1} | tele/{device}/SENSOR
+      plant/lyon/m1                                           | {"t":1} | plant/{site}/{machine}
+      plant/lyon/press plant/nantes/robot                     | {"t":1} | plant/{site}/{machine}
+      plant/lyon/press plant/nantes/press                     | {"t":1} | plant/{site}/{machine}
+      tele/plug/SENSOR tele/lamp/SENSOR tele/lamp/STATE       | {"t":1} | tele/{device}/SENSOR
+      acme/meters/east acme/meters/west                       | {"t":1} | acme/meters/{meter}
+      acme/line1/line2                                        | {"t":1} | acme/{line}/{line2}
+      home/kitchen/light home/hall/noise                      | 21      | home/{room}/{field}
+      home/temperature/kitchen home/humidity/hall             | 21      | home/{field}/{room}
+      garage/sensor/distance/state                            | 21      | {device}/sensor/{field}/state
+      garage/sensor/temperature/state attic/sensor/humidity/state | 21      | {device}/sensor/{field}/state
+      home/garage/distance/state                              | 21      | home/{room}/{field}/state
+      temperature/north temperature/south                     | 21      | temperature/{device}
+      /sensors/17                                             | 21      | /sensors/{sensor}
+      alone                                                   | ON      | alone
+      a/{b                                                    | {"t":1} | a/{device}
+      shellies/plug-A1/relay/0/power                          | 1       | shellies/{device}/relay/{channel}/{field}
+      shellyplus1-0a0b/status/switch:0                        | {"t":1} | {device}/status/{component}
+      N/0a0b/battery/1/Soc                                    | {"t":1} | N/{portal}/{service}/{instance}/{field}
+      homie/probe/temperature/degrees                         | 1       | homie/{device}/{node}/{field}
+      """)
+  void levels_get_names(String topics, String payload, String filter) {
+    assertThat(propose(Stream.of(topics.split(" ")).map(one -> message(one, payload))).filter())
+        .isEqualTo(filter);
+  }
+
+  @Test
+  void many_entities_become_series_instead_of_columns() {
+    assertThat(
+            propose(
+                    IntStream.range(0, 300)
+                        .mapToObj(i -> message("house/sensor/e" + i + "/state", "1")))
+                .filter())
+        .isEqualTo("{device}/sensor/{entity}/state");
+  }
+
+  @Test
+  void topics_with_other_payloads_do_not_widen_a_filter() {
+    assertThat(
+            propose(
+                    Stream.of(
+                        message("plant/a", OBJECT),
+                        message("plant/b", "{\"command\":1}"),
+                        message("plant/c", "on")))
+                .filter())
+        .isEqualTo("plant/a");
+  }
+
+  @Test
+  void a_list_of_tags_is_read_by_name() {
+    Rule rule =
+        propose(
+            Stream.of(
+                message(
+                    "plc",
+                    """
+        {"values": [{"id": "a", "v": 1, "t": 1772366400000}, {"id": "b", "v": 2, "t": 1772366400000}]}""")));
+
+    assertThat(
+            Stream.of(
+                rule.layout().readings(),
+                rule.layout().nameField(),
+                rule.layout().valueField(),
+                rule.timeField()))
+        .containsExactly("values", "id", "v", "t");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Île Nord/a, ile-nord",
+    "工場/a, values",
+    "plant/m1/state, plant-state",
+    "plant/m1, plant-3"
+  })
+  void a_name_is_plain_and_not_taken(String topic, String name) {
+    assertThat(propose(Stream.of(message(topic, OBJECT)), "plant", "plant-2").name())
+        .isEqualTo(name);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"950 W | 1.2 kW", "1.234,5 kWh | 1.235 kWh", "1,234 kWh | 1,234.5 kWh"})
+  void texts_that_would_be_wrong_numbers_get_no_type(String one, String other) {
+    assertThat(propose(Stream.of(message("a", one), message("a", other))).fields()).isEmpty();
+  }
+}

@@ -1,0 +1,93 @@
+package io.relais.features.telemetry.republish;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.features.telemetry.SampleRules;
+import io.relais.storage.Message;
+import io.relais.storage.StreamBlock;
+import io.relais.telemetry.rule.Arrival;
+import io.relais.telemetry.rule.Libraries;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.rule.Unreadable;
+import java.util.List;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.Test;
+
+class ReshaperTest {
+  private final Throttle throttle = new Throttle();
+  private Rule rule = republishing("'topic': 'out/{room}'");
+  private String publisher = "probe";
+  private long offset;
+
+  private static Rule republishing(String keys) {
+    return SampleRules.air("'republish': {" + keys + "}");
+  }
+
+  private List<String> at(int second, String payload) throws Unreadable {
+    var message =
+        new Message(
+            "air/attic",
+            Message.topicBytes("air/attic"),
+            payload.replace('\'', '"').getBytes(UTF_8),
+            new byte[0],
+            1,
+            true,
+            0,
+            publisher);
+    var entry = new StreamBlock.Entry(offset++, second * 1_000L, message);
+    return new Reshaper(rule, Libraries.NONE, 100)
+        .reshape(new Arrival(message, 0, _ -> ""), Assertions::fail).stream()
+            .filter(output -> throttle.passes(1, requireNonNull(rule.republish()), output, entry))
+            .map(output -> output.message().topic() + " " + new String(output.content(), UTF_8))
+            .toList();
+  }
+
+  @Test
+  void split_gives_each_value_a_topic() throws Unreadable {
+    rule = republishing("'topic': 'out/{room}', 'split': true");
+    assertThat(at(0, "{'t': 21.5, 'door': 'open'}"))
+        .containsExactly("out/attic/t 21.5", "out/attic/door open");
+  }
+
+  @Test
+  void a_rule_ignores_its_own_output_and_reports_a_longer_loop() throws Unreadable {
+    publisher = "$rule/air";
+    assertThat(at(0, "1")).isEmpty();
+    publisher = "$rule/air/other";
+    assertThatThrownBy(() -> at(0, "1")).hasMessageContaining("has passed the rules air, other");
+  }
+
+  @Test
+  void a_result_above_the_limit_is_reported() {
+    assertThatThrownBy(() -> at(0, "x".repeat(101))).hasMessageContaining("limits.payload-bytes");
+  }
+
+  @Test
+  void a_throttle_holds_back_values_but_no_deletion() throws Unreadable {
+    rule = republishing("'topic': 'out', 'throttle': '10s'");
+    assertThat(List.of(at(0, "1"), at(9, "2"), at(10, "3"), at(11, "")))
+        .extracting(List::size)
+        .containsExactly(1, 0, 1, 1);
+  }
+
+  @Test
+  void an_unchanged_value_is_renewed_before_it_expires() throws Unreadable {
+    rule = republishing("'topic': 'out', 'on-change': true, 'expiry': '1m'");
+    assertThat(List.of(at(0, "1"), at(29, "1"), at(30, "1"), at(31, "2")))
+        .extracting(List::size)
+        .containsExactly(1, 0, 1, 1);
+  }
+
+  @Test
+  void a_value_that_the_store_has_refused_counts_as_not_sent() throws Unreadable {
+    rule = republishing("'topic': 'out', 'on-change': true");
+    at(0, "1");
+    at(1, "2");
+    throttle.settle(1);
+    assertThat(at(2, "1")).isEmpty();
+    assertThat(at(3, "2")).containsExactly("out 2");
+  }
+}

@@ -1,0 +1,267 @@
+package io.relais.features.telemetry.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.cluster.Lane;
+import io.relais.cluster.Store;
+import io.relais.runtime.ManualClock;
+import io.relais.spi.Batch;
+import io.relais.spi.Sink;
+import io.relais.storage.Command;
+import io.relais.storage.Effects;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.StoreLimits;
+import io.relais.storage.StreamState;
+import io.relais.storage.table.HeapTables;
+import io.relais.telemetry.RuleErrors;
+import io.relais.telemetry.rule.NoLibraries;
+import io.relais.telemetry.rule.Rule;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// The test takes the steps of a follower, over a store in memory. Each message is a number.
+class FollowerTest {
+  private final ManualClock clock = new ManualClock();
+  private final Store store =
+      Store.ofSingleNode(
+          "n",
+          new HeapTables(),
+          0,
+          failure -> {
+            throw new IllegalStateException(failure);
+          });
+  private final Lane lane = store.lane(Runnable::run);
+  private final List<Integer> taken = new ArrayList<>();
+  private final Follower follower;
+  private IntPredicate refuses = n -> n < 0;
+  private IntPredicate failsAt = _ -> false;
+  private long offsetOfSink;
+  private int writes;
+
+  private final class Destination implements Sink {
+    @Override
+    public void write(Batch batch, Rejections rejections) throws IOException {
+      writes++;
+      if (batch.entries().stream().mapToInt(Destination::number).anyMatch(failsAt)) {
+        throw new IOException("down");
+      }
+      for (Batch.Entry entry : batch.entries()) {
+        if (refuses.test(number(entry))) {
+          rejections.refuse(entry, "bad");
+        } else {
+          taken.add(number(entry));
+        }
+      }
+    }
+
+    @Override
+    public long offset(String measurement, long stream) {
+      return offsetOfSink;
+    }
+
+    private static int number(Batch.Entry entry) {
+      return Integer.parseInt(entry.message().topic());
+    }
+  }
+
+  FollowerTest() {
+    var noEffects =
+        (Effects)
+            Proxy.newProxyInstance(
+                Effects.class.getClassLoader(), new Class<?>[] {Effects.class}, (_, _, _) -> true);
+    store.start(StoreLimits.defaults(), noEffects);
+    follower =
+        new Follower(
+            new Follower.Task("s", "s", 100, Duration.ofSeconds(1), () -> true),
+            new Destination(),
+            store,
+            clock);
+    follower.setRules(
+        List.of(
+            new ActiveRule(
+                Rule.of("r", "{device}", "s"), new RuleErrors(), new NoLibraries(), 1_000)));
+    awaitStore();
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  /// Creates the stream, and returns when all earlier commands are applied.
+  private void awaitStore() {
+    var outcome = new CompletableFuture<Outcome>();
+    lane.submit(
+        new Command.WantStreams("", List.of(new Command.WantedStream("r", 1, "+", List.of("s")))),
+        outcome::complete);
+    lane.flush();
+    outcome.join();
+  }
+
+  private void publish(int from, int below) {
+    publish(from, below, "1");
+  }
+
+  private void publish(int from, int below, String payload) {
+    for (int n = from; n < below; n++) {
+      lane.submit(
+          new Command.RecordMessage(
+              Message.of("" + n, payload.getBytes(UTF_8), 0, false), clock.millis()),
+          _ -> {});
+    }
+    awaitStore();
+  }
+
+  private void runTwoMinutes() throws InterruptedException {
+    for (int i = 0; i < 1_200; i++) {
+      follower.step();
+      clock.advance(Duration.ofMillis(100));
+    }
+  }
+
+  private void assertStored(long offset, long written, long rejected) {
+    awaitStore();
+    StreamState.Position at =
+        requireNonNull(requireNonNull(store.streams().get("r")).followers().get("s"));
+    assertThat(List.of(at.offset(), at.written(), at.rejected()))
+        .containsExactly(offset, written, rejected);
+  }
+
+  private static List<Integer> numbers(int below) {
+    return IntStream.range(0, below).boxed().toList();
+  }
+
+  @Test
+  void a_batch_leaves_when_it_is_full_or_its_time_is_over() throws Exception {
+    publish(0, 1);
+    follower.step();
+    publish(1, 100);
+    follower.step();
+    assertThat(taken).hasSize(1);
+    publish(100, 101);
+    follower.step();
+    publish(101, 102);
+    follower.step();
+    assertThat(taken).hasSize(101);
+    clock.advance(Duration.ofSeconds(1));
+    follower.step();
+    assertStored(102, 102, 0);
+  }
+
+  @Test
+  void a_backlog_waits_while_everything_is_refused() throws Exception {
+    refuses = _ -> true;
+    publish(0, 230);
+    runTwoMinutes();
+    assertThat(follower.problem()).isEqualTo("bad");
+    assertStored(0, 0, 0);
+    refuses = _ -> false;
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(230));
+    assertThat(follower.problem()).isNull();
+  }
+
+  @Test
+  void the_offset_passes_refused_messages_only_after_a_good_one_and_their_last_try()
+      throws Exception {
+    publish(-210, 0);
+    runTwoMinutes();
+    failsAt = _ -> !taken.isEmpty();
+    publish(0, 5);
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(5));
+    assertStored(0, 0, 0);
+    failsAt = _ -> false;
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(5));
+    assertStored(215, 5, 210);
+    assertThat(follower.rejection()).isEqualTo("bad");
+    clock.advance(Duration.ofMinutes(5));
+    assertThat(follower.rejection()).isNull();
+  }
+
+  @Test
+  void a_good_message_is_found_behind_more_than_a_batch_of_bad_ones() throws Exception {
+    publish(-210, 5);
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(5));
+    assertStored(215, 5, 210);
+  }
+
+  @Test
+  void a_message_without_points_does_not_make_a_refusal_final() throws Exception {
+    publish(-1, 0);
+    runTwoMinutes();
+    publish(0, 1, "{}");
+    runTwoMinutes();
+    assertStored(0, 0, 0);
+    assertThat(follower.problem()).isEqualTo("bad");
+    publish(1, 2);
+    runTwoMinutes();
+    assertStored(3, 1, 1);
+  }
+
+  @Test
+  void a_message_that_makes_a_batch_fail_does_not_hide_the_good_ones_behind_refused_ones()
+      throws Exception {
+    failsAt = n -> n == 99;
+    publish(-1, 0);
+    runTwoMinutes();
+    publish(0, 100);
+    runTwoMinutes();
+    assertStored(2, 1, 1);
+  }
+
+  @Test
+  void a_skip_drops_the_message_that_makes_the_batch_fail_and_none_of_a_later_outage()
+      throws Exception {
+    failsAt = n -> n < 0;
+    publish(0, 2);
+    publish(-1, 0);
+    publish(2, 3);
+    runTwoMinutes();
+    assertThat(writes).as("the shortest pauses allow no more").isLessThanOrEqualTo(15);
+    assertThat(follower.failures.skip(5)).isTrue();
+    runTwoMinutes();
+    assertThat(follower.failures.skip(1)).isFalse();
+    publish(-2, -1);
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(3));
+    assertThat(follower.failures.last())
+        .map(last -> last.topic() + " " + last.reason())
+        .containsExactly("-1 skipped");
+    assertStored(4, 3, 1);
+  }
+
+  @Test
+  void what_a_sink_has_stored_without_answering_is_not_sent_again() throws Exception {
+    failsAt = _ -> true;
+    publish(0, 5);
+    follower.step();
+    failsAt = _ -> false;
+    offsetOfSink = 3;
+    runTwoMinutes();
+    assertThat(taken).containsExactly(3, 4);
+  }
+
+  @Test
+  void a_problem_ends_when_its_messages_expire() throws Exception {
+    publish(-3, 0);
+    runTwoMinutes();
+    lane.submit(new Command.TrimStreams(1 << 20, Long.MAX_VALUE), _ -> {});
+    awaitStore();
+    follower.step();
+    assertThat(follower.problem()).isNull();
+  }
+}

@@ -1,0 +1,98 @@
+package io.relais.features.telemetry.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.runtime.ManualClock;
+import io.relais.spi.Point;
+import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.sink.StreamBatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ValueAlarmsTest {
+  private static final long MINUTE = 60_000;
+
+  private long now = 1_000 * MINUTE;
+  private final ValueAlarms alarms = new ValueAlarms(List::of, () -> now, new ManualClock());
+
+  private void watch(@Nullable Double above, Duration duration, @Nullable Duration silence) {
+    var condition = new Rule.Condition("check", "t", Map.of(), above, null, duration, silence);
+    alarms.watch(
+        List.of(
+            new Rule(
+                "fridge", "#", List.of(), null, List.of(), false, null, null, List.of(condition))));
+  }
+
+  private void send(String id, double value, long atMillis) {
+    var point =
+        new Point(
+            atMillis * 1_000_000,
+            new TreeMap<>(Map.of("id", id)),
+            List.of(Point.Field.of("t", value)));
+    alarms.write(
+        new StreamBatch("fridge", 1, 0, 1, now, now, List.of(point), List.of()), (_, _) -> {});
+  }
+
+  private List<String> after(long minutes) {
+    now += minutes * MINUTE;
+    return alarms.troubles().stream().map(one -> one.subject() + ": " + one.message()).toList();
+  }
+
+  @Test
+  void a_value_must_stay_beyond_the_threshold_for_the_whole_time() {
+    watch(8.0, Duration.ofMinutes(5), null);
+    send("a", 9, now);
+    send("b", 9, now);
+    assertThat(after(4)).isEmpty();
+
+    send("b", 8, now);
+    send("b", 9, now);
+    send("a", 1, now - 60 * MINUTE); // late
+
+    assertThat(after(1)).containsExactly("fridge/check id:a: t is 9, above 8 for 5m");
+    send("a", 7, now);
+    assertThat(after(0)).isEmpty();
+  }
+
+  @Test
+  void a_peak_between_two_looks_is_told_once() {
+    watch(8.0, Duration.ZERO, null);
+
+    send("a", 1, now + 600 * MINUTE); // a wrong clock
+    send("a", 12.5, now);
+    send("a", 1, now);
+
+    assertThat(after(0)).containsExactly("fridge/check id:a: t is 12.5, above 8");
+    assertThat(after(0)).isEmpty();
+  }
+
+  @Test
+  void silence_counts_for_each_series_and_for_a_rule_without_any() {
+    watch(null, Duration.ZERO, Duration.ofHours(1));
+    assertThat(after(60)).containsExactly("fridge/check: no value of t for 1h");
+
+    send("a", 1, now);
+    assertThat(after(59)).isEmpty();
+    send("b", 1, now);
+
+    assertThat(after(1)).containsExactly("fridge/check id:a: no value of t for 1h");
+    alarms.forget("fridge", new TagFilter(Map.of("id", Set.of("a"))));
+    assertThat(after(0)).isEmpty();
+  }
+
+  @Test
+  void many_series_raise_a_limited_number_of_alarms() {
+    watch(8.0, Duration.ZERO, null);
+
+    IntStream.range(0, 500).forEach(i -> send("d" + i, 9, now));
+
+    assertThat(after(0)).hasSize(21).last().asString().contains("500 series");
+  }
+}

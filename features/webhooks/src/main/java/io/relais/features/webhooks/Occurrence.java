@@ -1,0 +1,69 @@
+package io.relais.features.webhooks;
+
+import io.relais.protocol.Topics;
+import io.relais.server.config.WebhookEvent;
+import io.relais.storage.Message;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/// An event that waits for a webhook. No two are equal.
+///
+/// Owner: immutable.
+final class Occurrence {
+  final Message message;
+  private final WebhookEvent event;
+  private final List<String> earlierFilters;
+  private final long atMillis;
+
+  /// @param earlierFilters those of the webhook before the one that has matched
+  Occurrence(WebhookEvent event, List<String> earlierFilters, Message message, long atMillis) {
+    this.event = event;
+    this.earlierFilters = earlierFilters;
+    this.message = message;
+    this.atMillis = atMillis;
+  }
+
+  /// If several filters match a message, it is added once for each.
+  boolean isRepetition() {
+    return earlierFilters.stream().anyMatch(filter -> Topics.matches(filter, message.topic()));
+  }
+
+  byte[] json() {
+    if (event != WebhookEvent.MESSAGE_PUBLISHED) {
+      // The event is already a JSON object. It only gets one more field.
+      String text = new String(message.payload(), StandardCharsets.UTF_8);
+      return "{\"event\":\"%s\",%s"
+          .formatted(event.label(), text.substring(1))
+          .getBytes(StandardCharsets.UTF_8);
+    }
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("event", event.label());
+    fields.put("topic", message.topic());
+    fields.put("clientId", message.publisher());
+    fields.put("qos", message.qos());
+    fields.put("retain", message.retain());
+    try {
+      fields.put(
+          "payload",
+          StandardCharsets.UTF_8
+              .newDecoder()
+              .decode(ByteBuffer.wrap(message.payload()))
+              .toString());
+      fields.put("encoding", "text");
+    } catch (CharacterCodingException _) { // no text
+      fields.put("payload", Base64.getEncoder().encodeToString(message.payload()));
+      fields.put("encoding", "base64");
+    }
+    fields.put("time", Instant.ofEpochMilli(atMillis).truncatedTo(ChronoUnit.MILLIS).toString());
+    return JsonMapper.shared().writeValueAsBytes(fields);
+  }
+}

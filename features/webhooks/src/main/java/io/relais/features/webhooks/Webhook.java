@@ -1,0 +1,191 @@
+package io.relais.features.webhooks;
+
+import io.relais.broker.Tap;
+import io.relais.formats.tls.ClientTls;
+import io.relais.runtime.Clock;
+import io.relais.runtime.OutageLog;
+import io.relais.runtime.Worker;
+import io.relais.server.config.WebhookEvent;
+import io.relais.spi.toolkit.Bisector;
+import io.relais.storage.Message;
+import io.relais.telemetry.Failures;
+import io.relais.telemetry.LastError;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends events and messages to an HTTP service, in batches of JSON. It subscribes to the topics of
+/// the events, so the broker creates no events that nobody wants.
+///
+/// Owner: loops add events. The thread `relais-webhook-NAME` sends them. One thread at a time
+/// starts and changes it. Limits: those of [EventQueue].
+public final class Webhook implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
+
+  /// Collects the messages of a filter, on the node of their publisher.
+  private record Tapped(
+      Webhook webhook, String filter, WebhookEvent event, List<String> earlierFilters)
+      implements Tap {
+    @Override
+    public void offer(Message message) {
+      webhook.offer(new Occurrence(event, earlierFilters, message, webhook.clock.millis()));
+    }
+
+    @Override
+    public boolean isOncePerCluster() {
+      return true;
+    }
+  }
+
+  private final Clock clock;
+  private final Worker worker;
+  private final EventQueue queue = new EventQueue();
+  private final WebhookSender.Tally tally;
+  private final AtomicLong queueFull = new AtomicLong();
+  private final List<Tapped> taps = new ArrayList<>();
+  private volatile WebhookSettings settings;
+  private volatile WebhookSender sender;
+  private WebhookClient client;
+
+  /// @throws IOException if the file with certificate authorities cannot be used
+  public Webhook(WebhookSettings settings, Clock clock) throws IOException {
+    this.settings = settings;
+    this.clock = clock;
+    if (settings.ca() != null) {
+      var _ = new ClientTls(settings.ca(), null, null).trust();
+    }
+    tally = new WebhookSender.Tally(clock);
+    open(settings);
+    worker = Worker.platform("webhook-" + settings.name(), new Sending());
+  }
+
+  /// Starts to collect events.
+  ///
+  /// @param tap subscribes a tap to a filter
+  public void start(BiConsumer<String, Tap> tap) {
+    worker.start();
+    change(settings, tap, (_, _) -> {});
+  }
+
+  /// Keeps the counters, and the events that wait.
+  public void change(
+      WebhookSettings next, BiConsumer<String, Tap> tap, BiConsumer<String, Tap> untap) {
+    settings = next;
+    List<Tapped> wanted = new ArrayList<>();
+    for (WebhookEvent event : next.events()) {
+      String topic = event.topic();
+      List<String> filters = topic == null ? next.topics() : List.of(topic);
+      for (int i = 0; i < filters.size(); i++) {
+        wanted.add(new Tapped(this, filters.get(i), event, filters.subList(0, i)));
+      }
+    }
+    for (Tapped one : wanted) {
+      if (!taps.contains(one)) {
+        taps.add(one);
+        tap.accept(one.filter, one);
+      }
+    }
+    taps.stream()
+        .filter(one -> !wanted.contains(one))
+        .forEach(one -> untap.accept(one.filter, one));
+    taps.retainAll(wanted);
+  }
+
+  /// Ends a webhook that is no longer configured.
+  public void remove(BiConsumer<String, Tap> untap) {
+    taps.forEach(one -> untap.accept(one.filter, one));
+    close();
+  }
+
+  /// Runs on a loop.
+  private void offer(Occurrence one) {
+    if (!queue.offer(one, settings.queueEvents())) {
+      queueFull.incrementAndGet();
+    } else {
+      worker.wake();
+    }
+  }
+
+  private final class Sending implements Worker.Task {
+    private final OutageLog outage = new OutageLog(LOG, "webhook " + settings.name());
+
+    @Override
+    public Duration step() throws InterruptedException {
+      WebhookSettings wanted = settings;
+      if (!sender.settings.equals(wanted)) {
+        client.close();
+        open(wanted);
+      }
+      Duration pause = sender.step();
+      outage.see(problem());
+      return pause;
+    }
+
+    @Override
+    public void onStop() {
+      client.close();
+    }
+  }
+
+  private void open(WebhookSettings wanted) {
+    client = new WebhookClient(wanted);
+    sender = new WebhookSender(wanted, queue, tally, client::post, clock);
+  }
+
+  // ---- for any thread
+
+  public WebhookSettings settings() {
+    return settings;
+  }
+
+  public WebhookState state() {
+    LastError error = tally.lastError;
+    return new WebhookState(
+        queue.size(),
+        tally.sent.get(),
+        tally.retries.get(),
+        queueFull.get(),
+        tally.failed.get(),
+        tally.refused.get(),
+        error == null ? null : error.message(),
+        error == null ? 0 : error.at().toEpochMilli());
+  }
+
+  /// Why its events wait; null: they do not.
+  public @Nullable String problem() {
+    return sender.problem();
+  }
+
+  public Failures failures() {
+    return tally.failures;
+  }
+
+  /// Events that are still in the queue are lost.
+  @Override
+  public void close() {
+    if (!worker.isStopped() && queue.size() > 0) {
+      LOG.warn(
+          "The webhook {} ends, so its {} waiting events are lost", settings.name(), queue.size());
+    }
+    worker.close();
+  }
+
+  /// Posts a batch without events, on a connection of its own. Any thread that may wait.
+  ///
+  /// @return what has answered
+  /// @throws IOException with a message for operators
+  public String test() throws IOException, InterruptedException {
+    try (var trial = new WebhookClient(settings)) {
+      if (trial.post(List.of()) instanceof Bisector.Refused refused) {
+        throw new IOException(refused.reason());
+      }
+      return "The service accepts an empty list of events";
+    }
+  }
+}

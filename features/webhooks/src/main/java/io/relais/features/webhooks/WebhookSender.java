@@ -1,0 +1,203 @@
+package io.relais.features.webhooks;
+
+import io.relais.connectors.http.Requests;
+import io.relais.runtime.Backoff;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.runtime.Worker;
+import io.relais.runtime.delivery.Action;
+import io.relais.runtime.delivery.Answer;
+import io.relais.runtime.delivery.DeliveryMachine;
+import io.relais.runtime.delivery.Verdict;
+import io.relais.spi.toolkit.Bisector;
+import io.relais.telemetry.Failures;
+import io.relais.telemetry.LastError;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes batches of the queue of a webhook, sends them, and counts what becomes of each event.
+///
+/// Owner: the thread of the webhook. Any thread may call [#problem].
+final class WebhookSender {
+  private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
+  private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
+
+  /// How often a waiting sender looks for a skip and for new settings.
+  private static final Duration PAUSE_MAX = Duration.ofMillis(100);
+
+  /// What outlives a change of the settings. Any thread may read it.
+  static final class Tally {
+    final Failures failures;
+    final AtomicLong sent = new AtomicLong();
+    final AtomicLong retries = new AtomicLong();
+    final AtomicLong failed = new AtomicLong();
+    final AtomicLong refused = new AtomicLong();
+    volatile @Nullable LastError lastError;
+
+    Tally(Clock clock) {
+      failures = new Failures(clock);
+    }
+  }
+
+  final WebhookSettings settings;
+  private final EventQueue queue;
+  private final Tally tally;
+  private final Bisector.Attempt<Occurrence> service;
+  private final Clock clock;
+  private final DeliveryMachine delivery;
+  private final Interval dropLog;
+  private final Bisector<Occurrence> batches =
+      new Bisector<>(Requests.BODY_BYTES, event -> event.message.bytes(), event -> event);
+  private long batchDueNanos;
+  private int attempts; // that have failed in a row
+  private long attemptedBelow; // by the first of them
+
+  WebhookSender(
+      WebhookSettings settings,
+      EventQueue queue,
+      Tally tally,
+      Bisector.Attempt<Occurrence> service,
+      Clock clock) {
+    this.settings = settings;
+    this.queue = queue;
+    this.tally = tally;
+    this.service = service;
+    this.clock = clock;
+    var backoff = new Backoff(settings.retryWait(), Duration.ofMinutes(1));
+    delivery = new DeliveryMachine(clock, backoff, PROBE_PAUSE, new SplittableRandom());
+    queue.numbers().forEach(number -> delivery.onQueued(number, number + 1));
+    dropLog = new Interval(clock, Duration.ofMinutes(1));
+    batchDueNanos = clock.nanos();
+  }
+
+  /// Sends at most one batch.
+  ///
+  /// @return the pause before the next step. A new event should end it
+  Duration step() throws InterruptedException {
+    long now = clock.nanos();
+    if (queue.isEmpty()) {
+      batchDueNanos = now + settings.batchTime().toNanos();
+    }
+    queue.collect();
+    if (queue.isEmpty()) {
+      return Worker.UNTIL_WOKEN;
+    }
+    if (batchDueNanos - now > 0 && queue.size() < settings.batchEvents()) {
+      return Duration.ofNanos(batchDueNanos - now);
+    }
+    batchDueNanos = now;
+    delivery.onQueued(queue.first(), queue.end());
+    if (!delivery.canSkip()) {
+      tally.failures.cancelSkip(); // it was meant for an earlier outage
+    }
+    return switch (tally.failures.wantsSkip() ? delivery.nextToSkip() : delivery.next()) {
+      case Action.Wait(Duration time) -> time.compareTo(PAUSE_MAX) < 0 ? time : PAUSE_MAX;
+      case Action.Send send -> {
+        send(send.limit(settings.batchEvents()));
+        tally.failures.setWaiting(delivery.problem() != null);
+        yield Duration.ZERO;
+      }
+    };
+  }
+
+  private void send(Action.Send send) throws InterruptedException {
+    if (attempts == 0) {
+      attemptedBelow = send.below();
+    } else if (send.purpose() != Action.Purpose.PROBE) {
+      tally.retries.incrementAndGet();
+    }
+    List<Occurrence> events = queue.range(send.from(), send.below());
+    Map<Occurrence, String> refusals = new LinkedHashMap<>();
+    Answer answer;
+    try {
+      batches.write(0, send.below(), events, service, refusals::put);
+      answer = answer(events, refusals);
+    } catch (IOException e) {
+      answer = new Answer.NoAnswer(String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      LOG.error("The webhook {} drops an event because of an internal error", settings.name(), e);
+      tally.failed.addAndGet(removeBelow(queue.first() + 1).size());
+      return;
+    }
+    delivery.onSent(send);
+    Verdict verdict = delivery.onAnswer(send, answer);
+    switch (verdict) {
+      case KEEP -> onFailure(send.purpose());
+      case SKIP -> onSkipped(events.getFirst(), ((Answer.Failure) answer).why());
+      case SETTLE -> {
+        tally.sent.addAndGet((long) events.size() - refusals.size());
+        refusals.forEach((event, why) -> onDropped(event, why, tally.refused));
+      }
+    }
+    if (verdict != Verdict.KEEP) {
+      queue.remove(send.from(), send.below());
+      attempts = 0;
+    }
+  }
+
+  private static Answer answer(List<Occurrence> events, Map<Occurrence, String> refusals) {
+    if (refusals.size() == events.size()) {
+      return new Answer.Refused(refusals.values().iterator().next());
+    }
+    return refusals.isEmpty() ? Answer.TAKEN : Answer.TAKEN_IN_PART;
+  }
+
+  private void onFailure(Action.Purpose purpose) {
+    String problem = delivery.problem();
+    // A repeat and the probe behind it are one attempt.
+    if (problem == null
+        || purpose == Action.Purpose.ISOLATE
+        || delivery.state() == DeliveryMachine.State.PROBING) {
+      return;
+    }
+    tally.lastError = new LastError(problem, clock.instant());
+    boolean isRefused = delivery.state() == DeliveryMachine.State.REFUSED;
+    if (++attempts == settings.attempts()) {
+      String why = "%s, after %d attempts".formatted(problem, attempts);
+      removeBelow(attemptedBelow)
+          .forEach(event -> onDropped(event, why, isRefused ? tally.refused : tally.failed));
+      attempts = 0;
+      delivery.resume();
+    }
+    // Without room, the event that the service would take could never get in.
+    while (isRefused && !queue.isEmpty() && queue.isNearlyFull(settings.queueEvents())) {
+      onDropped(removeBelow(queue.first() + 1).getFirst(), problem, tally.refused);
+    }
+  }
+
+  private List<Occurrence> removeBelow(long number) {
+    List<Occurrence> removed = queue.remove(0, number);
+    delivery.onRemoved(number);
+    if (queue.isEmpty()) {
+      attempts = 0;
+    }
+    return removed;
+  }
+
+  private void onDropped(Occurrence event, String why, AtomicLong counter) {
+    tally.failures.onRefused(event.message.topic(), event.message.payload(), why);
+    tally.lastError = new LastError(why, clock.instant());
+    counter.incrementAndGet();
+    if (dropLog.tryStart()) {
+      LOG.warn("The webhook {} drops events: {}", settings.name(), why);
+    }
+  }
+
+  private void onSkipped(Occurrence event, String why) {
+    tally.failures.takeSkip();
+    tally.failures.onSkipped(event.message.topic(), event.message.payload(), why);
+    tally.failed.incrementAndGet();
+  }
+
+  @Nullable String problem() {
+    return delivery.outage();
+  }
+}

@@ -1,0 +1,243 @@
+package io.relais.features.webhooks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.runtime.ManualClock;
+import io.relais.runtime.Worker;
+import io.relais.server.config.WebhookEvent;
+import io.relais.spi.toolkit.Bisector;
+import io.relais.storage.Message;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Each event is a number. Negative ones are bad, unless a test says otherwise.
+class WebhookSenderTest {
+  private static final int QUEUE_EVENTS = 1_000;
+
+  private final ManualClock clock = new ManualClock();
+  private final EventQueue queue = new EventQueue();
+  private final WebhookSender.Tally tally = new WebhookSender.Tally(clock);
+  private final List<List<Integer>> requests = new ArrayList<>();
+  private final List<Integer> taken = new ArrayList<>();
+  private ToIntFunction<List<Integer>> status =
+      events -> events.stream().anyMatch(n -> n < 0) ? 400 : 204;
+  private WebhookSender sender = sender(0);
+
+  private WebhookSender sender(int attempts) {
+    Duration second = Duration.ofSeconds(1);
+    var settings =
+        new WebhookSettings(
+            "w",
+            URI.create("http://localhost"),
+            List.of(),
+            List.of(),
+            List.of(),
+            100,
+            second,
+            QUEUE_EVENTS,
+            second,
+            attempts,
+            second,
+            null);
+    return new WebhookSender(settings, queue, tally, this::post, clock);
+  }
+
+  private Bisector.Outcome post(List<Occurrence> events) throws IOException {
+    List<Integer> numbers =
+        events.stream().map(event -> Integer.valueOf(event.message.topic())).toList();
+    requests.add(numbers);
+    int code = status.applyAsInt(numbers);
+    if (code == 400 || code == 413) {
+      return new Bisector.Refused(
+          "status " + code, code == 413 ? Bisector.Fault.SIZE : Bisector.Fault.SOME_ITEMS);
+    }
+    if (code != 204) {
+      throw new IOException("status " + code);
+    }
+    taken.addAll(numbers);
+    return Bisector.Stored.ALL;
+  }
+
+  private void offer(int from, int below) {
+    for (int n = from; n < below; n++) {
+      var event =
+          new Occurrence(
+              WebhookEvent.MESSAGE_PUBLISHED,
+              List.of(),
+              Message.of("" + n, new byte[0], 0, false),
+              0);
+      assertThat(queue.offer(event, QUEUE_EVENTS)).isTrue();
+    }
+  }
+
+  private void runTwoMinutes() throws InterruptedException {
+    for (int i = 0; i < 1_200; i++) {
+      sender.step();
+      clock.advance(Duration.ofMillis(100));
+    }
+  }
+
+  private List<String> failures() {
+    return tally.failures.last().stream()
+        .map(last -> last.topic() + " " + last.reason() + ": " + last.detail())
+        .toList();
+  }
+
+  private static List<Integer> numbers(int below) {
+    return IntStream.range(0, below).boxed().toList();
+  }
+
+  @Test
+  void a_batch_leaves_when_it_is_full_or_its_time_is_over() throws Exception {
+    assertThat(sender.step()).isEqualTo(Worker.UNTIL_WOKEN);
+    offer(0, 99);
+    assertThat(sender.step()).isEqualTo(Duration.ofSeconds(1));
+    offer(99, 100);
+    sender.step();
+    offer(100, 101);
+    clock.advance(sender.step());
+    assertThat(requests).containsExactly(numbers(100));
+    sender.step();
+    assertThat(taken).isEqualTo(numbers(101));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 413})
+  void a_refused_event_is_dropped_and_the_others_arrive_once(int code) throws Exception {
+    status = events -> events.contains(-1) ? code : 204;
+    offer(0, 450);
+    offer(-1, 0);
+    offer(450, 999);
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(999));
+    assertThat(tally.sent).hasValue(999);
+    assertThat(failures()).containsExactly("-1 refused: status " + code);
+    assertThat(tally.failures.skip(1)).isFalse();
+  }
+
+  @Test
+  void events_wait_while_everything_is_refused() throws Exception {
+    status = _ -> 400;
+    offer(0, 230);
+    runTwoMinutes();
+    assertThat(sender.problem()).isEqualTo("status 400");
+    status = _ -> 204;
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(230));
+    assertThat(sender.problem()).isNull();
+  }
+
+  @Test
+  void a_good_event_is_found_behind_more_than_a_batch_of_bad_ones() throws Exception {
+    offer(-210, 5);
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(5));
+    assertThat(tally.refused).hasValue(210);
+    assertThat(queue.size()).isZero();
+  }
+
+  @Test
+  void a_queue_full_of_refused_events_makes_room() throws Exception {
+    offer(-QUEUE_EVENTS, 0);
+    runTwoMinutes();
+    assertThat(tally.refused).hasValue(101);
+    offer(0, 1);
+    runTwoMinutes();
+    assertThat(taken).containsExactly(0);
+    assertThat(tally.refused).hasValue(QUEUE_EVENTS);
+  }
+
+  @Test
+  void a_skip_drops_the_event_that_makes_the_batch_fail_and_none_of_a_later_outage()
+      throws Exception {
+    status = events -> events.contains(-1) ? 500 : 204;
+    offer(0, 2);
+    offer(-1, 0);
+    offer(2, 3);
+    runTwoMinutes();
+    assertThat(tally.failures.skip(5)).isTrue();
+    runTwoMinutes();
+    offer(-1, 0);
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(3));
+    assertThat(failures()).containsExactly("-1 skipped: status 500");
+    assertThat(tally.failed).hasValue(1);
+  }
+
+  @Test
+  void the_parts_of_a_batch_that_were_taken_are_not_repeated() throws Exception {
+    status =
+        events -> {
+          if (events.size() > 10) {
+            return 413;
+          }
+          return requests.size() == 4 ? 429 : 204;
+        };
+    offer(0, 40);
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(40));
+    assertThat(tally.sent).hasValue(40);
+    assertThat(tally.retries).hasValue(1);
+  }
+
+  @Test
+  void a_batch_is_dropped_when_its_attempts_are_used_up() throws Exception {
+    sender = sender(3);
+    status = events -> requests.size() <= 2 || events.contains(1) ? 503 : 204;
+    for (int n = 0; n < 3; n++) {
+      offer(n, n + 1);
+      runTwoMinutes();
+    }
+    assertThat(taken).containsExactly(0, 2);
+    assertThat(tally.retries).hasValue(4);
+    assertThat(tally.failed).hasValue(1);
+    assertThat(String.valueOf(tally.lastError)).contains("status 503, after 3 attempts");
+  }
+
+  @Test
+  void with_one_attempt_a_refused_event_is_not_sent_again() throws Exception {
+    sender = sender(1);
+    offer(-1, 0);
+    runTwoMinutes();
+    assertThat(requests).hasSize(1);
+    assertThat(tally.refused).hasValue(1);
+    assertThat(tally.retries).hasValue(0);
+  }
+
+  @Test
+  void new_settings_do_not_repeat_what_has_overtaken_refused_events() throws Exception {
+    offer(-100, 101);
+    for (int i = 0; i < 3; i++) {
+      sender.step();
+      clock.advance(Duration.ofSeconds(1));
+    }
+    assertThat(taken).isEqualTo(numbers(100));
+    sender = sender(0);
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(101));
+    assertThat(tally.refused).hasValue(100);
+  }
+
+  @Test
+  void an_internal_error_costs_one_event() throws Exception {
+    status =
+        events -> {
+          if (events.contains(-1)) {
+            throw new IllegalStateException("planted");
+          }
+          return 204;
+        };
+    offer(-1, 2);
+    runTwoMinutes();
+    assertThat(taken).isEqualTo(numbers(2));
+    assertThat(tally.failed).hasValue(1);
+  }
+}

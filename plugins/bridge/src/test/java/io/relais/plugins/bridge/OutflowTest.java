@@ -1,0 +1,381 @@
+package io.relais.plugins.bridge;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.ReasonCode;
+import io.relais.runtime.ManualClock;
+import io.relais.server.config.Configured;
+import io.relais.telemetry.Failures;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The test plays the local session, the other broker, and the thread that connects them. Each
+/// message has a number as its topic. Negative ones are bad, unless a test says otherwise.
+class OutflowTest {
+  private static final int WINDOW = 20;
+
+  private final class FakeLink implements Link {
+    final ArrayDeque<Packet> packets = new ArrayDeque<>();
+    final Map<Property, Integer> limits = new HashMap<>();
+    @Nullable String failure;
+    long count;
+
+    @Override
+    public String name() {
+      return "there";
+    }
+
+    @Override
+    public ProtocolVersion version() {
+      return version;
+    }
+
+    @Override
+    public int limit(Property property, int absent) {
+      return limits.getOrDefault(property, absent);
+    }
+
+    @Override
+    public long send(Packet packet) {
+      packets.add(packet);
+      return ++count;
+    }
+
+    @Override
+    public boolean hasLeft(long number) {
+      return number <= count - packets.size();
+    }
+
+    @Override
+    public boolean awaitRoom() {
+      return true;
+    }
+
+    @Override
+    public void fail(String why) {
+      failure = why;
+    }
+  }
+
+  private final ManualClock clock = new ManualClock();
+  private final Bridge defaults =
+      (Bridge)
+          requireNonNull(
+                  Configured.load("bridges.b", "url=mqtts://localhost topics.0.filter=#")
+                      .configuration()
+                      .bridges()
+                      .get("b"))
+              .connector();
+  private final Failures failures = new Failures(clock);
+  private final BrokerQuirks quirks = new BrokerQuirks("b");
+  private final FakeLink local = new FakeLink();
+  private final FakeLink remote = new FakeLink();
+  private final TreeMap<Integer, Packet.Publish> session = new TreeMap<>(); // by packet ID
+  private final Set<Integer> offered = new HashSet<>();
+  private final List<Packet.Publish> taken = new ArrayList<>();
+  private final List<Integer> rejected = new ArrayList<>();
+  private final List<Integer> skipped = new ArrayList<>();
+  private ProtocolVersion version = MQTT_5;
+  private Function<Packet.Publish, ReasonCode> answers =
+      message -> number(message) < 0 ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SUCCESS;
+  private Predicate<Packet.Publish> hangsUp = _ -> false;
+  private int rate;
+  private int lastId;
+  private int lastOffered;
+  private int sent;
+  private int hangUps;
+  private Outflow flow;
+
+  OutflowTest() {
+    connect();
+  }
+
+  private void connect() {
+    remote.packets.clear();
+    offered.clear();
+    lastOffered = 0;
+    var bridge =
+        new Bridge(
+            defaults.remote(),
+            version,
+            null,
+            false,
+            true,
+            60,
+            WINDOW,
+            1 << 20,
+            null,
+            true,
+            rate,
+            null,
+            true,
+            List.of(),
+            List.of(),
+            clock);
+    var counters =
+        new Outflow.Counters(
+            () -> sent++,
+            (message, _) -> rejected.add(number(message)),
+            (message, _) -> skipped.add(number(message)),
+            failures);
+    flow = new Outflow(local, remote, bridge, WINDOW, quirks, counters);
+    flow.setPaused(false);
+  }
+
+  private void publish(int from, int below) {
+    IntStream.range(from, below).forEach(n -> publish(n, 1, false));
+  }
+
+  private void publish(int number, int qos, boolean retain) {
+    lastId++;
+    session.put(
+        lastId,
+        new Packet.Publish(false, qos, retain, "" + number, lastId, Properties.NONE, new byte[0]));
+  }
+
+  private void readAcknowledgements() {
+    while (!local.packets.isEmpty()) {
+      Packet packet = local.packets.remove();
+      switch (packet) {
+        case Packet.Puback ack -> {
+          assertThat(session.remove(ack.packetId())).isNotNull();
+          offered.remove(ack.packetId());
+        }
+        case Packet.Pubrec ack -> {
+          assertThat(session.remove(ack.packetId())).isNotNull();
+          flow.onRelease(ack.packetId());
+        }
+        case Packet.Pubcomp ack -> offered.remove(ack.packetId());
+        default -> throw new AssertionError(packet);
+      }
+    }
+  }
+
+  private void playSession() throws InterruptedException {
+    readAcknowledgements();
+    while ((quirks.looksFar || offered.size() < WINDOW) && session.higherKey(lastOffered) != null) {
+      int id = session.higherKey(lastOffered);
+      lastOffered = id;
+      offered.add(id);
+      flow.offer(requireNonNull(session.get(id)));
+    }
+  }
+
+  private void playBroker(Packet packet) {
+    switch (packet) {
+      case Packet.Publish message when hangsUp.test(message) -> {
+        hangUps++;
+        flow.onHangUp(null);
+        readAcknowledgements();
+        connect();
+      }
+      case Packet.Publish message -> {
+        ReasonCode reason = answers.apply(message);
+        if (!reason.isError()) {
+          taken.add(message);
+        }
+        flow.onAnswer(message.packetId(), reason, Properties.NONE);
+      }
+      case Packet.Pubrel release -> flow.onComplete(release.packetId());
+      default -> throw new AssertionError(packet);
+    }
+  }
+
+  private void run(int seconds) throws InterruptedException {
+    for (int i = 0; i < 10 * seconds; i++) {
+      playSession();
+      while (!remote.packets.isEmpty()) {
+        Packet packet = remote.packets.remove();
+        assertThat(remote.count).as("packets").isLessThan(10_000);
+        playBroker(packet);
+        playSession();
+      }
+      clock.advance(Duration.ofMillis(100));
+      tick();
+      if (flow.needsOtherWindow()) {
+        quirks.looksFar = !quirks.looksFar;
+        connect();
+      }
+    }
+  }
+
+  private @Nullable String tick() {
+    return flow.tick(60_000);
+  }
+
+  private static int number(Packet.Publish message) {
+    return Integer.parseInt(message.topic());
+  }
+
+  private void assertDelivered(int below) {
+    assertThat(taken)
+        .map(OutflowTest::number)
+        .isEqualTo(IntStream.range(0, below).boxed().toList());
+    assertThat(sent).isEqualTo(below);
+    assertThat(session).isEmpty();
+    assertThat(tick()).isNull();
+  }
+
+  @Test
+  void a_whole_window_is_in_flight_and_each_answer_lets_another_message_go() throws Exception {
+    quirks.looksFar = true;
+    publish(0, 50);
+    playSession();
+    assertThat(remote.packets).hasSize(WINDOW);
+    assertThat(local.packets).isEmpty();
+    assertThat(flow.hasRoom()).isFalse();
+    playBroker(remote.packets.remove());
+    assertThat(remote.packets).hasSize(WINDOW);
+    assertThat(local.packets).containsExactly(Flow.acknowledgement(1, 1));
+  }
+
+  @Test
+  void refused_messages_among_good_ones_cost_one_more_try_and_no_pause() throws Exception {
+    for (int n = 0; n < 1_000; n += 10) {
+      publish(-1, 0);
+      publish(n, n + 10);
+    }
+    run(1);
+    assertDelivered(1_000);
+    assertThat(rejected).hasSize(100);
+    assertThat(remote.count).isEqualTo(1_200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void a_good_message_is_found_behind_many_refused_ones(int qos) throws Exception {
+    IntStream.range(-1_100, 1).forEach(n -> publish(n, qos, false));
+    run(1);
+    assertDelivered(1);
+    assertThat(rejected).hasSize(1_100);
+  }
+
+  @Test
+  void a_backlog_outlasts_a_wrong_acl_and_its_first_message_can_be_skipped() throws Exception {
+    answers = _ -> ReasonCode.NOT_AUTHORIZED;
+    publish(-1, 500);
+    run(2);
+    assertThat(tick()).isNull();
+    long before = remote.count;
+    run(10);
+    assertThat(remote.count - before).isLessThanOrEqualTo(20);
+    assertThat(tick()).isEqualTo("there refused it: not authorized; its topic is -1");
+    assertThat(failures.skip(1)).isTrue();
+    run(1);
+    answers = _ -> ReasonCode.SUCCESS;
+    run(2);
+    assertDelivered(500);
+    assertThat(skipped).containsExactly(-1);
+    assertThat(rejected).isEmpty();
+  }
+
+  @Test
+  void a_message_without_room_is_repeated_each_second_and_only_a_window_overtakes_it()
+      throws Exception {
+    answers = message -> number(message) == 0 ? ReasonCode.QUOTA_EXCEEDED : ReasonCode.SUCCESS;
+    publish(0, 100);
+    run(10);
+    assertThat(taken).hasSize(WINDOW - 1);
+    assertThat(remote.count).isEqualTo(WINDOW + 10);
+    assertThat(tick()).contains("has no room");
+    answers = _ -> ReasonCode.SUCCESS;
+    run(1);
+    assertThat(taken).hasSize(100);
+  }
+
+  @Test
+  void messages_that_cost_the_connection_are_rarely_repeated_and_dropped_after_a_good_one()
+      throws Exception {
+    version = MQTT_3_1_1;
+    hangsUp = message -> number(message) < 0;
+    publish(-2, 0);
+    run(29);
+    assertThat(hangUps).isEqualTo(6);
+    assertThat(tick()).contains("closes the connection");
+    run(29);
+    assertThat(hangUps).isEqualTo(7);
+    publish(0, 1);
+    run(1);
+    assertDelivered(1);
+    assertThat(rejected).containsExactly(-2, -1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MQTT_5, 0", "MQTT_3_1_1, 9"})
+  void a_broker_without_retained_messages_and_qos_2_gets_what_it_can_take(
+      ProtocolVersion spoken, int expectedHangUps) throws Exception {
+    version = spoken;
+    if (version.isV5()) {
+      remote.limits.putAll(Map.of(Property.MAXIMUM_QOS, 1, Property.RETAIN_AVAILABLE, 0));
+    }
+    hangsUp = message -> message.retain() || message.qos() == 2;
+    publish(0, 2, true);
+    run(1);
+    assertDelivered(1);
+    assertThat(hangUps).isEqualTo(expectedHangUps);
+  }
+
+  @Test
+  void an_overtaken_retained_message_does_not_replace_the_newer_value() throws Exception {
+    answers =
+        message ->
+            message.packetId() == 1 && taken.isEmpty()
+                ? ReasonCode.NOT_AUTHORIZED
+                : ReasonCode.SUCCESS;
+    publish(0, 1, true);
+    publish(0, 1, true);
+    run(1);
+    assertThat(taken)
+        .map(message -> message.packetId() + " " + message.retain())
+        .containsExactly("2 true", "1 false");
+  }
+
+  @Test
+  void answers_to_unread_messages_do_not_count_and_the_link_fails_in_time() throws Exception {
+    publish(0, 2);
+    playSession();
+    flow.onAnswer(1, ReasonCode.SUCCESS, Properties.NONE);
+    assertThat(local.packets).isEmpty();
+    clock.advance(Duration.ofSeconds(60));
+    tick();
+    assertThat(failures.skip(1)).isTrue();
+    tick();
+    assertThat(skipped).containsExactly(0);
+    assertThat(remote.failure).isNull();
+    clock.advance(Duration.ofMillis(1));
+    tick();
+    assertThat(remote.failure).contains("did not acknowledge");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9, 92", "100, 1011"})
+  void the_rate_holds_after_a_small_burst(int perSecond, int inTenSeconds) throws Exception {
+    rate = perSecond;
+    connect();
+    publish(0, 2_000);
+    run(10);
+    assertThat(remote.count).isEqualTo(inTenSeconds);
+  }
+}

@@ -1,0 +1,35 @@
+package io.relais.lab.simulation;
+
+import io.relais.lab.Checker;
+import io.relais.lab.Event;
+import io.relais.lab.Event.Kind;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The history of one seed, with the lab's [Checker] as its judge.
+///
+/// Owner: the simulation's thread.
+final class Recorder {
+  final Checker checker = new Checker();
+  private final Scheduler scheduler;
+  private final List<Event> events = new ArrayList<>();
+
+  Recorder(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  void record(String who, Kind kind, int number, String text) {
+    var event = new Event(scheduler.millis(), who, kind, number, text);
+    events.add(event);
+    checker.accept(event);
+  }
+
+  void note(String who, String text) {
+    record(who, Kind.NOTE, 0, text);
+  }
+
+  /// In the format of the lab's `history.txt`.
+  List<String> lines() {
+    return events.stream().map(Event::line).toList();
+  }
+}

@@ -1,0 +1,29 @@
+package io.relais.lab.simulation;
+
+import java.util.List;
+
+/// Plays seeds in a JVM of its own, which can have a planted bug.
+final class SeedSearch {
+  private SeedSearch() {}
+
+  /// Prints a line for each seed.
+  ///
+  /// @param arguments the first seed, their number, and the rules whose violation ends the search
+  public static void main(String[] arguments) {
+    long first = Long.parseLong(arguments[0]);
+    List<String> rules = List.of(arguments).subList(2, arguments.length);
+    for (long seed = first; seed < first + Long.parseLong(arguments[1]); seed++) {
+      Recorder history = Simulation.play(seed);
+      System.out.println(summary(seed, history));
+      if (history.checker.violations().stream()
+          .anyMatch(found -> rules.contains(found.rule().name()))) {
+        return;
+      }
+    }
+  }
+
+  /// The hash covers all events, and with them the checksum of the log.
+  static String summary(long seed, Recorder history) {
+    return seed + " " + history.lines().hashCode() + " " + history.checker.violations();
+  }
+}

@@ -1,0 +1,64 @@
+package io.relais.lab.simulation;
+
+import io.relais.lab.Event.Kind;
+import io.relais.lab.Topics;
+import io.relais.storage.Message;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// What all clients have in common: a name in the history, and visits to random nodes.
+record SimulatedClient(SimulatedCluster cluster, String name) {
+  /// Longer than any history. Shorter than a clock jump, which must not end sessions.
+  private static final int EXPIRY_SECONDS = 3_600;
+
+  private static final int VISIT_MILLIS_MAX = 12_000;
+  private static final int RECONNECT_MILLIS_MAX = 600;
+
+  static Message message(String topic, int number) {
+    return Message.of(
+        topic,
+        ByteBuffer.allocate(Integer.BYTES).putInt(number).array(),
+        Topics.qos(topic),
+        topic.startsWith(Topics.RETAINED));
+  }
+
+  static int number(Message message) {
+    return ByteBuffer.wrap(message.payload()).getInt();
+  }
+
+  void record(Kind kind, int number, String text) {
+    cluster.history.record(name, kind, number, text);
+  }
+
+  /// Opens a connection, which the client drops at a random time.
+  SimulatedConnection dial(String clientId) {
+    var connection = new SimulatedConnection(cluster, cluster.anyNode(), clientId);
+    cluster.scheduler.after(cluster.scheduler.random.nextInt(VISIT_MILLIS_MAX), connection::close);
+    return connection;
+  }
+
+  /// Connects with its persistent session.
+  SimulatedConnection resume(Consumer<SimulatedConnection> connected) {
+    SimulatedConnection connection = dial(name);
+    connection.connect(
+        EXPIRY_SECONDS,
+        null,
+        claimed -> {
+          record(Kind.CONNECTED, claimed.sessionPresent() ? 1 : 0, connection.node.name);
+          connected.accept(connection);
+        });
+    return connection;
+  }
+
+  /// Begins the next visit whenever a connection has ended.
+  void keepVisiting(Supplier<SimulatedConnection> visit) {
+    visit
+        .get()
+        .whenClosed(
+            () ->
+                cluster.scheduler.after(
+                    cluster.scheduler.random.nextInt(RECONNECT_MILLIS_MAX),
+                    () -> keepVisiting(visit)));
+  }
+}

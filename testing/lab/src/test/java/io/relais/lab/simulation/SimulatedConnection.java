@@ -1,0 +1,206 @@
+package io.relais.lab.simulation;
+
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.QueueEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A model of a connection and its part of the broker. In place of a packet, a client sends the
+/// command that the broker makes of it. Each direction keeps its order, and each end learns late
+/// that the other one has closed.
+///
+/// Owner: the simulation's thread.
+final class SimulatedConnection {
+  private static final int WINDOW = 1_000; // never full
+
+  final SimulatedNode node;
+  final String clientId;
+  private final SimulatedCluster cluster;
+  private final int latencyMillis;
+
+  // The end of the client.
+  private final List<Runnable> afterClose = new ArrayList<>();
+  private Consumer<QueueEntry> receiver = _ -> {};
+  private boolean isClosed;
+
+  // The end of the node.
+  private long epoch; // 0: the claim has no answer yet
+  private long nextSequence;
+  private long sentBelow;
+  private boolean isReleased;
+
+  SimulatedConnection(SimulatedCluster cluster, SimulatedNode node, String clientId) {
+    this.cluster = cluster;
+    this.node = node;
+    this.clientId = clientId;
+    this.latencyMillis = cluster.links.latencyMillis();
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
+  // ---- the client
+
+  /// @param expirySeconds 0: a clean session
+  void connect(
+      long expirySeconds, Command.@Nullable StoredWill will, Consumer<Outcome.Claimed> connack) {
+    if (!node.isServing()) {
+      toClient(this::close);
+      return;
+    }
+    toNode(
+        () -> {
+          // The direct links ask the old connection to end first.
+          for (SimulatedNode other : cluster.nodes()) {
+            if (other.isRunning() && cluster.links.connects(node.name, other.name)) {
+              other.connections.release(clientId);
+            }
+          }
+          node.connections.add(this);
+          var claim =
+              new Command.Claim(
+                  clientId,
+                  node.name,
+                  node.applier.store().incarnation(),
+                  expirySeconds == 0,
+                  expirySeconds > 0,
+                  expirySeconds,
+                  WINDOW,
+                  will);
+          node.lane().submit(claim, outcome -> onClaimed((Outcome.Claimed) outcome, connack));
+        });
+  }
+
+  /// A refusal ends the connection.
+  void submit(Command command, Runnable acknowledged) {
+    toNode(
+        () ->
+            node.lane()
+                .submit(
+                    command,
+                    outcome -> {
+                      if (outcome instanceof Outcome.Refused) {
+                        release();
+                      } else {
+                        toClient(acknowledged);
+                      }
+                    }));
+  }
+
+  /// @param packetId for QoS 2; otherwise 0
+  void publish(Message message, int packetId, Runnable acknowledged) {
+    submit(new Command.Append(message, clientId, epoch, packetId, List.of()), acknowledged);
+  }
+
+  void receiveBy(Consumer<QueueEntry> next) {
+    receiver = next;
+  }
+
+  /// Runs a task now and at random times, until the client's end is closed.
+  void repeat(int pauseMillisMax, Runnable task) {
+    task.run();
+    later(pauseMillisMax, () -> repeat(pauseMillisMax, task));
+  }
+
+  void later(int pauseMillisMax, Runnable task) {
+    cluster.scheduler.after(
+        cluster.scheduler.random.nextInt(pauseMillisMax),
+        () -> {
+          if (!isClosed) {
+            task.run();
+          }
+        });
+  }
+
+  void whenClosed(Runnable task) {
+    afterClose.add(task);
+  }
+
+  /// Without a DISCONNECT.
+  void close() {
+    if (!isClosed) {
+      toNode(this::release);
+      isClosed = true;
+      afterClose.forEach(Runnable::run);
+    }
+  }
+
+  void toNode(Runnable packet) {
+    if (!isClosed) {
+      node.after(
+          latencyMillis,
+          () -> {
+            if (!isReleased) {
+              packet.run();
+            }
+          });
+    }
+  }
+
+  // ---- the node
+
+  void toClient(Runnable packet) {
+    if (!isReleased) {
+      cluster.scheduler.after(
+          latencyMillis,
+          () -> {
+            if (!isClosed) {
+              packet.run();
+            }
+          });
+    }
+  }
+
+  private void onClaimed(Outcome.Claimed claimed, Consumer<Outcome.Claimed> connack) {
+    epoch = claimed.epoch();
+    nextSequence = claimed.headSequence();
+    sentBelow = claimed.sentBelow();
+    if (isReleased) {
+      leave(Command.Parting.GOODBYE); // never accepted, so its will does not count
+    } else {
+      toClient(() -> connack.accept(claimed));
+      sendQueue();
+    }
+  }
+
+  void sendQueue() {
+    node.lane()
+        .readQueue(
+            clientId,
+            nextSequence,
+            WINDOW,
+            Long.MAX_VALUE,
+            page -> {
+              for (QueueEntry entry : page) {
+                if (entry.sequence() >= nextSequence) {
+                  nextSequence = entry.sequence() + 1;
+                  toClient(() -> receiver.accept(entry));
+                }
+              }
+            });
+  }
+
+  void release() {
+    if (!isReleased) {
+      toClient(this::close);
+      isReleased = true;
+      node.connections.remove(this);
+      if (epoch != 0) {
+        leave(Command.Parting.LOST);
+      }
+    }
+  }
+
+  private void leave(Command.Parting parting) {
+    node.lane()
+        .submit(
+            new Command.LeaveSession(
+                clientId, epoch, parting, -1, Math.max(sentBelow, nextSequence)),
+            _ -> {});
+  }
+}

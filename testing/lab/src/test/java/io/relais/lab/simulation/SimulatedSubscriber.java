@@ -1,0 +1,93 @@
+package io.relais.lab.simulation;
+
+import io.relais.lab.Event.Kind;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.QueueEntry;
+import io.relais.storage.StoredSubscription;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// A persistent session that receives all messages and wills, alone or in a shared group.
+///
+/// Owner: the simulation's thread.
+final class SimulatedSubscriber {
+  private final SimulatedClient client;
+  private final SubscriptionFilter filter;
+  private final Set<Long> unreleased = new HashSet<>(); // sequences, from which packet IDs follow
+  private boolean isSubscribed;
+
+  SimulatedSubscriber(SimulatedClient client, SubscriptionFilter filter) {
+    this.client = client;
+    this.filter = filter;
+  }
+
+  void start() {
+    client.keepVisiting(() -> client.resume(this::onConnected));
+  }
+
+  boolean isSubscribed() {
+    return isSubscribed;
+  }
+
+  private void onConnected(SimulatedConnection connection) {
+    connection.receiveBy(entry -> onEntry(connection, entry));
+    if (!isSubscribed) {
+      var subscription = new StoredSubscription(filter, 2, false, false, 2, 0);
+      connection.submit(
+          new Command.Subscribe(client.name(), connection.epoch(), List.of(subscription)),
+          () -> {
+            isSubscribed = true;
+            client.record(Kind.SUBSCRIBED, 0, "");
+          });
+    }
+    if (filter.isShared()) {
+      connection.repeat(3_000, () -> connection.toNode(() -> dispatch(connection.node)));
+    }
+  }
+
+  /// Each member asks for all entries of the group, so the state must choose.
+  private void dispatch(SimulatedNode node) {
+    node.lane()
+        .readShared(
+            filter,
+            0,
+            100,
+            Long.MAX_VALUE,
+            page -> {
+              List<Command.Assignment> wanted =
+                  page.stream()
+                      .map(entry -> new Command.Assignment(entry.sequence(), client.name(), 0))
+                      .toList();
+              if (!wanted.isEmpty()) {
+                node.lane()
+                    .submit(
+                        new Command.AssignShared(filter, node.connections.sharedQueue(), wanted),
+                        _ -> {});
+              }
+            });
+  }
+
+  private void onEntry(SimulatedConnection connection, QueueEntry entry) {
+    long sequence = entry.sequence();
+    if (!entry.released() && unreleased.add(sequence)) {
+      client.record(
+          Kind.RECEIVED, SimulatedClient.number(entry.message()), entry.message().topic());
+    }
+    if (entry.released() || entry.qos() == 1) {
+      finish(connection, sequence);
+    } else {
+      connection.submit(
+          new Command.PubrecReceived(client.name(), connection.epoch(), sequence),
+          () -> finish(connection, sequence));
+    }
+  }
+
+  /// Sends PUBACK or PUBCOMP.
+  private void finish(SimulatedConnection connection, long sequence) {
+    unreleased.remove(sequence);
+    var command = new Command.Acknowledge(client.name(), connection.epoch(), new long[] {sequence});
+    connection.toNode(() -> connection.node.lane().submitLater(command, _ -> {}));
+  }
+}

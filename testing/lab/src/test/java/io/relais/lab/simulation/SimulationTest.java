@@ -1,0 +1,80 @@
+package io.relais.lab.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.lab.Weakening;
+import io.relais.testkit.Commands;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// See docs/internals/simulation.md.
+class SimulationTest {
+  private static final int SEEDS = 500;
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+  @Test
+  void the_cluster_keeps_its_promises() throws IOException {
+    Long chosen = Long.getLong("relais.seed");
+    long first = chosen == null ? 0 : chosen;
+    long count = Long.getLong("relais.seeds", chosen == null ? SEEDS : 1);
+    for (long seed = first; seed < first + count; seed++) {
+      Recorder history = Simulation.play(seed);
+      Path file = Path.of("target", "simulation-" + seed + ".txt").toAbsolutePath();
+      if (count == 1 || !history.checker.violations().isEmpty()) {
+        Files.write(file, history.lines());
+      }
+      assertThat(history.checker.violations())
+          .as("-Drelais.seed=%d plays it again; its history is in %s", seed, file)
+          .isEmpty();
+    }
+  }
+
+  /// Another JVM has other identity hashes, and another order in `Set.of`.
+  @Test
+  void a_seed_gives_the_same_history_in_another_jvm() {
+    List<String> here =
+        LongStream.range(0, 20)
+            .mapToObj(seed -> SeedSearch.summary(seed, Simulation.play(seed)))
+            .toList();
+
+    assertThat(search(CLASS_PATH, "0", "20")).isEqualTo(here);
+  }
+
+  /// A missing sync lies below the log. `FaultLabTest` plants that.
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NO_SYNC")
+  void a_planted_bug_is_noticed_and_its_seed_fails_again(Weakening bug, @TempDir Path home)
+      throws IOException {
+    Path classes = home.resolve("classes");
+    bug.compile(CLASS_PATH, Commands.inRepository("."), classes);
+    String weakened = classes + File.pathSeparator + CLASS_PATH;
+
+    String failure = search(weakened, "0", String.valueOf(SEEDS), bug.breaks.name()).getLast();
+
+    assertThat(failure).contains("rule=" + bug.breaks + ",");
+    assertThat(search(weakened, failure.split(" ", 2)[0], "1")).containsExactly(failure);
+  }
+
+  private static List<String> search(String classPath, String... arguments) {
+    Stream<String> java =
+        Stream.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "@" + Commands.inRepository("testing/jvm.options"),
+            "-cp",
+            classPath,
+            SeedSearch.class.getName());
+    return Commands.run(Stream.concat(java, Stream.of(arguments)).toArray(String[]::new))
+        .lines()
+        .filter(line -> line.matches("\\d+ .*"))
+        .toList();
+  }
+}

@@ -1,0 +1,122 @@
+package io.relais.lab.simulation;
+
+import io.relais.cluster.Lane;
+import io.relais.lab.Event.Kind;
+import io.relais.lab.Topics;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The clients of a history. They have the roles of those in the lab.
+///
+/// Owner: the simulation's thread.
+final class Workload {
+  private static final String ALL = "lab/#";
+
+  private final SimulatedCluster cluster;
+  private final List<SimulatedSubscriber> subscribers;
+  private int wills;
+  private int devices;
+
+  Workload(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    var alone = new SubscriptionFilter(SubscriptionFilter.Kind.PLAIN, null, ALL);
+    var shared = new SubscriptionFilter(SubscriptionFilter.Kind.SHARED, "group", ALL);
+    subscribers =
+        List.of(
+            new SimulatedSubscriber(client("subscriber"), alone),
+            new SimulatedSubscriber(client("group/g1"), shared),
+            new SimulatedSubscriber(client("group/g2"), shared));
+  }
+
+  private SimulatedClient client(String name) {
+    return new SimulatedClient(cluster, name);
+  }
+
+  void startSubscribers() {
+    subscribers.forEach(SimulatedSubscriber::start);
+  }
+
+  boolean areSubscribed() {
+    return subscribers.stream().allMatch(SimulatedSubscriber::isSubscribed);
+  }
+
+  void startOthers() {
+    new SimulatedPublisher(client("publisher"), Topics.DATA).start();
+    new SimulatedPublisher(client("writer"), Topics.RETAINED).start();
+    new SimulatedRival(client("rival")).visit();
+    for (int i = 1; i <= 2; i++) {
+      SimulatedClient reader = client("reader" + i);
+      String topic = Topics.RETAINED + "q" + i;
+      reader.keepVisiting(() -> visitAsReader(reader, topic));
+      SimulatedClient mortal = client("mortal" + i);
+      mortal.keepVisiting(() -> liveAndDie(mortal));
+    }
+    SimulatedClient device = client("device");
+    device.keepVisiting(() -> useNewerFormats(device));
+  }
+
+  private SimulatedConnection visitAsReader(SimulatedClient client, String topic) {
+    SimulatedConnection connection = client.dial(client.name());
+    connection.connect(0, null, _ -> read(client, connection, topic));
+    return connection;
+  }
+
+  /// Reads as a node without leases does: it catches up first.
+  private void read(SimulatedClient client, SimulatedConnection connection, String topic) {
+    client.record(Kind.READING, 0, topic);
+    Consumer<List<Message>> answer =
+        found -> {
+          if (found.isEmpty()) {
+            client.record(Kind.MISSED, 0, topic);
+          } else {
+            client.record(Kind.READ, SimulatedClient.number(found.getFirst()), topic);
+          }
+          connection.later(3_000, () -> read(client, connection, topic));
+        };
+    connection.toNode(
+        () -> {
+          Lane lane = connection.node.lane();
+          lane.catchUp();
+          lane.readRetained(
+              topic, null, 1, page -> connection.toClient(() -> answer.accept(page.messages())));
+        });
+  }
+
+  /// Connects with a new client ID and a will. It never sends DISCONNECT, and never comes back.
+  private SimulatedConnection liveAndDie(SimulatedClient client) {
+    int number = ++wills;
+    SimulatedConnection connection = client.dial("mortal-" + number);
+    var will =
+        new Command.StoredWill(SimulatedClient.message(Topics.WILLS, number), number % 3, -1);
+    client.record(Kind.SENT, number, Topics.WILLS);
+    connection.connect(
+        number % 2 * 30L,
+        will,
+        _ -> connection.whenClosed(() -> client.record(Kind.DIED, number, Topics.WILLS)));
+    return connection;
+  }
+
+  /// Does what depends on the cluster format: it outdates a retained will, and sends commands of
+  /// later formats. The replicas must agree, and nothing may enter the log too early.
+  private SimulatedConnection useNewerFormats(SimulatedClient client) {
+    SimulatedConnection connection = client.dial("device-" + ++devices);
+    var will = new Command.StoredWill(Message.of("online", new byte[] {0}, 1, true), 0, -1);
+    var queue = new SubscriptionFilter(SubscriptionFilter.Kind.QUEUE, "jobs", "jobs");
+    connection.connect(
+        0,
+        will,
+        claimed -> {
+          connection.publish(Message.of("online", new byte[] {1}, 1, true), 0, () -> {});
+          Command newer =
+              cluster.scheduler.anyOf(
+                  List.of(
+                      new Command.OpenQueue(queue, 1),
+                      new Command.Renumber(connection.clientId, claimed.epoch(), 0, 1)));
+          connection.later(8_000, () -> connection.submit(newer, () -> {}));
+        });
+    return connection;
+  }
+}

@@ -1,0 +1,61 @@
+package io.relais.systemtests.cluster;
+
+import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.protocol.Packet;
+import io.relais.testkit.MqttSocket;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Devices return under new client IDs, while the wills of their old connections wait.
+@Tag("slow")
+class LateWillsTest {
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+
+  @Test
+  void only_devices_that_stay_away_end_as_offline_after_a_drain_and_a_dead_node() {
+    cluster.create("n1", "n2", "n3");
+    MqttSocket drained = connect("n1", "drained-back");
+    connect("n1", "drained-gone");
+    connect("n2", "killed-back");
+    connect("n2", "killed-gone");
+    // Older than the end of the node, so it does not replace the will.
+    cluster.connect("n3", "controller", how -> how).publishRetained("state/killed-gone", "busy", 1);
+
+    cluster.ctl("n3", "drain", "n1");
+    drained.expect(Packet.Disconnect.class);
+    connect("n3", "drained-back");
+    cluster.kill("n2");
+    connect("n3", "killed-back");
+
+    MqttSocket watcher =
+        cluster.connect("n3", "watcher", how -> how).subscribe("state/killed-gone", 1);
+    await().atMost(PATIENCE).until(() -> MqttSocket.text(watcher.receive()).equals("offline"));
+    assertThat(retained())
+        .containsExactly(
+            "state/drained-back online",
+            "state/drained-gone offline",
+            "state/killed-back online",
+            "state/killed-gone offline");
+  }
+
+  private MqttSocket connect(String node, String device) {
+    return cluster
+        .connect(
+            node, device + "-on-" + node, how -> how.will("state/" + device, "offline", 1, true))
+        .publishRetained("state/" + device, "online", 1);
+  }
+
+  private List<String> retained() {
+    MqttSocket reader = cluster.connect("n3", "reader", how -> how).subscribe("state/#", 0);
+    return Stream.generate(reader::receive)
+        .limit(4)
+        .map(one -> one.topic() + " " + MqttSocket.text(one))
+        .toList();
+  }
+}

@@ -1,0 +1,114 @@
+package io.relais.systemtests.releases;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiBehavior;
+import japicmp.model.JApiChangeStatus;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiCompatibilityChangeType;
+import japicmp.model.JApiConstructor;
+import japicmp.model.JApiMethod;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javassist.CtBehavior;
+import javassist.Modifier;
+
+/// Asks japicmp what would keep a program of a release from compiling or linking.
+final class JavaBreaks {
+  /// Programs only use the first interfaces, so those can get abstract methods. No lambda could
+  /// stand for the others, so their methods can get bodies.
+  private static final Pattern HARMLESS =
+      Pattern.compile(
+          "java spi\\.(Batch|Batch\\$Entry|Client|Source\\$Context) .*: METHOD_ADDED_TO_INTERFACE"
+              + "|java spi\\.toolkit\\.(Toolkit|HttpSender|HttpSender\\$Response|ServerAddress|SinkRecord) .*: METHOD_ADDED_TO_INTERFACE"
+              + "|java (broker\\.access\\.AuthenticationSource|connectors\\.Connector) .*: METHOD_ABSTRACT_NOW_DEFAULT");
+
+  private JavaBreaks() {}
+
+  /// @return lines like `java spi.Sink close(): METHOD_REMOVED`
+  static SortedSet<String> between(Path release, JavaApi now) throws IOException {
+    var options = new JarArchiveComparatorOptions();
+    options.setAccessModifier(AccessModifier.PROTECTED);
+    options.setNoAnnotations(true);
+    options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+    List<String> libraries =
+        List.of(System.getProperty("java.class.path").split(File.pathSeparator));
+    options.setOldClassPath(libraries);
+    options.setNewClassPath(libraries);
+    var before =
+        new JApiCmpArchive(Files.readAllBytes(release.resolve(JavaApi.RECORDED)), "1", "before");
+    var after = new JApiCmpArchive(now.jar(), "2", "after");
+
+    SortedSet<String> breaks = new TreeSet<>();
+    for (JApiClass type : new JarArchiveComparator(options).compare(before, after)) {
+      String name = "java " + type.getFullyQualifiedName().replace("io.relais.", "");
+      if (type.getChangeStatus() == JApiChangeStatus.REMOVED) {
+        breaks.add(name + ": " + JApiCompatibilityChangeType.CLASS_REMOVED);
+      } else if (type.getChangeStatus() != JApiChangeStatus.NEW) {
+        add(name, type, breaks);
+        add(name, type.getSuperclass(), breaks);
+        type.getInterfaces()
+            .forEach(above -> add(name + " " + above.getFullyQualifiedName(), above, breaks));
+        type.getFields().forEach(field -> add(name + " " + field.getName(), field, breaks));
+        for (JApiConstructor made : type.getConstructors()) {
+          add(name + " new", made, made.getOldConstructor(), made.getNewConstructor(), breaks);
+        }
+        for (JApiMethod method : type.getMethods()) {
+          add(
+              name + " " + method.getName(),
+              method,
+              method.getOldMethod(),
+              method.getNewMethod(),
+              breaks);
+        }
+      }
+    }
+    breaks.removeIf(HARMLESS.asMatchPredicate());
+    return breaks;
+  }
+
+  /// japicmp also reports constructors that no program can call, and overlooks type arguments.
+  private static void add(
+      String name,
+      JApiBehavior member,
+      Optional<? extends CtBehavior> before,
+      Optional<? extends CtBehavior> after,
+      Set<String> breaks) {
+    if (before.isPresent()
+        && (before.get().getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0) {
+      return;
+    }
+    add(name + parameters(member), member, breaks);
+    if (before.isPresent()
+        && after.isPresent()
+        && before.get().getSignature().equals(after.get().getSignature())
+        && !Objects.equals(before.get().getGenericSignature(), after.get().getGenericSignature())) {
+      breaks.add(name + parameters(member) + ": TYPE_ARGUMENTS_CHANGED");
+    }
+  }
+
+  private static void add(String name, JApiCompatibility element, Set<String> breaks) {
+    element.getCompatibilityChanges().stream()
+        .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
+        .forEach(change -> breaks.add(name + ": " + change.getType()));
+  }
+
+  private static String parameters(JApiBehavior method) {
+    return method.getParameters().stream()
+        .map(parameter -> parameter.getType().replaceAll(".*\\.", ""))
+        .collect(Collectors.joining(", ", "(", ")"));
+  }
+}

@@ -1,0 +1,49 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/// What happens to the API keys that a removed key or account has created.
+final class CreatedKeys {
+  @Option(
+      names = "--revoke-keys",
+      description =
+          "Also remove the API keys that it has created, and those that they have created.")
+  boolean revokes;
+
+  /// @param creator like `key:ID`
+  void remove(ApiOptions asked, ApiClient api, String path, String id, String creator)
+      throws IOException {
+    List<String> created = list(asked, api, creator); // first, because a key can remove itself
+    api.call(
+        "DELETE", ApiClient.path(path, revokes ? Map.of("revokeKeys", true) : Map.of(), id), null);
+    asked.say("removed");
+    if (!created.isEmpty()) {
+      asked.warn(
+          (revokes
+                  ? "the keys that it has created are removed too: %s"
+                  : "the keys that it has created still work: %s. To revoke one with its own keys, run `relais ctl keys remove --revoke-keys ID`")
+              .formatted(String.join(", ", created)));
+    }
+  }
+
+  private static List<String> list(ApiOptions asked, ApiClient api, String creator)
+      throws IOException {
+    String path = ApiClient.path("/api/v1/keys", Map.of("createdBy", creator, "limit", 1_000));
+    try {
+      return api.call("GET", path, null, JsonNode.class)
+          .get("items")
+          .valueStream()
+          .map(key -> key.get("name").asString() + " (" + key.get("id").asString() + ")")
+          .toList();
+    } catch (ApiFailure e) { // a key may lack keys:read
+      asked.warn("cannot list the keys that it has created: " + e.getMessage());
+      return List.of();
+    }
+  }
+}
