@@ -97,7 +97,8 @@ class ScalewayTest {
 
     String said = user.runs(user.upgrade("1.0"));
 
-    assertThat(said)
+    // The name of the folder has random digits.
+    assertThat(said.replace(user.folder.toString(), "FOLDER"))
         .contains(
             """
             Ports open to 203.0.113.0/24:
