@@ -9,7 +9,7 @@ import io.relais.features.telemetry.SampleRules;
 import io.relais.storage.Message;
 import io.relais.storage.StreamBlock;
 import io.relais.telemetry.rule.Arrival;
-import io.relais.telemetry.rule.Libraries;
+import io.relais.telemetry.rule.NoLibraries;
 import io.relais.telemetry.rule.Rule;
 import io.relais.telemetry.rule.Unreadable;
 import java.util.List;
@@ -38,7 +38,7 @@ class ReshaperTest {
             0,
             publisher);
     var entry = new StreamBlock.Entry(offset++, second * 1_000L, message);
-    return new Reshaper(rule, Libraries.NONE, 100)
+    return new Reshaper(rule, new NoLibraries(), 100)
         .reshape(new Arrival(message, 0, _ -> ""), Assertions::fail).stream()
             .filter(output -> throttle.passes(1, requireNonNull(rule.republish()), output, entry))
             .map(output -> output.message().topic() + " " + new String(output.content(), UTF_8))
