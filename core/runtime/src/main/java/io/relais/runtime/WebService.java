@@ -1,14 +1,19 @@
 package io.relais.runtime;
 
+import static java.time.format.DateTimeFormatter.RFC_1123_DATE_TIME;
+
 import io.relais.formats.Urls;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -22,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// reach.
 public final class WebService {
   private static final Pattern WEB = Pattern.compile("(?i)\\s*https?:.*", Pattern.DOTALL);
+  private static final Pattern SECONDS = Pattern.compile("\\d+(\\.\\d+)?");
   private static final String HIDDEN = "...";
 
   private WebService() {}
@@ -66,6 +72,28 @@ public final class WebService {
       return shown(new URI(value.strip()));
     } catch (URISyntaxException _) { // its message quotes all of it
       return HIDDEN;
+    }
+  }
+
+  /// The pause that the header `Retry-After` asks for. A date counts from the header `Date`,
+  /// because the clocks may differ.
+  ///
+  /// @return not positive if there is none
+  public static Duration retryAfter(HttpHeaders headers) {
+    String value = headers.firstValue("Retry-After").orElse("");
+    if (SECONDS.matcher(value).matches()) {
+      return Duration.ofSeconds((long) Math.ceil(Double.parseDouble(value)));
+    }
+    Instant now = date(headers.firstValue("Date").orElse(""));
+    Instant then = date(value);
+    return now == null || then == null ? Duration.ZERO : Duration.between(now, then);
+  }
+
+  private static @Nullable Instant date(String header) {
+    try {
+      return header.isEmpty() ? null : RFC_1123_DATE_TIME.parse(header, Instant::from);
+    } catch (DateTimeParseException _) {
+      return null;
     }
   }
 

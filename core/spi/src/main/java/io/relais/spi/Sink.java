@@ -1,6 +1,7 @@
 package io.relais.spi;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /// A place that the points or messages of data rules go to. Relais keeps the backlog, makes the
@@ -48,10 +49,27 @@ public interface Sink extends AutoCloseable {
     }
   }
 
+  /// The destination has said when to try again, as with the header `Retry-After`.
+  final class TryLater extends IOException {
+    private static final Duration PAUSE_MAX = Duration.ofHours(1);
+
+    private final Duration pause;
+
+    /// @param pause Relais waits at least this long, or for an hour if it is longer
+    public TryLater(String message, Duration pause) {
+      super(message);
+      this.pause = pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
+    }
+
+    public Duration pause() {
+      return pause;
+    }
+  }
+
   /// Returns when the destination has stored all points, except those that it has rejected.
   ///
   /// @throws IOException if another attempt may succeed. The points then come again, perhaps
-  ///   together with later ones. Operators see the message
+  ///   together with later ones. Operators see the message. See also [TryLater]
   void write(Batch batch, Rejections rejections) throws IOException, InterruptedException;
 
   /// If not, the sink gets all messages as they are, and each one counts as a point.

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.formats.Urls;
 import io.relais.formats.tls.ClientTls;
 import io.relais.runtime.WebService;
+import io.relais.spi.Sink;
 import io.relais.spi.toolkit.Bisector;
 import io.relais.spi.toolkit.Endpoint;
 import io.relais.spi.toolkit.HttpSender;
@@ -15,11 +16,13 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -50,7 +53,17 @@ public final class Requests implements HttpSender {
   private static final Set<Integer> REFUSALS = Set.of(400, 403, 406, 409, 413, 415, 422, 451);
 
   /// @param json missing if the body is something else, or too long
-  public record Answer(int status, String body, JsonNode json) implements Response {
+  /// @param pause that it asks for
+  public record Answer(int status, String body, JsonNode json, Duration pause) implements Response {
+    static Answer of(int status, HttpHeaders headers, String body) {
+      return new Answer(status, body, parse(body), WebService.retryAfter(headers));
+    }
+
+    @Override
+    public IOException failure(String message) {
+      return pause.isPositive() ? new Sink.TryLater(message, pause) : new IOException(message);
+    }
+
     @Override
     public boolean isSuccess() {
       return status / 100 == 2;
@@ -67,10 +80,15 @@ public final class Requests implements HttpSender {
         return Bisector.Stored.ALL;
       }
       if (!isRefusal()) {
-        throw new IOException(words.apply(this));
+        throw failure(words.apply(this));
       }
       return new Bisector.Refused(
-          words.apply(this), status == 413 ? Bisector.Fault.SIZE : Bisector.Fault.SOME_ITEMS);
+          words.apply(this),
+          switch (status) {
+            case 403 -> Bisector.Fault.PERMISSION;
+            case 413 -> Bisector.Fault.SIZE;
+            default -> Bisector.Fault.SOME_ITEMS;
+          });
     }
 
     @Override
@@ -123,8 +141,8 @@ public final class Requests implements HttpSender {
     try {
       HttpResponse<byte[]> response =
           pending.get(endpoint.timeout().toMillis(), TimeUnit.MILLISECONDS);
-      String text = new String(response.body(), UTF_8);
-      return new Answer(response.statusCode(), text, parse(text));
+      return Answer.of(
+          response.statusCode(), response.headers(), new String(response.body(), UTF_8));
     } catch (TimeoutException e) {
       throw new IOException(
           "%s did not answer within %d ms".formatted(endpoint, endpoint.timeout().toMillis()), e);

@@ -1,23 +1,27 @@
 package io.relais.spi.toolkit;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Point.Field;
 import io.relais.spi.Sink;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /// Writes batches in parts. If the destination refuses a part, the bisector halves it until it has
-/// found the bad items.
+/// found the bad items. After a failure, the search goes on where it was. So it also ends under a
+/// rate limit.
 ///
 /// Owner: the thread of its sink. Limits: after 64 refusals in a row, it no longer halves a part
 /// whose items all have the same shape. So a device that sends only bad points costs few requests,
@@ -53,16 +57,32 @@ public final class Bisector<T> {
     /// So halving would not help.
     EVERY_ITEM,
     /// The request is too large.
-    SIZE
+    SIZE,
+    /// Some items, or the login. The bisector makes an attempt without items. If that gets the same
+    /// fault, all items wait.
+    PERMISSION
+  }
+
+  /// @param isEarly the destination had stored nothing of the batch yet
+  private record Refusal<T>(T item, String reason, boolean isEarly) {}
+
+  /// What is known of a batch. It outlives an attempt that fails.
+  private static final class Search<T> {
+    final Deque<List<T>> unsent = new ArrayDeque<>(); // halves of refused parts
+    final List<Refusal<T>> refused = new ArrayList<>();
+    Stored rejected = Stored.ALL;
+    int refusalsInRow;
+    boolean hasStored;
   }
 
   private final int partBytes;
   private final ToLongFunction<T> size;
   private final Function<T, Object> shape;
   private final Receipts<T> receipts = new Receipts<>(item -> item);
-  private final Map<Long, Stored> unreported = new HashMap<>(); // by stream
-  private int refusals; // in a row
-  private long stream; // of the current batch
+  private final Map<Long, Search<T>> searches = new HashMap<>(); // by stream
+  private Search<T> search = new Search<>(); // these three of the current attempt
+  private boolean hasBegun;
+  private boolean isLoginChecked;
 
   /// @param partBytes the approximate size of a part
   /// @param shape is equal for items that will probably get the same answer
@@ -99,10 +119,54 @@ public final class Bisector<T> {
       Attempt<T> attempt,
       BiConsumer<T, String> refused)
       throws IOException, InterruptedException {
-    refusals = 0;
-    this.stream = stream;
-    receipts.write(stream, nextOffset, items, some -> sendInParts(some, attempt), refused);
-    return requireNonNullElse(unreported.remove(stream), Stored.ALL);
+    search = searches.computeIfAbsent(stream, _ -> new Search<>());
+    hasBegun = false;
+    isLoginChecked = false;
+    receipts.write(stream, nextOffset, items, some -> send(some, attempt), refused);
+    searches.remove(stream);
+    return search.rejected;
+  }
+
+  /// The first call has all that is not stored. With later ones, the receipts repeat refused items.
+  private void send(List<T> items, Attempt<T> attempt) throws IOException, InterruptedException {
+    boolean isResumed = !hasBegun && !(search.unsent.isEmpty() && search.refused.isEmpty());
+    hasBegun = true;
+    if (isResumed) {
+      resume(items, attempt);
+    } else {
+      forgetRefusalsOf(items);
+      sendInParts(items, attempt);
+    }
+    Set<T> asked = search.refused.isEmpty() ? Set.of() : new HashSet<>(items);
+    search.refused.stream()
+        .filter(refusal -> asked.contains(refusal.item))
+        .forEach(refusal -> receipts.onRefused(refusal.item, refusal.reason));
+  }
+
+  private void forgetRefusalsOf(List<T> items) {
+    if (!search.refused.isEmpty()) {
+      Set<T> repeated = new HashSet<>(items);
+      search.refused.removeIf(refusal -> repeated.contains(refusal.item));
+    }
+  }
+
+  /// The batch may have other items than before.
+  private void resume(List<T> items, Attempt<T> attempt) throws IOException, InterruptedException {
+    Set<T> wanted = new HashSet<>(items);
+    search.refused.removeIf(refusal -> !wanted.contains(refusal.item));
+    search.unsent.forEach(half -> half.retainAll(wanted));
+    search.unsent.removeIf(List::isEmpty);
+    Set<T> known = new HashSet<>();
+    search.refused.forEach(refusal -> known.add(refusal.item));
+    search.unsent.forEach(known::addAll);
+
+    sendHalves(attempt);
+    sendInParts(items.stream().filter(item -> !known.contains(item)).toList(), attempt);
+    if (search.hasStored) { // somebody may have mended the destination during the pause
+      List<T> early = search.refused.stream().filter(Refusal::isEarly).map(Refusal::item).toList();
+      forgetRefusalsOf(early);
+      sendInParts(early, attempt);
+    }
   }
 
   private void sendInParts(List<T> items, Attempt<T> attempt)
@@ -117,9 +181,30 @@ public final class Bisector<T> {
           break;
         }
       }
-      bisect(items.subList(from, below), attempt);
+      List<T> part = items.subList(from, below);
+      onOutcome(part, outcome(part, attempt));
+      sendHalves(attempt);
       from = below;
     }
+  }
+
+  private void sendHalves(Attempt<T> attempt) throws IOException, InterruptedException {
+    while (!search.unsent.isEmpty()) {
+      Outcome outcome = outcome(search.unsent.getFirst(), attempt);
+      onOutcome(search.unsent.removeFirst(), outcome);
+    }
+  }
+
+  private Outcome outcome(List<T> items, Attempt<T> attempt)
+      throws IOException, InterruptedException {
+    Outcome outcome = attempt.send(items);
+    if (!isLoginChecked && outcome instanceof Refused first && first.fault == Fault.PERMISSION) {
+      if (attempt.send(List.of()) instanceof Refused empty && empty.fault == Fault.PERMISSION) {
+        throw new IOException(empty.reason);
+      }
+      isLoginChecked = true;
+    }
+    return outcome;
   }
 
   private static long size(Point point) {
@@ -133,38 +218,44 @@ public final class Bisector<T> {
     return bytes;
   }
 
-  private void bisect(List<T> items, Attempt<T> attempt) throws IOException, InterruptedException {
-    switch (attempt.send(items)) {
+  private void onOutcome(List<T> items, Outcome outcome) {
+    switch (outcome) {
       case Stored stored -> {
-        refusals = 0;
+        search.refusalsInRow = 0;
+        search.hasStored = true;
         items.forEach(receipts::onStored);
         if (stored.rejected > 0) {
-          var counted = new Stored(Math.min(stored.rejected, items.size()), stored.reason);
-          unreported.merge(stream, counted, Stored::plus);
+          int rejected = Math.min(stored.rejected, items.size());
+          search.rejected = search.rejected.plus(new Stored(rejected, stored.reason));
         }
       }
-      case Refused(String reason, Fault fault) when fault == Fault.EVERY_ITEM ->
-          items.forEach(item -> receipts.onRefused(item, reason));
-      case Refused refused -> {
-        refusals++;
-        List<List<T>> groups =
-            List.copyOf(
-                items.stream()
-                    .collect(Collectors.groupingBy(shape, LinkedHashMap::new, Collectors.toList()))
-                    .values());
-        if (groups.size() > 1) {
-          for (List<List<T>> half : halves(groups)) {
-            bisect(half.stream().flatMap(List::stream).toList(), attempt);
-          }
-        } else if (items.size() > 1 && (refused.fault == Fault.SIZE || refusals < REFUSALS_MAX)) {
-          for (List<T> half : halves(items)) {
-            bisect(half, attempt);
-          }
-        } else {
-          items.forEach(item -> receipts.onRefused(item, refused.reason));
+      case Refused(String reason, Fault fault) -> {
+        List<List<T>> halves = fault == Fault.EVERY_ITEM ? List.of() : split(items, fault);
+        halves.reversed().forEach(half -> search.unsent.addFirst(new ArrayList<>(half)));
+        if (halves.isEmpty()) {
+          items.forEach(item -> search.refused.add(new Refusal<>(item, reason, !search.hasStored)));
         }
       }
     }
+  }
+
+  /// Counts a refusal.
+  ///
+  /// @return empty if the search ends with these items
+  private List<List<T>> split(List<T> items, Fault fault) {
+    search.refusalsInRow++;
+    List<List<T>> groups =
+        List.copyOf(
+            items.stream()
+                .collect(Collectors.groupingBy(shape, LinkedHashMap::new, Collectors.toList()))
+                .values());
+    if (groups.size() > 1) {
+      return halves(groups).stream()
+          .map(half -> half.stream().flatMap(List::stream).toList())
+          .toList();
+    }
+    boolean isWorthIt = fault == Fault.SIZE || search.refusalsInRow < REFUSALS_MAX;
+    return items.size() > 1 && isWorthIt ? halves(items) : List.of();
   }
 
   /// The tags, and the names and types of the fields.

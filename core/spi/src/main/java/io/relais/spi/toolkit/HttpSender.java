@@ -32,6 +32,10 @@ public interface HttpSender extends AutoCloseable {
     /// The length of the array at a JSON pointer; 0 if there is none.
     int length(String pointer);
 
+    /// The exception for a response that is no success. It is a [io.relais.spi.Sink.TryLater] if
+    /// the header `Retry-After` asks for a pause.
+    IOException failure(String message);
+
     /// @param words describes a response that is no success, like [HttpSender#describe]
     /// @throws IOException if another attempt may succeed
     Bisector.Outcome outcome(Function<Response, String> words) throws IOException;

@@ -2,6 +2,7 @@ package io.relais.spi.toolkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import io.relais.spi.toolkit.Bisector.Attempt;
 import io.relais.spi.toolkit.Bisector.Fault;
@@ -13,8 +14,11 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The items are numbers. Even and odd ones differ in shape.
 class BisectorTest {
@@ -65,6 +69,57 @@ class BisectorTest {
         assertThat(stored).hasSize(6 - bad.size()).doesNotHaveDuplicates();
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 5})
+  void the_search_goes_on_where_a_rate_limit_has_interrupted_it(int requestsEachTime) {
+    for (long bits = 0; bits < 256; bits++) {
+      List.of(requests, stored, refused).forEach(List::clear);
+      List<Integer> bad = BitSet.valueOf(new long[] {bits}).stream().boxed().toList();
+
+      int attempts = 1;
+      while (!writes(8, requestsEachTime, items -> Collections.disjoint(items, bad))) {
+        assertThat(++attempts).as("attempts with %s", bad).isLessThan(30);
+      }
+
+      assertThat(refused).containsExactlyInAnyOrderElementsOf(bad);
+      assertThat(stored).hasSize(8 - bad.size()).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void what_was_refused_before_a_repair_is_sent_again() {
+    assertThat(writes(8, 7, _ -> false)).isFalse();
+
+    assertThat(writes(8, 100, items -> !items.contains(0))).isTrue();
+
+    assertThat(refused).containsExactly(0);
+    assertThat(stored).hasSize(7);
+  }
+
+  @Test
+  void the_next_attempt_may_have_fewer_items_or_more() {
+    assertThat(writes(8, 3, items -> !items.contains(0))).isFalse();
+    assertThat(writes(4, 1, items -> !items.contains(0))).isFalse();
+    assertThat(stored).allMatch(item -> item < 4);
+
+    assertThat(writes(12, 100, items -> !items.contains(0))).isTrue();
+
+    assertThat(refused).containsExactly(0);
+    assertThat(stored).hasSize(11).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void a_missing_permission_blames_items_only_if_an_empty_request_is_allowed() throws Exception {
+    var forbidden = new Refused("403", Fault.PERMISSION);
+    assertThatThrownBy(() -> write(8, _ -> forbidden)).hasMessage("403");
+    assertThat(requests).containsExactly(numbers(8), List.of());
+
+    write(8, items -> items.contains(3) ? forbidden : items.isEmpty() ? BAD : Stored.ALL);
+
+    assertThat(refused).containsExactly(3);
+    assertThat(requests).filteredOn(List::isEmpty).hasSize(2);
   }
 
   @Test
@@ -132,6 +187,19 @@ class BisectorTest {
 
   private static List<Integer> numbers(int count) {
     return IntStream.range(0, count).boxed().toList();
+  }
+
+  /// @return false if the server has failed, which it does after so many requests
+  private boolean writes(int count, int requestsMax, Predicate<List<Integer>> isGood) {
+    int last = requests.size() + requestsMax;
+    Attempt<Integer> server =
+        items -> {
+          if (requests.size() > last) {
+            throw new IOException("not now");
+          }
+          return isGood.test(items) ? Stored.ALL : BAD;
+        };
+    return catchIOException(() -> write(count, server)) == null;
   }
 
   private Stored write(int count, Attempt<Integer> server)

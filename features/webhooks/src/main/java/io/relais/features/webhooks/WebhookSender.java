@@ -9,6 +9,7 @@ import io.relais.runtime.delivery.Action;
 import io.relais.runtime.delivery.Answer;
 import io.relais.runtime.delivery.DeliveryMachine;
 import io.relais.runtime.delivery.Verdict;
+import io.relais.spi.Sink;
 import io.relais.spi.toolkit.Bisector;
 import io.relais.telemetry.Failures;
 import io.relais.telemetry.LastError;
@@ -74,6 +75,7 @@ final class WebhookSender {
     var backoff = new Backoff(settings.retryWait(), Duration.ofMinutes(1));
     delivery = new DeliveryMachine(clock, backoff, PROBE_PAUSE, new SplittableRandom());
     queue.numbers().forEach(number -> delivery.onQueued(number, number + 1));
+    delivery.onQueued(queue.end(), queue.end()); // the newest may have been delivered
     dropLog = new Interval(clock, Duration.ofMinutes(1));
     batchDueNanos = clock.nanos();
   }
@@ -120,6 +122,8 @@ final class WebhookSender {
     try {
       batches.write(0, send.below(), events, service, refusals::put);
       answer = answer(events, refusals);
+    } catch (Sink.TryLater e) {
+      answer = new Answer.NotNow(String.valueOf(e.getMessage()), e.pause());
     } catch (IOException e) {
       answer = new Answer.NoAnswer(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {

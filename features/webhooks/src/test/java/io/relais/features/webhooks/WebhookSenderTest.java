@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.runtime.ManualClock;
 import io.relais.runtime.Worker;
 import io.relais.server.config.WebhookEvent;
+import io.relais.spi.Sink;
 import io.relais.spi.toolkit.Bisector;
 import io.relais.storage.Message;
 import java.io.IOException;
@@ -29,6 +30,7 @@ class WebhookSenderTest {
   private final List<Integer> taken = new ArrayList<>();
   private ToIntFunction<List<Integer>> status =
       events -> events.stream().anyMatch(n -> n < 0) ? 400 : 204;
+  private Duration retryAfter = Duration.ZERO;
   private WebhookSender sender = sender(0);
 
   private WebhookSender sender(int attempts) {
@@ -58,6 +60,12 @@ class WebhookSenderTest {
     if (code == 400 || code == 413) {
       return new Bisector.Refused(
           "status " + code, code == 413 ? Bisector.Fault.SIZE : Bisector.Fault.SOME_ITEMS);
+    }
+    if (code == 403) {
+      return new Bisector.Refused("status 403", Bisector.Fault.PERMISSION);
+    }
+    if (code == 429) {
+      throw new Sink.TryLater("status 429", retryAfter);
     }
     if (code != 204) {
       throw new IOException("status " + code);
@@ -224,6 +232,59 @@ class WebhookSenderTest {
     runTwoMinutes();
     assertThat(taken).isEqualTo(numbers(101));
     assertThat(tally.refused).hasValue(100);
+  }
+
+  @Test
+  void new_settings_lose_nothing_if_the_newest_event_has_overtaken_a_refused_one()
+      throws Exception {
+    ToIntFunction<List<Integer>> working = status;
+    offer(-100, 0);
+    runTwoMinutes();
+    status = events -> taken.isEmpty() ? working.applyAsInt(events) : 503;
+    offer(0, 1);
+    runTwoMinutes();
+    assertThat(taken).containsExactly(0);
+
+    status = working;
+    sender = sender(0);
+    runTwoMinutes();
+    offer(1, 3);
+    runTwoMinutes();
+
+    assertThat(taken).isEqualTo(numbers(3));
+    assertThat(tally.sent).hasValue(3);
+    assertThat(tally.refused).hasValue(100);
+    assertThat(tally.failed).hasValue(0);
+  }
+
+  @Test
+  void a_service_that_asks_for_a_pause_gets_it() throws Exception {
+    status = _ -> requests.size() == 1 ? 429 : 204;
+    retryAfter = Duration.ofMinutes(3);
+    offer(0, 1);
+
+    runTwoMinutes();
+    assertThat(requests).hasSize(1);
+    runTwoMinutes();
+
+    assertThat(taken).containsExactly(0);
+  }
+
+  @Test
+  void a_wrong_token_costs_few_requests_and_no_event() throws Exception {
+    status = _ -> 403;
+    for (int n = 0; n < 240; n++) {
+      offer(n, n + 1);
+      sender.step();
+      clock.advance(Duration.ofMillis(100));
+    }
+    assertThat(requests).hasSizeLessThan(20);
+    assertThat(sender.problem()).isEqualTo("status 403");
+
+    status = _ -> 204;
+    runTwoMinutes();
+
+    assertThat(taken).isEqualTo(numbers(240));
   }
 
   @Test

@@ -91,7 +91,7 @@ final class InfluxSink implements Sink {
         return new Bisector.Stored(0, "");
       }
       if (!answer.isRefusal()) {
-        throw new IOException(requests.describe(answer));
+        throw answer.failure(requests.describe(answer));
       }
       Partial partial = partial(answer, known);
       if (partial == null) {
@@ -179,7 +179,7 @@ final class InfluxSink implements Sink {
             && (answer.body().contains("requires points")
                 || answer.body().contains("write was empty"));
     if (!answer.isSuccess() && !onlyEmpty) {
-      throw new IOException(requests.describe(answer));
+      throw answer.failure(requests.describe(answer));
     }
   }
 

@@ -295,7 +295,11 @@ final class Follower implements Worker.Task {
       return read(place, send.from(), send.below()) ? writeBatch(place, send) : null;
     } catch (IOException | RuntimeException e) {
       place.hasAskedSink = false; // it may have stored the batch after all
-      return new Attempt(send, new Answer.NoAnswer(forOperators(e)), () -> {});
+      Answer answer =
+          e instanceof Sink.TryLater later
+              ? new Answer.NotNow(forOperators(e), later.pause())
+              : new Answer.NoAnswer(forOperators(e));
+      return new Attempt(send, answer, () -> {});
     }
   }
 

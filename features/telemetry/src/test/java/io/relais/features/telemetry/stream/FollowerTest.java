@@ -46,6 +46,7 @@ class FollowerTest {
   private final Follower follower;
   private IntPredicate refuses = n -> n < 0;
   private IntPredicate failsAt = _ -> false;
+  private IOException failure = new IOException("down");
   private long offsetOfSink;
   private int writes;
 
@@ -54,7 +55,7 @@ class FollowerTest {
     public void write(Batch batch, Rejections rejections) throws IOException {
       writes++;
       if (batch.entries().stream().mapToInt(Destination::number).anyMatch(failsAt)) {
-        throw new IOException("down");
+        throw failure;
       }
       for (Batch.Entry entry : batch.entries()) {
         if (refuses.test(number(entry))) {
@@ -140,6 +141,19 @@ class FollowerTest {
 
   private static List<Integer> numbers(int below) {
     return IntStream.range(0, below).boxed().toList();
+  }
+
+  @Test
+  void a_destination_that_asks_for_a_pause_gets_it() throws Exception {
+    failure = new Sink.TryLater("busy", Duration.ofMinutes(3));
+    failsAt = _ -> writes == 1;
+    publish(0, 1);
+
+    runTwoMinutes();
+    assertThat(writes).isOne();
+    runTwoMinutes();
+
+    assertStored(1, 1, 0);
   }
 
   @Test
