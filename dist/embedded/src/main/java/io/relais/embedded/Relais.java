@@ -1,8 +1,12 @@
 package io.relais.embedded;
 
+import io.relais.api.Channel;
+import io.relais.api.Problem.FieldError;
 import io.relais.broker.Administration;
 import io.relais.broker.access.Policy;
+import io.relais.broker.control.ApiException;
 import io.relais.broker.control.Audience;
+import io.relais.features.alarms.AlarmsFeature;
 import io.relais.node.AdminListener;
 import io.relais.node.Node;
 import io.relais.node.NodeOptions;
@@ -277,6 +281,24 @@ public final class Relais implements AutoCloseable {
   /// @return whether it was connected to this node
   public boolean drop(String clientId) {
     return await(running().clients().drop(clientId));
+  }
+
+  /// Creates or replaces a channel that tells people about alarms, as the dashboard does.
+  ///
+  /// @throws IllegalArgumentException with all that is wrong with it
+  /// @throws IllegalStateException if the broker cannot store it
+  public void putChannel(String name, Channel channel) {
+    var _ = running();
+    try {
+      node.features().all(AlarmsFeature.class).getFirst().putChannel(name, channel);
+    } catch (ApiException e) {
+      List<FieldError> errors = e.problem().errors();
+      if (errors == null) {
+        throw new IllegalStateException(e.getMessage(), e);
+      }
+      throw new IllegalArgumentException(
+          String.join("\n", errors.stream().map(FieldError::sentence).toList()), e);
+    }
   }
 
   /// False after [#close], [#kill] or a failure.

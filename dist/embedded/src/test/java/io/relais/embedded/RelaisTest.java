@@ -1,9 +1,11 @@
 package io.relais.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.api.Channel;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
@@ -90,9 +92,11 @@ class RelaisTest {
   }
 
   @Test
-  void alarms_need_no_dashboard() throws Exception {
+  void alarms_and_their_channels_need_no_dashboard() throws Exception {
     Relais broker = running.start(Relais.builder());
     broker.subscribe("$events/alarm/raised", received::add);
+    broker.subscribe("phone", received::add);
+    broker.putChannel("phone", channelTo("phone"));
 
     running.connected("sensor").publish("home\r", "1", 1);
 
@@ -100,6 +104,16 @@ class RelaisTest {
         .atMost(Duration.ofSeconds(30))
         .until(
             () -> received.stream().anyMatch(alarm -> alarm.text().contains("control-characters")));
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> received.stream().anyMatch(message -> message.topic().equals("phone")));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> broker.putChannel("phone", channelTo("$SYS")))
+        .withMessageContaining("must not begin with $");
+  }
+
+  private static Channel channelTo(String topic) {
+    return new Channel(null, Channel.Kind.MQTT, null, topic, null, null, null, null, true, null);
   }
 
   @Test

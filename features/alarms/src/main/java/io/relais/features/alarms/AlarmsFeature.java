@@ -1,6 +1,7 @@
 package io.relais.features.alarms;
 
 import io.relais.api.Alarm;
+import io.relais.api.Channel;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.TimeIds;
 import io.relais.cluster.ClusterControl;
@@ -13,12 +14,10 @@ import io.relais.node.FeatureContext.Stage;
 import io.relais.node.FeatureFactory;
 import io.relais.node.Node;
 import io.relais.node.feature.AlarmKind;
-import io.relais.node.feature.AlarmSource;
 import io.relais.node.feature.Meters;
 import io.relais.node.feature.Trouble;
 import io.relais.runtime.Worker;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,10 +25,8 @@ import java.util.stream.Stream;
 
 /// Checks the kernel and asks the other features every second, and notifies the channels.
 ///
-/// Owner: the thread `relais-alarms`. Any thread may call the public methods. Limits:
-/// [#TROUBLES_MAX] alarms for each feature, so that devices cannot crowd out those of the node.
+/// Owner: the thread `relais-alarms`. Any thread may call the public methods.
 public final class AlarmsFeature implements Feature {
-  private static final int TROUBLES_MAX = 400;
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final AlarmKind CHANNEL_FAILING = AlarmKind.outage("channel-failing");
 
@@ -47,6 +44,8 @@ public final class AlarmsFeature implements Feature {
   private final AlarmWatch kernel;
   private final ClusterWatch cluster;
   private final PluginWatch plugins;
+  private final FeatureWatch features;
+  private final Channels channels;
   private final Incidents incidents;
   private final Notifier notifier;
   private final List<ValueConditions> conditions = new CopyOnWriteArrayList<>();
@@ -62,9 +61,10 @@ public final class AlarmsFeature implements Feature {
     kernel = new AlarmWatch(node, alarms);
     cluster = new ClusterWatch(alarms);
     plugins = new PluginWatch(node.plugins(), api.questions(), alarms);
+    features = new FeatureWatch(alarms, context.clock());
 
     DocumentStore documents = context.documents();
-    var channels = new Channels(documents);
+    channels = new Channels(documents);
     var messenger = new Messenger(context.taps());
     var queue = new NotificationQueue(documents, context.clock(), messenger::send, this::send);
     incidents = new Incidents(documents, context.clock());
@@ -88,6 +88,13 @@ public final class AlarmsFeature implements Feature {
     conditions.add(source);
   }
 
+  /// Creates or replaces a channel, and waits until it is stored.
+  ///
+  /// @throws io.relais.broker.control.ApiException with what is wrong
+  public void putChannel(String name, Channel channel) {
+    channels.put(name, channels.completed(name, channel));
+  }
+
   /// The alarms on values that have not ended.
   public List<Alarm.Watch> watches() {
     return incidents.watches();
@@ -109,16 +116,7 @@ public final class AlarmsFeature implements Feature {
   }
 
   private void checkFeatures() {
-    Map<String, Trouble.Origin> origins = new HashMap<>();
-    for (AlarmSource source : node.features().alarmSources()) {
-      List<Trouble> troubles = source.troubles().get().stream().limit(TROUBLES_MAX).toList();
-      alarms.replace(source.kinds(), troubles);
-      for (Trouble trouble : troubles) {
-        if (trouble.origin() != null && trouble.subject() != null) {
-          origins.put(trouble.subject(), trouble.origin());
-        }
-      }
-    }
+    Map<String, Trouble.Origin> origins = features.check(node.features().alarmSources());
     List<Alarm> active =
         store.leads()
             ? Stream.concat(alarms.active().stream(), log.ofOthers().stream()).toList()

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.api.Alarm;
 import io.relais.broker.control.TimeIds;
 import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.AlarmSource;
 import io.relais.node.feature.Trouble;
+import io.relais.runtime.ManualClock;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,6 +41,25 @@ class AlarmsTest {
       now[0] += 1_000;
       alarms.see(DROPS, subject, value >= 10, value < 9, value, 10, () -> "it drops");
     }
+  }
+
+  @Test
+  void a_feature_that_throws_keeps_its_alarms_and_the_others_get_theirs() {
+    var first = AlarmKind.critical("first");
+    var second = AlarmKind.critical("second");
+    var answers = new ArrayDeque<>(List.of(List.of(new Trouble(first, "a", "it fails"))));
+    List<Trouble> later = new ArrayList<>();
+    List<AlarmSource> sources =
+        List.of(
+            new AlarmSource(List.of(first), answers::remove),
+            new AlarmSource(List.of(second), () -> later));
+    var watch = new FeatureWatch(alarms, new ManualClock());
+    watch.check(sources);
+    later.add(new Trouble(second, "b", "it fails too"));
+
+    watch.check(sources);
+
+    assertThat(alarms.active()).extracting(Alarm::subject).containsExactlyInAnyOrder("a", "b");
   }
 
   @Test
