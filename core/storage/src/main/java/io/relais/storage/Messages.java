@@ -23,6 +23,7 @@ final class Messages {
   private final DurableSubscriptions subscriptions;
   private final Streams streams;
   private final Streams replayStreams;
+  private final WillTopics willTopics;
   private final Effects effects;
   private final Runnable relief;
   private long publishedBytes;
@@ -37,6 +38,7 @@ final class Messages {
       DurableSubscriptions subscriptions,
       Streams streams,
       Streams replayStreams,
+      WillTopics willTopics,
       Effects effects,
       Runnable relief) {
     this.usage = usage;
@@ -47,6 +49,7 @@ final class Messages {
     this.subscriptions = subscriptions;
     this.streams = streams;
     this.replayStreams = replayStreams;
+    this.willTopics = willTopics;
     this.effects = effects;
     this.relief = relief;
   }
@@ -71,11 +74,17 @@ final class Messages {
     return outcome;
   }
 
-  /// Publishes a will or a delayed message. It is stored like any other, and the node sends it to
-  /// everybody else.
+  /// Publishes a delayed message. It is stored like any other, and the node sends it to everybody
+  /// else.
   void publish(Message message) {
     publishedBytes += message.bytes();
     publishGiven(message);
+  }
+
+  /// The same for a will, which makes no other will outdated.
+  void publishWill(Message will) {
+    publishedBytes += will.bytes();
+    var _ = keepAndSend(will);
   }
 
   Outcome republish(Command.Republish c) {
@@ -92,6 +101,13 @@ final class Messages {
 
   /// Like [#publish], for a message that a command has brought, which counts for its batch already.
   void publishGiven(Message message) {
+    if (keepAndSend(message) && message.retain()) {
+      willTopics.onRetained(message, null);
+    }
+  }
+
+  /// @return false if the store has refused it
+  private boolean keepAndSend(Message message) {
     Outcome outcome = keep(message, List.of(), 0);
     if (outcome instanceof Outcome.Refused refused) {
       effects.dropped("", message, refused.cause());
@@ -101,6 +117,7 @@ final class Messages {
         outcome instanceof Outcome.Appended appended
             ? appended.groups()
             : filters(subscriptions.queues(message.topic())));
+    return outcome instanceof Outcome.Appended;
   }
 
   /// See [State#publishedBytes].

@@ -285,7 +285,7 @@ final class SessionLifecycle {
             : will.message().withExpiry(progress.nowMillis() + will.expirySeconds() * 1000);
     DelayedTopic delayedTopic = DelayedTopic.parse(message.topic());
     if (delayedTopic == null) {
-      messages.publish(message);
+      messages.publishWill(message);
       return;
     }
     long delayMillis = delayedTopic.seconds() * 1000;

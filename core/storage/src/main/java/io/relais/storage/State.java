@@ -76,6 +76,7 @@ public final class State implements KeptState, AutoCloseable {
             durable,
             streams,
             replayStreams,
+            willTopics,
             effects,
             this::relieve);
     delayed = new DelayedMessages(batch, progress, usage, schedule, sessions, messages);

@@ -8,10 +8,9 @@ import java.util.HexFormat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The topics of retained wills, each with the time at which a client last published a retained
-/// message there. A will that the server has put off must not replace such a message. The retained
-/// message itself cannot tell: it may be empty, have expired, or have been replaced by another
-/// will.
+/// The topics of retained wills, each with the time of the last retained message there that was no
+/// will. A will that the server has put off must not replace such a message. The retained message
+/// itself cannot tell: it may be empty, have expired, or have been replaced by another will.
 ///
 /// Owner: the applier. Limits: one name of [#NAME_CHARS_MAX] for each topic with a will.
 final class WillTopics {

@@ -83,6 +83,27 @@ class WillTopicsTest {
   }
 
   @Test
+  void so_does_a_delayed_message() {
+    connectAndLeave("old", Parting.BY_SERVER, true, 0);
+    var online = Message.of(topic, "online".getBytes(UTF_8), 1, true);
+    apply(new Command.Delay(online, now + 1_000, null, 0, 0));
+
+    assertThat(wills()).containsExactly("online");
+  }
+
+  @Test
+  void so_does_a_message_of_a_data_rule() {
+    apply(
+        new Command.WantStreams(
+            "n1", List.of(new Command.WantedStream("r", 1, "in", List.of("f")))));
+    connectAndLeave("old", Parting.BY_SERVER, true, 0);
+    var online = Message.of(topic, "online".getBytes(UTF_8), 1, true);
+    apply(new Command.Republish(0, new Command.Followed(1, "f", 0, 0, 0, 0), List.of(online)));
+
+    assertThat(wills()).containsExactly("online");
+  }
+
+  @Test
   void another_will_neither_counts_as_a_message_nor_hides_one() {
     connectAndLeave("outdated", Parting.BY_SERVER, true, 0);
     publish("online", true);
