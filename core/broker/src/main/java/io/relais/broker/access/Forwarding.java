@@ -15,7 +15,7 @@ public final class Forwarding {
   /// Like `X-Forwarded-For`, `X-Real-IP`, `CF-Connecting-IP` and `X-Envoy-External-Address`.
   private static final Pattern SIGN =
       Pattern.compile(
-          "via|.*forwarded.*|.*(real|client|connecting)-?ip(v6)?|x-envoy-.*|cdn-loop",
+          "via|.*forwarded.*|.*(real|client|connecting|remote|originating|viewer)-?(ip(v6)?|addr(ess)?)|x-(envoy|nginx)-.*|cdn-loop",
           Pattern.CASE_INSENSITIVE);
 
   private static final Pattern FOR = Pattern.compile("(?i)(?:^|;)\\s*for=([^;]*)");
@@ -58,7 +58,11 @@ public final class Forwarding {
             .filter(some -> !some.isEmpty())
             .findFirst()
             .orElse(List.of());
-    List<String> hops = List.of(String.join(",", lines).split(",", -1)).reversed();
+    List<String> hops =
+        Stream.of(String.join(",", lines).split(",", -1))
+            .filter(hop -> !hop.isBlank())
+            .toList()
+            .reversed();
     InetAddress client = null;
     for (String hop : hops.subList(0, Math.min(HOPS_MAX, hops.size()))) {
       InetAddress address = address(hop);
@@ -74,9 +78,10 @@ public final class Forwarding {
   }
 
   /// Reads `192.0.2.1:4711`, `[2001:db8::1]:4711`, both without a port, and `for="…"` of RFC 7239.
+  /// A zone like `%eth0` names an interface of the proxy, and is left out.
   private static @Nullable InetAddress address(String hop) {
     Matcher named = FOR.matcher(hop);
-    String text = (named.find() ? named.group(1) : hop).replace("\"", "").strip();
+    String text = (named.find() ? named.group(1) : hop).replaceAll("\"|%[\\w.-]+", "").strip();
     InetAddress whole = Loopback.literal(text);
     return whole != null ? whole : Loopback.literal(withoutPort(text));
   }

@@ -43,7 +43,7 @@ public record Cause(String why, String advice, @Nullable String clientId) {
   public static final Cause LEFT_AFTER_TLS =
       new Cause(
           "it left after the TLS handshake, without a CONNECT",
-          "Check that it trusts the certificate, and that the certificate has the host name that it uses.");
+          "Check that it trusts the certificate, and that the certificate has the host name that it uses. If it is a health check, let it ask /health/ready.");
 
   static final String USE_TLS =
       "Turn on TLS in the client, or use the port of a listener without TLS.";

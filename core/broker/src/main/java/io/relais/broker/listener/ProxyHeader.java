@@ -21,8 +21,8 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Handles the PROXY header (version 1 or 2), which Netty has decoded. Of the extensions in version
-/// 2, it only uses those about TLS.
+/// Handles the PROXY header (version 1 or 2). Of the extensions in version 2, it only uses those
+/// about TLS.
 ///
 /// Owner: the channel's loop. It releases the [HAProxyMessage].
 final class ProxyHeader extends ChannelInboundHandlerAdapter {
@@ -38,8 +38,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
   }
 
   static void addTo(ChannelPipeline pipeline, Handshake handshake) {
-    pipeline.addLast(
-        new FirstByte(handshake), new HAProxyMessageDecoder(), new ProxyHeader(handshake));
+    pipeline.addLast(new FirstByte(handshake), new ProxyHeader(handshake));
   }
 
   @Override
@@ -149,8 +148,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Refuses a connection if its first byte cannot begin a PROXY header. The decoder would wait for
-  /// the end of the line.
+  /// Chooses the decoder, or refuses a connection whose first byte cannot begin a PROXY header.
   private static final class FirstByte extends ChannelInboundHandlerAdapter {
     private final Handshake handshake;
 
@@ -169,7 +167,8 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
           handshake.refuse(Refusal.PROXY, cause);
           return;
         }
-        ctx.pipeline().remove(this);
+        ctx.pipeline()
+            .replace(this, null, first == 'P' ? new ProxyLine() : new HAProxyMessageDecoder());
       }
       ctx.fireChannelRead(message);
     }

@@ -19,7 +19,13 @@ class ForwardingTest {
         "X-real-ip",
         "Via",
         "CF-Connecting-IP",
-        "True-Client-IP"
+        "True-Client-IP",
+        "X-Remote-Addr",
+        "Remote-Addr",
+        "X-Remote-IP",
+        "X-Originating-IP",
+        "CloudFront-Viewer-Address",
+        "X-NginX-Proxy"
       })
   void any_header_of_a_proxy_is_a_sign(String name) {
     assertThat(Forwarding.isShown(true, List.of("Host", name), "localhost")).isTrue();
@@ -55,6 +61,8 @@ class ForwardingTest {
       X-Forwarded-For | ::ffff:192.0.2.1                                | 192.0.2.1
       X-Forwarded-For | 127.0.0.1, 192.0.2.1,10.0.0.1                   | 192.0.2.1
       X-Forwarded-For | 192.0.2.1, unknown                              |
+      X-Forwarded-For | 192.0.2.1,                                      | 192.0.2.1
+      X-Forwarded-For | fe80::1%eth7                                    | fe80::1
       X-Real-IP       | 192.0.2.1                                       | 192.0.2.1
       Forwarded       | proto=https;For="[2001:db8::1]:80";by=10.0.0.1  | 2001:db8::1
       Forwarded       | for=127.0.0.1, for=192.0.2.1;proto=http         | 192.0.2.1

@@ -64,6 +64,23 @@ class ProxyProtocolTest {
     }
   }
 
+  /// nginx writes its own address as the destination, whatever that of the client is like.
+  @ParameterizedTest
+  @CsvSource({
+    "TCP6 2001:db8::7 127.0.0.1 5000 1883, 2001:db8::7, 5000",
+    "TCP4 203.0.113.7 ::1 5000 1883, 203.0.113.7, 5000",
+    "TCP4 203.0.113.7 127.0.0.1 0 0, 203.0.113.7, 0",
+    "TCP6 ::ffff:203.0.113.7 ::1 5000 1883, 203.0.113.7, 5000"
+  })
+  void version_1_needs_only_the_source(String fields, String source, int port) throws IOException {
+    try (Trial trial = new Trial(TRUSTING);
+        Wire proxy = trial.connect()) {
+      proxy.send("PRO").send("XY " + fields + "\r").send("\na").read(1);
+
+      assertThat(trial.begun().peer().address()).isEqualTo(address(source, port));
+    }
+  }
+
   @Test
   void version_1_unknown_gives_the_address_of_the_socket() throws IOException {
     try (Trial trial = new Trial(TRUSTING);
@@ -143,6 +160,8 @@ class ProxyProtocolTest {
         "\u0010\u0004\u0000\u0004MQTT",
         "PROXY TCP4 not an address\r\n",
         "PROXY TCP4 203.0.113.7 127.0.0.1 99999 1883\r\n",
+        "PROXY TCP4 example.com 127.0.0.1 5000 1883\r\n",
+        "PROXY UNKNOWN and a line that is too long, because it has not ended after one hundred and eight bytes of text",
         "PUT / HTTP/1.1\r\n\r\n"
       })
   void what_is_no_header_is_refused(String bytes) throws IOException {

@@ -112,8 +112,8 @@ class ProxiesTest {
   private ServerProcess haproxy() throws IOException {
     String text =
         documented("HAProxy")
-            .replaceFirst("18083", "" + standIn("api1").getPort())
-            .replaceFirst("18083", "" + standIn("api2").getPort());
+            .replaceFirst("port 18083", "port " + standIn("api1").getPort())
+            .replaceFirst("port 18083", "port " + standIn("api2").getPort());
     Files.writeString(home.resolve("haproxy.cfg"), text);
     return started("8884", "/usr/sbin/haproxy", "-db", "-n", "100", "-f", "haproxy.cfg");
   }
