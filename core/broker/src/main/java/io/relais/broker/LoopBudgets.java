@@ -18,6 +18,7 @@ final class LoopBudgets {
   private final ReadingTurns readingTurns = new ReadingTurns();
   private final long backlogBytesMax;
   private long windowBytesLeft;
+  private long spareBytesLeft;
   private long backlogBytes; // of all messages that wait in backlogs
 
   /// @param memoryBytes of the whole broker
@@ -27,6 +28,7 @@ final class LoopBudgets {
     this.longNames = new ByteBudget(Math.max(memoryBytes / 16 / loops, LONG_NAMES_BYTES_MIN));
     this.backlogBytesMax = memoryBytes / 4 / loops;
     this.windowBytesLeft = memoryBytes / 16 / loops;
+    this.spareBytesLeft = memoryBytes / 128 / loops;
   }
 
   private static HeldMemory held(long share, long atLeast) {
@@ -70,5 +72,18 @@ final class LoopBudgets {
   /// @param bytes negative if a message leaves a [Window]
   void chargeWindow(int bytes) {
     windowBytesLeft -= bytes;
+  }
+
+  /// Whether a [Window] may keep an object for its next message.
+  boolean takeSpare(int bytes) {
+    if (spareBytesLeft < bytes) {
+      return false;
+    }
+    spareBytesLeft -= bytes;
+    return true;
+  }
+
+  void returnSpare(int bytes) {
+    spareBytesLeft += bytes;
   }
 }

@@ -529,11 +529,10 @@ final class Outbound {
 
   /// Adds a message to the window.
   Sent onSent(long sequence, int packetId, State state, int payloadBytes, @Nullable String topic) {
-    var sent = new Sent(sequence, packetId, state, loop.nowMillis(), payloadBytes, topic);
+    Sent sent = window.add(sequence, packetId, state, loop.nowMillis(), payloadBytes, topic);
     if (state != State.RELEASED) {
       pace.onSent(sent);
     }
-    window.add(sent);
     return sent;
   }
 

@@ -8,11 +8,15 @@ import org.jspecify.annotations.Nullable;
 /// The QoS 1 and 2 messages that were sent to a client and still have their packet IDs. The
 /// messages themselves are in the queue in the store. Those of transient sessions are not kept.
 ///
+/// A busy window keeps the object of a finished message in its slot, and fills it again. So a
+/// message needs no new object, and acknowledgements in order read neighboring memory.
+///
 /// Owner: the session's loop. Limits: [#IDS] messages. Their memory counts in [LoopBudgets].
 final class Window {
   static final int IDS = 65_535;
 
   private static final int SENT_BYTES = 64;
+  private static final int BUSY_SLOTS = 32;
   private static final @Nullable Sent[] EMPTY = {};
 
   enum State {
@@ -24,33 +28,18 @@ final class Window {
     DONE
   }
 
+  /// Do not use it after [#free].
   static final class Sent {
-    final long sequence;
-    final int packetId;
-    final long millis;
-    final int payloadBytes;
-    final @Nullable String topic;
-    State state;
+    long sequence;
+    int packetId; // 0: it is spare
+    long millis;
+    int payloadBytes;
+    @Nullable String topic; // null: it is not kept here
+    State state = State.DONE;
     int storedBytes; // for QueueSender
     int number; // these two for Pace
     long bytesSoFar;
-    private @Nullable Sent next; // in the same slot
-
-    /// @param topic null: it is not kept here
-    Sent(
-        long sequence,
-        int packetId,
-        State state,
-        long millis,
-        int payloadBytes,
-        @Nullable String topic) {
-      this.sequence = sequence;
-      this.packetId = packetId;
-      this.state = state;
-      this.millis = millis;
-      this.payloadBytes = payloadBytes;
-      this.topic = topic;
-    }
+    private @Nullable Sent next; // in the same slot. A spare one is alone there
 
     private int heapBytes() {
       return SENT_BYTES + (topic == null ? 0 : SENT_BYTES + 2 * topic.length());
@@ -93,24 +82,54 @@ final class Window {
 
   /// @return null if the packet ID is free
   @Nullable Sent get(int packetId) {
-    Sent one = size == 0 ? null : slots[slot(packetId)];
+    Sent one = size == 0 || packetId == 0 ? null : slots[slot(packetId)];
     while (one != null && one.packetId != packetId) {
       one = one.next;
     }
     return one;
   }
 
-  /// @param sent has a free packet ID
-  void add(Sent sent) {
+  /// @param packetId must be free
+  Sent add(
+      long sequence,
+      int packetId,
+      State state,
+      long millis,
+      int payloadBytes,
+      @Nullable String topic) {
     if (size == slots.length) {
-      List<Sent> all = all();
-      slots = new Sent[Math.max(2, 2 * size)];
-      all.forEach(this::link);
+      replaceSlots(new Sent[Math.max(2, 2 * size)]);
     }
-    link(sent);
+    Sent sent = slots[slot(packetId)];
+    if (sent != null && sent.packetId == 0) {
+      budgets.returnSpare(SENT_BYTES);
+      sent.packetId = packetId;
+    } else {
+      sent = new Sent();
+      sent.packetId = packetId;
+      link(sent);
+    }
+    sent.sequence = sequence;
+    sent.state = state;
+    sent.millis = millis;
+    sent.payloadBytes = payloadBytes;
+    sent.topic = topic;
+    sent.storedBytes = 0;
     size++;
     inFlight++;
     budgets.chargeWindow(sent.heapBytes());
+    return sent;
+  }
+
+  private void replaceSlots(@Nullable Sent[] others) {
+    List<Sent> all = all();
+    for (Sent first : slots) {
+      if (first != null && first.packetId == 0) {
+        budgets.returnSpare(SENT_BYTES);
+      }
+    }
+    slots = others;
+    all.forEach(this::link);
   }
 
   private void link(Sent sent) {
@@ -124,24 +143,36 @@ final class Window {
     inFlight--;
   }
 
+  /// Does nothing after [#end].
   void free(Sent sent) {
-    Sent before = null;
-    for (Sent one = slots[slot(sent.packetId)]; one != null; before = one, one = one.next) {
-      if (one == sent) {
-        if (before == null) {
-          slots[slot(sent.packetId)] = one.next;
-        } else {
-          before.next = one.next;
-        }
-        size--;
-        budgets.chargeWindow(-sent.heapBytes());
-        return;
+    if (sent.packetId == 0) {
+      return;
+    }
+    int slot = slot(sent.packetId);
+    boolean isAlone = slots[slot] == sent && sent.next == null;
+    if (!isAlone || slots.length < BUSY_SLOTS || !budgets.takeSpare(SENT_BYTES)) {
+      unlink(sent, slot);
+    }
+    size--;
+    budgets.chargeWindow(-sent.heapBytes());
+    sent.packetId = 0;
+    sent.topic = null;
+  }
+
+  private void unlink(Sent sent, int slot) {
+    if (slots[slot] == sent) {
+      slots[slot] = sent.next;
+    }
+    for (Sent one = slots[slot]; one != null; one = one.next) {
+      if (one.next == sent) {
+        one.next = sent.next;
       }
     }
   }
 
   void end() {
     all().forEach(this::free);
+    replaceSlots(EMPTY);
     inFlight = 0;
   }
 
@@ -156,7 +187,7 @@ final class Window {
   private List<Sent> all() {
     List<Sent> all = new ArrayList<>(size);
     for (Sent first : slots) {
-      for (Sent one = first; one != null; one = one.next) {
+      for (Sent one = first; one != null && one.packetId != 0; one = one.next) {
         all.add(one);
       }
     }

@@ -20,7 +20,9 @@ class PaceTest {
   private int payloadBytes = 10;
 
   private Window.Sent send() {
-    var sent = new Window.Sent(0, 1, Window.State.SENT_QOS_1, now, payloadBytes, null);
+    var sent = new Window.Sent();
+    sent.millis = now;
+    sent.payloadBytes = payloadBytes;
     pace.onSent(sent);
     return sent;
   }

@@ -5,17 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WindowTest {
   private final LoopBudgets budgets = new LoopBudgets(16, 1);
   private final Window window = new Window(budgets);
 
   private Window.Sent send(long sequence) {
-    var sent =
-        new Window.Sent(sequence, Window.usualId(sequence), Window.State.SENT_QOS_1, 0, 0, "t");
-    window.add(sent);
-    return sent;
+    return send(window, sequence);
+  }
+
+  private static Window.Sent send(Window window, long sequence) {
+    return window.add(sequence, Window.usualId(sequence), Window.State.SENT_QOS_1, 0, 0, "t");
+  }
+
+  private static List<Window.Sent> sendAndAcknowledge(Window window, long from, int count) {
+    var all = LongStream.range(from, from + count).mapToObj(one -> send(window, one)).toList();
+    all.forEach(window::finish);
+    all.forEach(window::free);
+    return all;
   }
 
   @Test
@@ -58,22 +69,45 @@ class WindowTest {
   }
 
   @Test
-  void it_behaves_like_a_map_from_ids_to_messages_over_random_histories() {
+  void a_busy_window_uses_its_objects_again_within_the_budget_and_a_quiet_one_keeps_none() {
+    var forForty = new LoopBudgets(128 * 40 * 64, 1);
+    var quiet = new Window(forForty);
+    var busy = new Window(forForty);
+    List<Window.Sent> few = sendAndAcknowledge(quiet, 0, 4);
+    List<Window.Sent> many = sendAndAcknowledge(busy, 0, 64);
+
+    assertThat(sendAndAcknowledge(quiet, 4, 4)).doesNotContainAnyElementsOf(few);
+    assertThat(sendAndAcknowledge(busy, 64, 64)).filteredOn(many::contains).hasSize(40);
+    assertThat(busy.unacknowledged()).isEmpty();
+    assertThat(forForty.takeSpare(1)).isFalse();
+
+    busy.end();
+    assertThat(forForty.takeSpare(40 * 64)).isTrue();
+    assertThat(forForty.takeSpare(1)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 100_000, 1 << 30})
+  void it_behaves_like_a_map_from_ids_to_messages_over_random_histories(long memoryBytes) {
+    var window = new Window(new LoopBudgets(memoryBytes, 1));
     long seed = Long.getLong("relais.seed", 1);
     var random = new Random(seed);
     List<Window.Sent> model = new ArrayList<>();
-    Window.Sent stuck = send(0);
+    Window.Sent stuck = send(window, 0);
     long next = 1;
     for (int step = 0; step < 200_000; step++) {
       if (model.size() < 50 && random.nextBoolean()) {
         next = window.firstFree(next + random.nextInt(1, 3));
-        model.add(send(next));
+        model.add(send(window, next));
       } else if (!model.isEmpty()) {
         Window.Sent sent = model.remove(random.nextInt(model.size()));
-        assertThat(window.get(sent.packetId)).as("seed %d, step %d", seed, step).isSameAs(sent);
+        int packetId = sent.packetId;
+        assertThat(packetId).isEqualTo(Window.usualId(sent.sequence));
+        assertThat(window.get(packetId)).as("seed %d, step %d", seed, step).isSameAs(sent);
         window.finish(sent);
         window.free(sent);
-        assertThat(window.get(sent.packetId)).isNull();
+        assertThat(window.get(packetId)).isNull();
+        assertThat(window.get(0)).isNull();
       }
       assertThat(window.inFlight()).as("seed %d, step %d", seed, step).isEqualTo(model.size() + 1);
       assertThat(window.get(1)).isSameAs(stuck);
