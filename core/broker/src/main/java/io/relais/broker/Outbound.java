@@ -121,6 +121,12 @@ final class Outbound {
 
   void open(Outcome.Claimed claimed) {
     queue.open(claimed);
+    if (separateCopies) {
+      connection
+          .trace()
+          .note(
+              "gets a copy of a message for each Subscription Identifier, as Node-RED needs it. If it acts twice, set mqtt.subscription-identifiers to together");
+    }
   }
 
   /// Releases all messages that are waiting.

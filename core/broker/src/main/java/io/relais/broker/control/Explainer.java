@@ -358,7 +358,7 @@ public final class Explainer {
             new Step(
                 "deliver",
                 "denied",
-                "not sent to '%s', subscription %s: a rule does not allow the client to receive this topic"
+                "not sent to '%s', subscription %s: a rule or a plugin does not allow the client to receive this topic"
                     .formatted(one.clientId(), by)));
       } else if (one.connected() && !(one.stalled() && given > 0)) {
         delivered = true;
