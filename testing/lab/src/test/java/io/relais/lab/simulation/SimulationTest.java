@@ -23,9 +23,8 @@ class SimulationTest {
 
   @Test
   void the_cluster_keeps_its_promises() throws IOException {
-    Long chosen = Long.getLong("relais.seed");
-    long first = chosen == null ? 0 : chosen;
-    long count = Long.getLong("relais.seeds", chosen == null ? SEEDS : 1);
+    long first = Long.getLong("relais.seed", 0);
+    long count = Long.getLong("relais.seeds", SEEDS);
     for (long seed = first; seed < first + count; seed++) {
       Recorder history = Simulation.play(seed);
       Path file = Path.of("target", "simulation-" + seed + ".txt").toAbsolutePath();
@@ -33,7 +32,7 @@ class SimulationTest {
         Files.write(file, history.lines());
       }
       assertThat(history.checker.violations())
-          .as("-Drelais.seed=%d plays it again; its history is in %s", seed, file)
+          .as("--seed %d -Drelais.seeds=1 plays it again; its history is in %s", seed, file)
           .isEmpty();
     }
   }

@@ -43,6 +43,7 @@ class ClusterChaosTest {
             Event.CUT_OFF,
             Event.GIVE_UP,
             Event.KILL_LEADER,
+            Event.KILL_TWO,
             Event.KILL_ALL,
             Event.CALM),
         List.of());

@@ -51,6 +51,7 @@ record JavaApi(SortedMap<String, byte[]> classes) {
   static List<Path> classFolders(Path checkout, String buildFolder) throws IOException {
     try (Stream<Path> modules = Files.walk(checkout, 2)) {
       return modules
+          .filter(module -> Files.exists(module.resolve("pom.xml"))) // not what a move has left
           .map(module -> module.resolve(buildFolder + "/classes"))
           .filter(Files::exists)
           .toList();
