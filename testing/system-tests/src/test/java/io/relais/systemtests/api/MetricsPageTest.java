@@ -33,7 +33,7 @@ class MetricsPageTest {
       These are all metrics of `GET /metrics`. [monitoring.md](monitoring.md#prometheus) says how to read them, \
       and [guarantees.md](guarantees.md#when-a-message-is-dropped) explains the reasons of dropped messages.
 
-      Each node reports only itself. Counters begin at 0 when it starts. `relais_cluster_*` exist only in a cluster. \
+      Each node reports only itself. Most counters begin at 0 when it starts; those of data rules and sinks go on. `relais_cluster_*` exist only in a cluster. \
       Each bridge, data rule, sink, source, webhook and plugin has its own series.
 
       This page is generated. To change it, see [CONTRIBUTING.md](../CONTRIBUTING.md#docs).
