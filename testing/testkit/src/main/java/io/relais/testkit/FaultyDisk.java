@@ -91,6 +91,8 @@ public final class FaultyDisk {
     NAMES
   }
 
+  private static byte @Nullable [] compiled; // once for each JVM
+
   private final Path watched;
   private final Path image;
   private final Path control;
@@ -104,7 +106,7 @@ public final class FaultyDisk {
       watched = Files.createDirectory(real.resolve("disk"));
       image = Files.createDirectory(real.resolve("image"));
       control = Files.write(real.resolve("control"), new byte[CONTROL_BYTES]);
-      library = compile(real);
+      library = Files.write(real.resolve("libfaultydisk.so"), library(real));
       try (FileChannel channel =
           FileChannel.open(control, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
         numbers = channel.map(FileChannel.MapMode.READ_WRITE, 0, CONTROL_BYTES);
@@ -113,6 +115,13 @@ public final class FaultyDisk {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static synchronized byte[] library(Path home) throws IOException {
+    if (compiled == null) {
+      compiled = Files.readAllBytes(compile(home));
+    }
+    return compiled;
   }
 
   private static Path compile(Path home) throws IOException {

@@ -24,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// An MQTT client for tests. It can send any bytes, and does nothing on its own: it sends no pings
@@ -460,6 +461,18 @@ public final class MqttSocket implements AutoCloseable {
       throw failure("expected UNSUBACK id=" + id);
     }
     return unsuback;
+  }
+
+  /// Publishes each number of a range with QoS 1, all at once. A cluster then needs far fewer
+  /// entries than for one after the other.
+  public MqttSocket publishNumbers(String topic, int from, int below) {
+    List<Packet.Publish> all =
+        IntStream.range(from, below)
+            .mapToObj(number -> publishing(topic, "" + number, 1, nextPacketId()))
+            .toList();
+    sendTogether(all.toArray(Packet[]::new));
+    all.forEach(one -> expectAck(PacketType.PUBACK, one.packetId()));
+    return this;
   }
 
   /// Publishes a message, and exchanges all acknowledgements of its QoS.

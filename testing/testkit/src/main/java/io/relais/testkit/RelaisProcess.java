@@ -144,6 +144,10 @@ public final class RelaisProcess implements BrokerUnderTest {
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                // See testing/jvm.options.
+                "-XX:CompileCommand=quiet",
+                "-XX:CompileCommand=inline,com.password4j.Argon2Function::*",
+                "-Dkeystore.pkcs12.keyPbeIterationCount=1",
                 // Saves a quarter of a start without a cache. The tests of packages do verify.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",

@@ -70,10 +70,14 @@ public final class Api implements AutoCloseable {
   /// Signed in as the first administrator. If there is none yet, it gets a quick hash of
   /// [#PASSWORD], because Argon2id would cost more than most tests. Closes with the node.
   public static Api ready(EmbeddedRelais relais) {
-    var administrator = new Accounts.Stored(Role.ADMINISTRATOR, QUICK_HASH, Instant.now());
-    new DocumentCollection<>(relais.administration(), "accounts", Accounts.Stored.class)
-        .create(Accounts.FIRST, administrator);
+    addAccount(relais, Accounts.FIRST, Role.ADMINISTRATOR);
     return ready(relais, PASSWORD);
+  }
+
+  /// It has [#PASSWORD], and signs in without Argon2id.
+  static void addAccount(EmbeddedRelais relais, String name, Role role) {
+    new DocumentCollection<>(relais.administration(), "accounts", Accounts.Stored.class)
+        .create(name, new Accounts.Stored(role, QUICK_HASH, Instant.now()));
   }
 
   /// Signs in as the first administrator, with this password. Closes with the node.

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.api.Role;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.RelaisProcess;
 import java.io.IOException;
@@ -119,18 +120,13 @@ class SignInTest {
   }
 
   @Test
-  @Tag("slow")
   void a_viewer_ends_no_session_but_its_own_and_leaves_streams_to_others() throws Exception {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais)) {
-      api.post(
-              "/api/v1/accounts",
-              json("{'username': 'bob', 'role': 'viewer', 'password': 'bobs password'}"))
-          .is(201);
+      Api.addAccount(relais, "bob", Role.VIEWER);
       List<Api> sessions = new ArrayList<>();
       for (int i = 0; i < 51; i++) {
-        sessions.add(
-            api.as(api.post(SESSION, signIn("bob", "bobs password")).is(200).text("token")));
+        sessions.add(api.as(api.post(SESSION, signIn("bob", PASSWORD)).is(200).text("token")));
       }
 
       api.get("/api/v1/nodes").is(200);

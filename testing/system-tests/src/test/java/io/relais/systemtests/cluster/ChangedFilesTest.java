@@ -69,10 +69,7 @@ class ChangedFilesTest {
       cluster.stop("n3");
       cluster.start("n3");
 
-      MqttSocket publisher = cluster.connect("n3", "publisher", how -> how);
-      for (int i = 0; i < 100; i++) {
-        publisher.publish("t", "" + i, 1);
-      }
+      cluster.connect("n3", "publisher", how -> how).publishNumbers("t", 0, 100);
       MqttSocket keeper = cluster.connect("n2", "keeper", Connecting::persistent);
       for (int i = 0; i < 100; i++) {
         assertThat(text(keeper.receive())).isEqualTo("" + i);

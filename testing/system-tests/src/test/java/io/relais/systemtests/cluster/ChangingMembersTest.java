@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class ChangingMembersTest {
   private static final String REMOVED = "This node was removed from its cluster";
+
+  /// Without a pause, the publisher takes the processors from the nodes that start.
+  private static final Duration BETWEEN_MESSAGES = Duration.ofMillis(100);
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
@@ -49,6 +53,7 @@ class ChangingMembersTest {
               int count = 0;
               while (!isDone.get()) {
                 publisher.publish("load", "m" + count++, 1);
+                LockSupport.parkNanos(BETWEEN_MESSAGES.toNanos());
               }
               return count;
             },

@@ -35,10 +35,7 @@ class RecoverTest {
         "cluster.tls.key=" + certs.resolve("cluster-all.key"));
     cluster.create(ALL);
     cluster.connect("n1", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();
-    MqttSocket publisher = cluster.connect("n2", "publisher", how -> how);
-    for (int i = 0; i < 200; i++) {
-      publisher.publish("t", "" + i, 1);
-    }
+    cluster.connect("n2", "publisher", how -> how).publishNumbers("t", 0, 200);
     Stream.of(ALL).forEach(cluster::kill);
     DataDirectory.delete(cluster.home().resolve("n1"));
     DataDirectory.delete(cluster.home().resolve("n3"));

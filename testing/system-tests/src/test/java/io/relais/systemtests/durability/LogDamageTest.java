@@ -4,6 +4,7 @@ import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.protocol.Packet;
+import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.RelaisProcess;
@@ -50,7 +51,7 @@ class LogDamageTest {
   /// @return its newest log
   private Path fill(int lastBytes) throws IOException {
     Path data = data();
-    RelaisProcess broker = start(data);
+    RelaisProcess broker = RelaisProcess.start(Map.of(), "store=disk", "data=" + data);
     try (MqttSocket keeper = new MqttSocket("K", broker.link(), MQTT_5);
         MqttSocket publisher = new MqttSocket("P", broker.link(), MQTT_5)) {
       keeper.connect("keeper", Connecting::persistent);
@@ -68,10 +69,6 @@ class LogDamageTest {
       broker.process().awaitEnd(END_MAX);
       broker.close();
     }
-  }
-
-  private static RelaisProcess start(Path data) {
-    return RelaisProcess.start(Map.of(), "store=disk", "data=" + data);
   }
 
   private static Path newestLog(Path data) throws IOException {
@@ -176,8 +173,8 @@ class LogDamageTest {
 
   /// How many of the messages are there, which must be the first ones, in order.
   private static int messagesIn(Path data, String how) {
-    RelaisProcess broker = start(data);
-    try (MqttSocket keeper = new MqttSocket("K", broker.link(), MQTT_5);
+    try (var broker = EmbeddedRelais.start("store=disk", "data=" + data);
+        MqttSocket keeper = new MqttSocket("K", broker.link(), MQTT_5);
         MqttSocket publisher = new MqttSocket("P", broker.link(), MQTT_5)) {
       publisher.connect("publisher");
       publisher.publish("kept", "end", 1);
@@ -193,10 +190,6 @@ class LogDamageTest {
         assertThat(text).as(how).startsWith("message " + i);
       }
       throw new AssertionError(how + ": more messages than were sent");
-    } finally {
-      broker.process().kill();
-      broker.process().awaitEnd(END_MAX);
-      broker.close();
     }
   }
 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -62,7 +63,7 @@ class CloudGroupTest {
               "8883 (MQTT, TLS)",
               "warning: without TLS",
               "confirm this plan with --yes");
-      shell.edit(text -> text.replaceFirst("devices: .*", "devices: tls"));
+      shell.edit(text -> text.replaceFirst("devices: .*", "devices: tls") + Shell.QUICK);
       assertThat(hosts.folder().resolve("host-0")).doesNotExist();
 
       interruptAndContinue();
@@ -168,6 +169,7 @@ class CloudGroupTest {
 
     await()
         .atMost(Shell.PATIENCE)
+        .pollInterval(Duration.ofMillis(500))
         .until(() -> host.run("systemctl is-active relais || true").equals("active"));
     assertThat(shell.works("apply", "--yes")).doesNotContain("start");
     assertThat(shell.column("version")).containsExactly(Packages.version());

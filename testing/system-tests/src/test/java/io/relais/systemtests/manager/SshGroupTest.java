@@ -27,9 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class SshGroupTest {
-  /// Three nodes share the processors of one machine.
-  private static final String QUICK = "jvm-options: -XX:TieredStopAtLevel=1\n";
-
   private static final String LIMITS =
       "docker inspect --format '{{json .HostConfig.Ulimits}}' relais";
 
@@ -48,7 +45,7 @@ class SshGroupTest {
       Hosts.Host c = hosts.host(2);
       shell.works(
           "create", "-i", hosts.key(), "--hosts", "root@%s,ann@%s,ann@%s".formatted(a, b, c));
-      shell.edit(text -> text + QUICK);
+      shell.edit(text -> text + Shell.QUICK);
       mendAccess(a, b, c);
       mendMachines(a, b);
       addDevice(Shell.find("password: (\\S+)", shell.works("install")));
@@ -177,6 +174,7 @@ class SshGroupTest {
           "docker",
           "--docker-version",
           "1.2.3");
+      shell.edit(text -> text + Shell.QUICK);
 
       assertThat(shell.works("install", "--package", Packages.image()))
           .contains("apt does not offer 1.2.3")
@@ -197,7 +195,7 @@ class SshGroupTest {
       assertThat(host.run("apt-mark showhold")).isEmpty();
       assertThat(host.run("docker ps --format '{{.Names}}'")).isEqualTo("relais");
       assertThat(host.run("relais --version")).contains(Packages.version());
-      shell.edit(text -> text + "jvm-options: -XX:+NoSuchOption\n");
+      shell.edit(text -> text.replaceFirst("jvm-options: ", "$0-XX:+NoSuchOption "));
       assertThat(shell.fails("apply"))
           .contains("Unrecognized VM option", "running again on lyon-1");
       shell.works("destroy", "--yes");

@@ -68,7 +68,7 @@ final class Tmux implements AutoCloseable {
     var screen = new AtomicReference<>("");
     await()
         .atMost(PATIENCE)
-        .pollInterval(Duration.ofMillis(40))
+        .pollInterval(Duration.ofMillis(150))
         .untilAsserted(
             () -> {
               screen.set(run("capture-pane", "-p"));

@@ -16,14 +16,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// A publisher with up to 500 QoS 1 messages a second, and a persistent subscriber. Each moves to
+/// A publisher with up to 100 QoS 1 messages a second, and a persistent subscriber. Each moves to
 /// the next node when it loses its connection. The property `relais.traffic` sets another rate.
 ///
 /// Owner: its two threads.
 final class Traffic implements AutoCloseable {
   static final String USER = "device";
   static final String PASSWORD = "a password of devices";
-  private static final int WINDOW = Integer.getInteger("relais.traffic", 500) / 10;
+  private static final int WINDOW = Integer.getInteger("relais.traffic", 100) / 10;
   private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final List<String> addresses;

@@ -43,9 +43,9 @@ class DockerTest {
         List.of("compose.yaml", "compose.cluster.yaml", "dist/packaging/Dockerfile")) {
       host.put(Commands.inRepository(file), "/" + file);
     }
-    // These nodes end before optimized code would pay off.
+    // These nodes end before optimized code would pay off. ArchiveTest verifies their classes.
     host.run(
-        "sed -i '/^x-cluster:/a\\  RELAIS_JVM_OPTIONS: -XX:TieredStopAtLevel=1' compose.cluster.yaml");
+        "sed -i '/^x-cluster:/a\\  RELAIS_JVM_OPTIONS: -XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote' compose.cluster.yaml");
     InstallTest.download(host, Packages.image());
     host.run(documented("install", "Docker and Podman"));
   }

@@ -130,6 +130,8 @@ class InstallTest {
   static void awaitOutput(Host host, String script, String expected) {
     await()
         .atMost(Duration.ofMinutes(3))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(1)) // each look starts programs
         .untilAsserted(() -> assertThat(host.run(script)).contains(expected));
   }
 

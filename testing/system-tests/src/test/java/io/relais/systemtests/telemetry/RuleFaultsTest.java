@@ -60,9 +60,9 @@ class RuleFaultsTest {
 
     for (int round = 0; round < 3; round++) {
       String leader = leader();
-      MqttSocket device = nodes.connect(leader, "device", how -> how);
-      IntStream.range(round * ROUND, (round + 1) * ROUND)
-          .forEach(i -> device.publish("in", "" + i, 1));
+      nodes
+          .connect(leader, "device", how -> how)
+          .publishNumbers("in", round * ROUND, (round + 1) * ROUND);
       nodes.kill(leader);
       nodes.launch(leader, ALL);
       nodes.awaitReady(ALL);
