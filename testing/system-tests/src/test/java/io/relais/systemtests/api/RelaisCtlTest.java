@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands of `relais ctl`. Those of a test with the same environment share a process.
-class CtlTest {
+class RelaisCtlTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
 
