@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The rounds of [ClusterChaosTest] on a cluster whose log is in Kafka, RabbitMQ or Redis. The
-/// first round kills that server under load. Two faults of the nodes follow with Redis, and all of
-/// them with all servers if `relais.chaos.rounds` is set.
+/// first round kills that server under load. A power cut of the nodes follows with Redis. The
+/// simulation plays their other faults, and so does this test if `relais.chaos.rounds` is set.
 @Tag("slow")
 class ExternalLogChaosTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -175,8 +175,7 @@ class ExternalLogChaosTest {
               "cluster.log.replicas=0"),
           "stream",
           () -> restart(server),
-          Event.CUT_POWER_OF_ALL,
-          Event.GIVE_UP);
+          Event.CUT_POWER_OF_ALL);
     }
   }
 

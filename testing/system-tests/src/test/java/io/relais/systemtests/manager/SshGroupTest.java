@@ -195,7 +195,7 @@ class SshGroupTest {
       assertThat(host.run("apt-mark showhold")).isEmpty();
       assertThat(host.run("docker ps --format '{{.Names}}'")).isEqualTo("relais");
       assertThat(host.run("relais --version")).contains(Packages.version());
-      shell.edit(text -> text.replaceFirst("jvm-options: ", "$0-XX:+NoSuchOption "));
+      shell.edit(text -> text.replace("TieredStopAtLevel=1", "+NoSuchOption"));
       assertThat(shell.fails("apply"))
           .contains("Unrecognized VM option", "running again on lyon-1");
       shell.works("destroy", "--yes");
