@@ -319,6 +319,9 @@ final class Outbound {
   /// The store has added an entry to the session's queue, or passes on a QoS 0 message.
   void onQueued(long epoch, QueueEntry entry) {
     assert loop.inEventLoop();
+    if (entry.retain()) {
+      retained.answerNow();
+    }
     boolean isQueued = entry.sequence() != QueueEntry.NOT_QUEUED;
     if (!session.isOpen()) {
       if (isQueued) {

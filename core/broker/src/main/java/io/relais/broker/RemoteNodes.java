@@ -263,6 +263,10 @@ final class RemoteNodes implements Bus.Receiver {
 
   // ---- the barrier: any thread, or the loop that is given. A single node runs each task at once.
 
+  boolean isCluster() {
+    return shared;
+  }
+
   /// Whether a route contains every subscriber in the cluster.
   boolean isComplete(Route route, Router router) {
     // In this order: the route may be older than what the barrier has learned.

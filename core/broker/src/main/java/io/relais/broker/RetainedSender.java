@@ -34,6 +34,7 @@ final class RetainedSender {
   private final RemoteNodes remote;
   private final ArrayDeque<Scan> scans = new ArrayDeque<>(0);
   private boolean reading;
+  private @Nullable Runnable suback; // waits for the first page
 
   // Topics with a newer retained message that arrived while a page was being read. There are few of
   // them, because publishers have to wait if the store is slow.
@@ -66,8 +67,8 @@ final class RetainedSender {
 
   /// Sends the retained messages for new subscriptions.
   ///
-  /// @param answer sends the SUBACK. It runs after the first page is read and before it is sent. So
-  ///   a message that is published after the SUBACK does not also arrive as a retained message
+  /// @param answer sends the SUBACK. It runs before the first page is sent, but only when no later
+  ///   message can enter that page, and so arrive twice
   void begin(
       List<StoredSubscription> subscriptions,
       Predicate<SubscriptionFilter> isSubscribed,
@@ -77,7 +78,17 @@ final class RetainedSender {
     if (busy) {
       answer.run();
     } else {
-      readPage(answer);
+      suback = answer;
+      readPage();
+    }
+  }
+
+  /// Sends the SUBACK if it waits. The store passes on the entries of a page before its outcome.
+  void answerNow() {
+    Runnable waiting = suback;
+    suback = null;
+    if (waiting != null) {
+      waiting.run();
     }
   }
 
@@ -95,7 +106,7 @@ final class RetainedSender {
   /// Continues after the client has read its messages.
   void goOn() {
     if (!reading && !scans.isEmpty()) {
-      readPage(() -> {});
+      readPage();
     }
   }
 
@@ -103,7 +114,7 @@ final class RetainedSender {
     scans.removeIf(scan -> scan.subscription.filter().equals(filter));
   }
 
-  private void readPage(Runnable read) {
+  private void readPage() {
     reading = true;
     overtaken = Set.of(); // the store has those already
     Scan scan = scans.remove();
@@ -114,11 +125,14 @@ final class RetainedSender {
               new Command.QueueRetained(
                   session.clientId(), session.epoch(), subscription, scan.after),
               outcome -> {
-                read.run();
+                answerNow();
                 if (outcome instanceof Outcome.RetainedQueued queued) {
                   onPage(scan, queued.direct(), queued.next());
                 }
               });
+      if (!remote.isCluster()) {
+        answerNow(); // a turn gives its commands to the store before it writes to sockets
+      }
     } else {
       if (scan.after == null && remote.mayBeBehind()) {
         loop.lane().catchUp();
@@ -129,7 +143,7 @@ final class RetainedSender {
               scan.after,
               Command.RETAINED_PAGE,
               (RetainedPage page) -> {
-                read.run();
+                answerNow();
                 onPage(scan, page.messages(), page.next());
               });
     }

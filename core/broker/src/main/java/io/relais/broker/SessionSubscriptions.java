@@ -379,15 +379,10 @@ final class SessionSubscriptions {
           done.accept(reasons);
           withRetained.forEach(this::sendSystemValues);
         };
-    if (session.isPersistent()) {
-      answer.run(); // retained messages reach it through its queue, at worst twice
-    }
     loop.afterAllSubmitted(
         () -> {
           if (session.isOpen()) {
-            outbound
-                .retained()
-                .begin(withRetained, this::has, session.isPersistent() ? () -> {} : answer);
+            outbound.retained().begin(withRetained, this::has, answer);
           }
         });
   }

@@ -12,6 +12,7 @@ import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.testkit.AgainstBroker;
 import io.relais.testkit.Clients;
+import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,25 @@ class SubscribeUnderChangeTest {
         message = subscriber.expectPublish();
       }
       assertThat(last).as("in round %d", round).isEqualTo("new");
+    }
+  }
+
+  @Test
+  void a_retained_message_that_is_published_after_the_suback_reaches_a_persistent_session_once(
+      Clients clients) {
+    MqttSocket publisher = clients.connected(MQTT_3_1_1);
+    MqttSocket subscriber = clients.open(MQTT_3_1_1);
+    subscriber.connect(clients.id(), Connecting::persistent);
+    for (int round = 0; round < 100; round++) {
+      String topic = clients.topic();
+      subscriber.subscribe(topic, 1);
+
+      publisher.publishRetained(topic, "new", 1);
+      publisher.publish(topic, "end", 1);
+
+      assertThat(List.of(text(subscriber.receive()), text(subscriber.receive())))
+          .as("in round %d", round)
+          .containsExactly("new", "end");
     }
   }
 
