@@ -1,14 +1,19 @@
 package io.relais.runtime;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.format.DateTimeFormatter.RFC_1123_DATE_TIME;
 
 import io.relais.formats.Urls;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
@@ -16,6 +21,8 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -43,6 +50,29 @@ public final class WebService {
             .followRedirects(HttpClient.Redirect.NEVER)
             .connectTimeout(timeout);
     return tls == null ? client : client.sslContext(tls);
+  }
+
+  /// Waits for the whole answer. The timeout of a request covers only its headers.
+  ///
+  /// @throws IOException with the [#problem] as its message
+  public static HttpResponse<String> fetchJson(
+      HttpClient client, URI url, HttpRequest.Builder request, Duration timeout, int bytesMax)
+      throws IOException, InterruptedException {
+    try {
+      Future<HttpResponse<String>> answer =
+          client.sendAsync(
+              request.uri(Urls.forHttpClient(url)).header("Accept", "application/json").build(),
+              BodyHandlers.limiting(BodyHandlers.ofString(UTF_8), bytesMax));
+      try {
+        return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      } finally {
+        answer.cancel(true);
+      }
+    } catch (ExecutionException e) {
+      throw new IOException(problem(e), e.getCause());
+    } catch (TimeoutException | UnknownHostException e) {
+      throw new IOException(problem(e), e);
+    }
   }
 
   /// The URL up to the first part of its path. The rest can be a secret, as in

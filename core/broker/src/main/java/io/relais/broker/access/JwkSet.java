@@ -12,7 +12,6 @@ import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.relais.formats.Urls;
 import io.relais.protocol.ReasonCode;
 import io.relais.runtime.WebService;
 import java.io.IOException;
@@ -21,7 +20,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,12 +34,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -173,29 +168,12 @@ final class JwkSet implements TokenKeys {
   }
 
   private static String get(HttpClient http, URI url) throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(Urls.forHttpClient(url))
-            .timeout(TIMEOUT)
-            .header("Accept", "application/json")
-            .build();
-    CompletableFuture<HttpResponse<String>> asked =
-        http.sendAsync(
-            request,
-            BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), BYTES_MAX));
-    try {
-      HttpResponse<String> answer = asked.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-      if (answer.statusCode() != 200) {
-        throw new IOException(
-            "the server answered with status " + answer.statusCode() + ", not 200");
-      }
-      return answer.body();
-    } catch (ExecutionException e) {
-      throw new IOException(WebService.problem(e), e);
-    } catch (TimeoutException e) {
-      throw new IOException("there was no complete answer within " + TIMEOUT.toSeconds() + " s", e);
-    } finally {
-      asked.cancel(true);
+    HttpResponse<String> answer =
+        WebService.fetchJson(http, url, HttpRequest.newBuilder(), TIMEOUT, BYTES_MAX);
+    if (answer.statusCode() != 200) {
+      throw new IOException("the server answered with status " + answer.statusCode() + ", not 200");
     }
+    return answer.body();
   }
 
   private static String read(Path file) throws IOException {

@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.DiscoveredDevice;
 import io.relais.api.DiscoveredDevice.Availability;
+import io.relais.api.RuleDefinition;
 import io.relais.node.feature.MemoryDocuments;
 import io.relais.node.feature.MemoryTaps;
 import io.relais.runtime.Worker;
 import io.relais.storage.Message;
+import io.relais.telemetry.rule.Rule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -138,5 +141,96 @@ class DiscoveredDevicesTest {
     assertThat(devices()).isEmpty();
     assertThat(discovery.inventory().invalid()).containsOnlyKeys(CONFIG);
     assertThat(discovery.isAtLimit()).isTrue();
+  }
+
+  @Test
+  void the_conventions_of_home_assistant_tasmota_and_homie_are_read() {
+    retain(
+        """
+        homeassistant/device/garage/config {"~": "g", "dev": {"ids": "g", "name": "Garage"}, "avty_t": "~/lwt", "cmps": {"a": {"p": "sensor", "name": "Tank", "stat_t": "~/a/state", "unit_of_meas": "m", "val_tpl": "{{ (value_json['mm'][0] | float(0)) / 1000 }}"}, "b": {"p": "binary_sensor", "dev_cla": "door", "stat_t": "~/b/state", "pl_on": "up", "pl_off": "down"}, "gone": {"p": "sensor"}}}
+        g/lwt online
+        g/a/state {"mm": [1250]}
+        tasmota/discovery/AABBCCDDEEFF/config {"dn": "Washer", "t": "washer", "ft": "%prefix%/%topic%/", "tp": ["cmnd", "stat", "tele"], "rl": [1, 0]}
+        tasmota/discovery/AABBCCDDEEFF/sensors {"sn": {"Time": "2026-03-01T12:00:00", "ENERGY": {"Power": 45}}}
+        tele/washer/LWT Online
+        tele/washer/STATE {"POWER": "ON"}
+        homie/boiler/$homie 4.0
+        homie/boiler/$name Boiler
+        homie/boiler/$state lost
+        homie/boiler/$nodes water
+        homie/boiler/water/$properties temperature
+        homie/boiler/water/temperature/$unit °C
+        homie/boiler/water/temperature 61.5
+        homie/5/pump/$description {"name": "Pump", "nodes": {"m": {"properties": {"on": {"datatype": "boolean"}}}}}
+        homie/5/pump/$state ready
+        homie/5/pump/m/on true
+        g/b/state up
+        """);
+
+    assertThat(summaries())
+        .containsExactlyInAnyOrder(
+            "Boiler OFFLINE, temperature 61.5°C",
+            "Garage ONLINE, Door true, Tank 1.25m",
+            "Pump ONLINE, on true",
+            "Washer ONLINE, Switch true, Power 45.0W");
+  }
+
+  @Test
+  void a_state_topic_can_have_wildcards_and_equal_names_are_told_apart() {
+    retain(
+        """
+        homeassistant/device/b/config {"dev": {"ids": "b", "name": "Probe"}, "stat_t": "+/ble/b", "cmps": {"a": {"p": "sensor", "dev_cla": "power", "val_tpl": "{{value_json.power_a}}"}, "b": {"p": "sensor", "dev_cla": "power", "val_tpl": "{{value_json.power_b}}"}, "c": {"p": "sensor", "stat_t": "#"}}}
+        hall/ble/b {"power_a": 1, "power_b": 2}
+        """);
+
+    assertThat(summaries()).containsExactly("Probe UNKNOWN, Power a 1.0, Power b 2.0");
+  }
+
+  @Test
+  void topics_that_differ_in_one_level_share_a_data_rule_whose_name_is_free() {
+    retain(
+        """
+        homeassistant/sensor/a/config {"dev": {"ids": "k", "name": "Küche"}, "name": "Time", "stat_t": "k/a/state", "unit_of_meas": "s"}
+        homeassistant/binary_sensor/b/config {"dev": {"ids": "k"}, "name": "1st door", "stat_t": "k/b/state"}
+        """);
+    devices();
+    var rules = new DeviceRules(List.of(Rule.of("kuche", "other", Rule.HISTORY)), Map.of());
+
+    Map<String, RuleDefinition> made =
+        rules.missing(requireNonNull(discovery.inventory().devices().get("ha:k")));
+
+    assertThat(made).containsOnlyKeys("kuche-2");
+    RuleDefinition rule = requireNonNull(made.get("kuche-2"));
+    assertThat(rule.filter()).isEqualTo("k/{field}/state");
+    assertThat(rule.fields())
+        .containsExactlyInAnyOrder(
+            new RuleDefinition.Field("a", "time_2", null, null, "number", null, "s"),
+            new RuleDefinition.Field(
+                "b", "value_1st_door", null, null, null, List.of("OFF=0", "ON=1"), null));
+  }
+
+  /// @param lines each a topic and its payload
+  private void retain(String lines) {
+    for (String line : lines.lines().toList()) {
+      String[] parts = line.split(" ", 2);
+      var _ = taps.publish(Message.of(parts[0], parts[1].getBytes(UTF_8), 1, true));
+    }
+  }
+
+  private List<String> summaries() {
+    return devices().stream().map(DiscoveredDevicesTest::summary).toList();
+  }
+
+  private static String summary(DiscoveredDevice device) {
+    var text = new StringBuilder(device.name() + " " + device.availability());
+    for (var entity : device.entities()) {
+      if (entity.value() != null && !entity.minor()) {
+        text.append(
+            ", %s %s%s"
+                .formatted(
+                    entity.name(), entity.value().asString(), Objects.toString(entity.unit(), "")));
+      }
+    }
+    return text.toString();
   }
 }

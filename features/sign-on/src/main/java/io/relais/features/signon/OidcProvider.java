@@ -18,25 +18,16 @@ import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.relais.api.SingleSignOnStart;
 import io.relais.broker.access.JwtSource;
 import io.relais.broker.control.ApiException;
-import io.relais.formats.Urls;
-import io.relais.formats.tls.ClientTls;
 import io.relais.rest.BearerTokens;
 import io.relais.runtime.Clock;
 import io.relais.runtime.WebService;
 import io.relais.server.config.OidcConfiguration;
 import io.relais.server.config.WebAddress;
-import java.io.IOException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.UnknownHostException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -44,12 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Talks to a provider of OpenID Connect: the authorization code flow with PKCE.
@@ -57,11 +43,23 @@ import org.jspecify.annotations.Nullable;
 /// The nonce is a hash of the verifier. So no node has to remember a sign-in that has begun, and a
 /// stolen code is useless even if the provider ignores PKCE.
 ///
-/// Owner: any thread that may wait. Limits: [#TIMEOUT] and [#ANSWER_BYTES_MAX] for each answer.
-final class OidcProvider implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+/// Owner: any thread that may wait.
+final class OidcProvider {
   private static final Duration DISCOVERY_LIFE = Duration.ofMinutes(1);
-  private static final int ANSWER_BYTES_MAX = 1 << 20;
+
+  interface Transport {
+    /// @throws ApiException if there is no answer
+    Response send(Request request) throws InterruptedException;
+  }
+
+  /// @param form the body of a POST; null: it is a GET
+  record Request(String url, @Nullable String authorization, @Nullable String form) {
+    static Request get(String url) {
+      return new Request(url, null, null);
+    }
+  }
+
+  record Response(int status, String body) {}
 
   private record Discovered(Map<String, Object> fields, long nanos) {
     boolean lists(String field, String value) {
@@ -70,15 +68,14 @@ final class OidcProvider implements AutoCloseable {
   }
 
   private final OidcConfiguration settings;
-  private final HttpClient http;
+  private final Transport transport;
   private final Clock clock;
   private volatile @Nullable Discovered discovered;
 
-  OidcProvider(OidcConfiguration settings, Clock clock) throws IOException {
+  OidcProvider(OidcConfiguration settings, Transport transport, Clock clock) {
     this.clock = clock;
     this.settings = settings;
-    this.http =
-        WebService.client(TIMEOUT, new ClientTls(settings.ca(), null, null).context()).build();
+    this.transport = transport;
   }
 
   SingleSignOnStart start(boolean asksAgain) throws InterruptedException {
@@ -126,9 +123,7 @@ final class OidcProvider implements AutoCloseable {
         && tokens.get("access_token") instanceof String token
         && token.matches("[!-~]+")) {
       Map<String, Object> more =
-          ask(
-              endpoint(provider, "userinfo_endpoint"),
-              HttpRequest.newBuilder().header("Authorization", "Bearer " + token));
+          ask(new Request(endpoint(provider, "userinfo_endpoint"), "Bearer " + token, null));
       if (!Objects.equals(more.get("sub"), claims.get("sub"))) {
         throw ApiException.unauthorized("The provider's UserInfo is about another person");
       }
@@ -150,8 +145,7 @@ final class OidcProvider implements AutoCloseable {
                 verifier,
                 "redirect_uri",
                 settings.redirectUri()));
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder().header("Content-Type", "application/x-www-form-urlencoded");
+    String authorization = null;
     String secret = settings.clientSecret();
     String methods = "token_endpoint_auth_methods_supported";
     if (secret == null) {
@@ -161,11 +155,9 @@ final class OidcProvider implements AutoCloseable {
       fields.putAll(Map.of("client_id", settings.clientId(), "client_secret", secret));
     } else {
       String both = encode(settings.clientId()) + ":" + encode(secret); // RFC 6749, 2.3.1
-      request.header(
-          "Authorization", "Basic " + Base64.getEncoder().encodeToString(both.getBytes(UTF_8)));
+      authorization = "Basic " + Base64.getEncoder().encodeToString(both.getBytes(UTF_8));
     }
-    return ask(
-        endpoint(provider, "token_endpoint"), request.POST(BodyPublishers.ofString(form(fields))));
+    return ask(new Request(endpoint(provider, "token_endpoint"), authorization, form(fields)));
   }
 
   /// Fetches the keys each time, because sign-ins are rare and keys change.
@@ -179,7 +171,7 @@ final class OidcProvider implements AutoCloseable {
         throw new BadJOSEException(
             "it is signed with " + algorithm + "; choose RS256 at the provider");
       }
-      JWKSet keys = JWKSet.parse(ask(endpoint(provider, "jwks_uri"), HttpRequest.newBuilder()));
+      JWKSet keys = JWKSet.parse(ask(Request.get(endpoint(provider, "jwks_uri"))));
       var checks = new DefaultJWTProcessor<SecurityContext>();
       checks.setJWSKeySelector(
           new JWSVerificationKeySelector<>(algorithm, new ImmutableJWKSet<>(keys)));
@@ -190,7 +182,12 @@ final class OidcProvider implements AutoCloseable {
                   .claim("iss", provider.fields.get("issuer"))
                   .claim("nonce", nonce(verifier))
                   .build(),
-              Set.of("sub", "iat", "exp")));
+              Set.of("sub", "iat", "exp")) {
+            @Override
+            protected Date currentTime() {
+              return Date.from(clock.instant());
+            }
+          });
       Map<String, Object> claims = checks.process(token, null).getClaims();
       if (!settings.clientId().equals(claims.getOrDefault("azp", settings.clientId()))) {
         throw new BadJOSEException("it is for another client (azp)");
@@ -210,8 +207,7 @@ final class OidcProvider implements AutoCloseable {
       return known;
     }
     String issuer = settings.issuer().replaceFirst("/$", "");
-    Map<String, Object> fields =
-        ask(issuer + "/.well-known/openid-configuration", HttpRequest.newBuilder());
+    Map<String, Object> fields = ask(Request.get(issuer + "/.well-known/openid-configuration"));
     if (!issuer.equals(String.valueOf(fields.get("issuer")).replaceFirst("/$", ""))) {
       throw ApiException.unavailable(
           "The provider calls itself %s, but admin.oidc.issuer is %s"
@@ -231,9 +227,8 @@ final class OidcProvider implements AutoCloseable {
     return url;
   }
 
-  private Map<String, Object> ask(String url, HttpRequest.Builder request)
-      throws InterruptedException {
-    HttpResponse<String> answer = send(url, request);
+  private Map<String, Object> ask(Request request) throws InterruptedException {
+    Response answer = transport.send(request);
     Map<String, Object> fields;
     try {
       fields = JSONObjectUtils.parse(answer.body());
@@ -251,39 +246,12 @@ final class OidcProvider implements AutoCloseable {
                       ? "check admin.oidc.client-id and client-secret"
                       : "try again, or see its log"));
     }
-    if (fields == null || answer.statusCode() != 200) {
+    if (fields == null || answer.status() != 200) {
       throw ApiException.unavailable(
           "%s does not answer like a provider of OpenID Connect (status %d); check admin.oidc.issuer"
-              .formatted(WebService.shown(url), answer.statusCode()));
+              .formatted(WebService.shown(request.url()), answer.status()));
     }
     return fields;
-  }
-
-  private HttpResponse<String> send(String url, HttpRequest.Builder request)
-      throws InterruptedException {
-    try {
-      Future<HttpResponse<String>> answer =
-          http.sendAsync(
-              request
-                  .uri(Urls.forHttpClient(URI.create(url)))
-                  .header("Accept", "application/json")
-                  .build(),
-              BodyHandlers.limiting(BodyHandlers.ofString(UTF_8), ANSWER_BYTES_MAX));
-      try {
-        return answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      } finally {
-        answer.cancel(true);
-      }
-    } catch (ExecutionException | TimeoutException | UnknownHostException e) {
-      throw ApiException.unavailable(
-          "Cannot reach the provider at %s: %s%s"
-              .formatted(
-                  WebService.shown(url),
-                  WebService.problem(e),
-                  e.getCause() instanceof SSLException
-                      ? "; a private authority needs admin.oidc.ca"
-                      : ""));
-    }
   }
 
   private static String form(Map<String, String> fields) {
@@ -294,10 +262,5 @@ final class OidcProvider implements AutoCloseable {
 
   private static String encode(String text) {
     return URLEncoder.encode(text, UTF_8);
-  }
-
-  @Override
-  public void close() {
-    http.shutdownNow();
   }
 }

@@ -49,7 +49,8 @@ public final class SignOnFeature implements Feature, SessionProvider {
     }
   }
 
-  private record Configured(String name, OidcProvider provider, SignOnSessions sessions) {}
+  private record Configured(
+      String name, HttpTransport transport, OidcProvider provider, SignOnSessions sessions) {}
 
   private interface Request<T> {
     T of(Configured configured) throws InterruptedException;
@@ -63,13 +64,17 @@ public final class SignOnFeature implements Feature, SessionProvider {
   private SignOnFeature(FeatureContext context) throws IOException {
     OidcConfiguration keys = context.configuration().admin().oidc();
     Clock clock = context.clock();
-    configured =
-        keys == null
-            ? null
-            : new Configured(
-                keys.name(),
-                new OidcProvider(keys, clock),
-                new SignOnSessions(context.documents(), keys, clock));
+    if (keys == null) {
+      configured = null;
+    } else {
+      var transport = new HttpTransport(keys);
+      configured =
+          new Configured(
+              keys.name(),
+              transport,
+              new OidcProvider(keys, transport, clock),
+              new SignOnSessions(context.documents(), keys, clock));
+    }
     warnings = new Interval(clock, Duration.ofMinutes(1));
     context.routes(this::addTo);
   }
@@ -150,7 +155,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
   @Override
   public void close() {
     if (configured != null) {
-      configured.provider.close();
+      configured.transport.close();
     }
   }
 }

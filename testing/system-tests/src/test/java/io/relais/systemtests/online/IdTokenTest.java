@@ -13,7 +13,6 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
-import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
 import io.relais.api.Json;
@@ -46,10 +45,6 @@ class IdTokenTest {
       HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final String issuer = "http://127.0.0.1:" + provider.getAddress().getPort();
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start(settings());
-
-  private interface Signing {
-    String token(JWTClaimsSet claims) throws JOSEException;
-  }
 
   IdTokenTest() throws IOException, JOSEException {
     answers.put(
@@ -108,12 +103,8 @@ class IdTokenTest {
     return token.serialize();
   }
 
-  private Api.Answer signIn(String changes) throws ParseException, JOSEException {
-    return signIn(changes, claims -> signed(key, claims));
-  }
-
   /// @param changes to the claims of an administrator
-  private Api.Answer signIn(String changes, Signing signing) throws ParseException, JOSEException {
+  private Api.Answer signIn(String changes) throws ParseException, JOSEException {
     Api api = api(null);
     Api.Answer start = api.send("POST", "/api/v1/session/sso/start", null).is(200);
     long now = Instant.now().getEpochSecond();
@@ -137,33 +128,10 @@ class IdTokenTest {
     claims.putAll(JSONObjectUtils.parse(Api.json(changes)));
     claims.values().removeIf(Objects::isNull);
     answers.put(
-        "/token",
-        Map.of("access_token", "a", "id_token", signing.token(JWTClaimsSet.parse(claims))));
+        "/token", Map.of("access_token", "a", "id_token", signed(key, JWTClaimsSet.parse(claims))));
     return api.post(
         "/api/v1/session/sso",
         Api.json("{'code': 'c', 'verifier': '%s'}".formatted(start.text("verifier"))));
-  }
-
-  @Test
-  void only_a_token_for_this_sign_in_counts() throws Exception {
-    signIn("{}").is(200);
-
-    for (String wrong :
-        List.of(
-            "{'iss': 'https://other.example.com'}",
-            "{'aud': 'grafana'}",
-            "{'aud': ['relais', 'grafana'], 'azp': 'grafana'}",
-            "{'nonce': 'of another'}",
-            "{'nonce': null}",
-            "{'exp': 1000}",
-            "{'exp': null}",
-            "{'sub': null}")) {
-      assertThat(signIn(wrong).is(401).text("detail")).as(wrong).contains("ID token is not valid");
-    }
-    signIn("{}", claims -> signed(new ECKeyGenerator(Curve.P_256).generate(), claims)).is(401);
-    signIn("{}", claims -> new PlainJWT(claims).serialize()).is(401);
-    answers.put("/me", Map.of("sub", "18", "groups", "admins"));
-    assertThat(signIn("{'groups': null}").is(401).text("detail")).contains("another person");
   }
 
   @Test

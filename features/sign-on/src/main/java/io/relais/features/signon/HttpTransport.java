@@ -1,0 +1,56 @@
+package io.relais.features.signon;
+
+import io.relais.broker.control.ApiException;
+import io.relais.formats.tls.ClientTls;
+import io.relais.runtime.WebService;
+import io.relais.server.config.OidcConfiguration;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import javax.net.ssl.SSLException;
+
+/// Sends the requests of an [OidcProvider].
+///
+/// Owner: any thread that may wait. Limits: [#TIMEOUT] and [#ANSWER_BYTES_MAX] for each answer.
+final class HttpTransport implements OidcProvider.Transport, AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int ANSWER_BYTES_MAX = 1 << 20;
+
+  private final HttpClient client;
+
+  HttpTransport(OidcConfiguration settings) throws IOException {
+    client = WebService.client(TIMEOUT, new ClientTls(settings.ca(), null, null).context()).build();
+  }
+
+  @Override
+  public OidcProvider.Response send(OidcProvider.Request request) throws InterruptedException {
+    HttpRequest.Builder http = HttpRequest.newBuilder();
+    if (request.authorization() != null) {
+      http.header("Authorization", request.authorization());
+    }
+    if (request.form() != null) {
+      http.header("Content-Type", "application/x-www-form-urlencoded")
+          .POST(BodyPublishers.ofString(request.form()));
+    }
+    try {
+      HttpResponse<String> answer =
+          WebService.fetchJson(client, URI.create(request.url()), http, TIMEOUT, ANSWER_BYTES_MAX);
+      return new OidcProvider.Response(answer.statusCode(), answer.body());
+    } catch (IOException e) {
+      String advice =
+          e.getCause() instanceof SSLException ? "; a private authority needs admin.oidc.ca" : "";
+      throw ApiException.unavailable(
+          "Cannot reach the provider at %s: %s%s"
+              .formatted(WebService.shown(request.url()), e.getMessage(), advice));
+    }
+  }
+
+  @Override
+  public void close() {
+    client.shutdownNow();
+  }
+}
