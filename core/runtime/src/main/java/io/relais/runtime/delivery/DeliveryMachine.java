@@ -7,6 +7,7 @@ import io.relais.runtime.delivery.Action.Send;
 import java.time.Duration;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class DeliveryMachine {
   }
 
   private final Clock clock;
-  private final Backoff backoff;
+  private final Function<Answer.Failure, Backoff> backoffs;
   private final Duration probePause;
   private final RandomGenerator random;
   private final Ranges unsent = new Ranges();
@@ -59,8 +60,17 @@ public final class DeliveryMachine {
   /// @param probePause the longest pause after a refusal, while some items were not tried yet
   public DeliveryMachine(
       Clock clock, Backoff backoff, Duration probePause, RandomGenerator random) {
+    this(clock, _ -> backoff, probePause, random);
+  }
+
+  /// For a server that punishes some failures, as with a ban after wrong passwords.
+  public DeliveryMachine(
+      Clock clock,
+      Function<Answer.Failure, Backoff> backoffs,
+      Duration probePause,
+      RandomGenerator random) {
     this.clock = clock;
-    this.backoff = backoff;
+    this.backoffs = backoffs;
     this.probePause = probePause;
     this.random = random;
   }
@@ -137,8 +147,13 @@ public final class DeliveryMachine {
   /// The sender has dropped and counted the oldest items itself, for example because they expired.
   /// An attempt in flight must be removed whole, and its answer must not be reported.
   public void onRemoved(long below) {
-    unsent.remove(0, below);
-    inFlight.headSet(below).clear();
+    onRemoved(0, below);
+  }
+
+  /// The same for any range.
+  public void onRemoved(long from, long below) {
+    unsent.remove(from, below);
+    inFlight.subSet(from, below).clear();
     if (first() == end) {
       resume();
     }
@@ -170,10 +185,10 @@ public final class DeliveryMachine {
       }
       case Answer.Failure _ when send.purpose() == Purpose.ISOLATE -> isolate(send);
       case Answer.Refused _ when send.purpose() == Purpose.LAST_TRY -> settle();
-      case Answer.Refused(String why) -> hold(send, why);
-      case Answer.NotNow(String why, Duration retryAfter) -> postpone(send, why, retryAfter);
-      case Answer.Unauthorized(String why) -> postpone(send, why, Duration.ZERO);
-      case Answer.NoAnswer(String why) -> postpone(send, why, Duration.ZERO);
+      case Answer.Refused refused -> hold(send, refused);
+      case Answer.NotNow notNow -> postpone(send, notNow, notNow.retryAfter());
+      case Answer.Unauthorized failure -> postpone(send, failure, Duration.ZERO);
+      case Answer.NoAnswer failure -> postpone(send, failure, Duration.ZERO);
     };
   }
 
@@ -183,10 +198,6 @@ public final class DeliveryMachine {
     refusedBelow = 0;
     failures = 0;
     problem = null;
-  }
-
-  void restoreFailures(int count) {
-    failures = count;
   }
 
   private Verdict settle() {
@@ -208,7 +219,7 @@ public final class DeliveryMachine {
     return Verdict.SKIP;
   }
 
-  private Verdict hold(Send send, String why) {
+  private Verdict hold(Send send, Answer.Refused answer) {
     if (state == State.PAUSED) {
       return keep(send);
     }
@@ -217,7 +228,7 @@ public final class DeliveryMachine {
       outageNanos = now + REFUSAL_GRACE.toNanos();
     }
     if (problem == null || send.purpose() != Purpose.PROBE) {
-      retryNanos = now + countFailure(why);
+      retryNanos = now + countFailure(answer);
     }
     probeNanos = now + probePause.toNanos();
     refusedBelow = Math.max(refusedBelow, send.below());
@@ -225,10 +236,10 @@ public final class DeliveryMachine {
     return keep(send);
   }
 
-  private Verdict postpone(Send send, String why, Duration retryAfter) {
+  private Verdict postpone(Send send, Answer.Failure answer, Duration retryAfter) {
     long now = clock.nanos();
     outageNanos = now;
-    long pause = Math.max(countFailure(why), TimeUnit.NANOSECONDS.convert(retryAfter));
+    long pause = Math.max(countFailure(answer), TimeUnit.NANOSECONDS.convert(retryAfter));
     if (state == State.PAUSED) {
       pause = Math.max(pause, retryNanos - now);
     }
@@ -243,9 +254,9 @@ public final class DeliveryMachine {
   }
 
   /// @return the pause in nanoseconds
-  private long countFailure(String why) {
-    problem = why;
-    return backoff.pause(++failures, random).toNanos();
+  private long countFailure(Answer.Failure answer) {
+    problem = answer.why();
+    return backoffs.apply(answer).pause(++failures, random).toNanos();
   }
 
   private Verdict keep(Send send) {

@@ -197,20 +197,21 @@ class DeliveryMachineTest {
   }
 
   @Test
-  void a_single_item_continues_with_its_stored_failures() {
-    var delivery = new SingleDelivery(clock, backoff, SHORTEST, 2);
-    assertThat(delivery.isDue()).isTrue();
-    assertThat(delivery.onAnswer(REFUSED)).isEqualTo(Verdict.KEEP);
-    assertThat(delivery.pause()).isEqualTo(ofSeconds(4));
-    assertThat(delivery.problem()).isEqualTo("bad");
-    assertThat(delivery.isDue()).isFalse();
-    clock.advance(ofSeconds(4));
-    assertThat(delivery.isDue()).isTrue();
-    assertThat(delivery.onAnswer(Answer.TAKEN)).isEqualTo(Verdict.SETTLE);
-    assertThat(delivery.isDue()).isTrue();
-    delivery.onAnswer(SILENCE);
-    assertThat(delivery.pause()).isEqualTo(ofSeconds(1));
-    delivery.onAnswer(new Answer.NotNow("never", Duration.ofDays(1_000_000)));
-    assertThat(delivery.pause()).isGreaterThan(Duration.ofDays(100_000));
+  void a_pause_of_centuries_does_not_overflow() {
+    machine.onQueued(0, 1);
+
+    expect(0, 1, NORMAL, new Answer.NotNow("never", Duration.ofDays(1_000_000)));
+
+    assertThat(((Action.Wait) machine.next()).time()).isGreaterThan(Duration.ofDays(100_000));
+  }
+
+  @Test
+  void items_can_be_removed_between_others() {
+    machine.onQueued(0, 9);
+
+    machine.onRemoved(2, 5);
+
+    expect(0, 2, NORMAL, Answer.TAKEN);
+    expect(5, 9, NORMAL, Answer.TAKEN);
   }
 }

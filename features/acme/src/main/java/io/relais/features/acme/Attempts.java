@@ -4,15 +4,12 @@ import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
 import io.relais.runtime.Backoff;
 import io.relais.runtime.Clock;
-import io.relais.runtime.delivery.Answer;
-import io.relais.runtime.delivery.SingleDelivery;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Lets one node at a time order a certificate, and makes all wait after a failure. Attempts are
@@ -87,13 +84,9 @@ final class Attempts {
 
   /// @param notBefore as the authority has asked
   void failed(Attempt own, String why, Instant notBefore) {
-    Instant now = clock.instant();
-    // Its random part must not make the pause shorter than the authority allows.
-    Duration atLeast =
-        Collections.max(List.of(BACKOFF.limit(own.failures + 1), Duration.between(now, notBefore)));
-    var delivery = new SingleDelivery(clock, BACKOFF, new SplittableRandom(), own.failures);
-    delivery.onAnswer(new Answer.NotNow(why, atLeast));
-    Instant next = now.plus(delivery.pause()).truncatedTo(ChronoUnit.SECONDS);
+    // A random part would make the pause shorter than the authority allows.
+    Instant due = clock.instant().plus(BACKOFF.limit(own.failures + 1));
+    Instant next = Collections.max(List.of(due, notBefore)).truncatedTo(ChronoUnit.SECONDS);
     String problem =
         "%s (tried by %s; next attempt at %s, or after a restart)".formatted(why, node, next);
     stored.put(id(own.number), new Attempt(own.number, null, next, own.failures + 1, problem));

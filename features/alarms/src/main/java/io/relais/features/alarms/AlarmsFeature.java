@@ -47,6 +47,7 @@ public final class AlarmsFeature implements Feature {
   private final FeatureWatch features;
   private final Channels channels;
   private final Incidents incidents;
+  private final NotificationQueue queue;
   private final Notifier notifier;
   private final List<ValueConditions> conditions = new CopyOnWriteArrayList<>();
   private final Worker checks = Worker.platform("alarms", this::check);
@@ -65,14 +66,17 @@ public final class AlarmsFeature implements Feature {
 
     DocumentStore documents = context.documents();
     channels = new Channels(documents);
-    var messenger = new Messenger(context.taps());
-    var queue = new NotificationQueue(documents, context.clock(), messenger::send, this::send);
+    var messenger = Messenger.forAlarms(context.taps());
+    queue = new NotificationQueue(documents, context.clock(), messenger::send, this::send);
     incidents = new Incidents(documents, context.clock());
     notifier = new Notifier(documents, conditions, channels, incidents, queue);
     notifications = Worker.virtual("notifier", notifier);
 
     context.routes(new AlarmCalls(alarms, log, incidents, api.audit(), api.questions())::addTo);
-    context.routes(new ChannelCalls(store, messenger, channels, notifier, api.audit())::addTo);
+    context.routes(
+        new ChannelCalls(
+                store, Messenger.forTrials(context.taps()), channels, notifier, api.audit())
+            ::addTo);
     context.alarms(List.of(CHANNEL_FAILING), this::failingChannels);
     context.metrics(this::measure);
     context.on(
@@ -150,6 +154,10 @@ public final class AlarmsFeature implements Feature {
             kind ->
                 meters.gauge(
                     "alarm.active", "Active alarms", alarms.active(kind), "name", kind.name()));
+    meters.counter(
+        "notifications.dropped",
+        "Notifications that a channel has refused for good, or that could not wait for it",
+        queue.dropped());
     plugins.measure(meters);
   }
 

@@ -8,6 +8,7 @@ import io.relais.broker.access.Loopback;
 import io.relais.formats.Urls;
 import io.relais.spi.toolkit.Toolkit;
 import io.relais.telemetry.rule.Texts;
+import jakarta.mail.AuthenticationFailedException;
 import jakarta.mail.Message;
 import jakarta.mail.MessagingException;
 import jakarta.mail.SendFailedException;
@@ -19,15 +20,26 @@ import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends an e-mail by SMTP.
 final class Mail {
+  private static final Logger LOG = LoggerFactory.getLogger(Mail.class);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
+
+  /// The exceptions of the library have the server's reply as their message.
+  private static final Pattern REPLY = Pattern.compile("[45]\\d\\d\\b");
+
   private Mail() {}
 
   static @Nullable String problemWith(String addresses) {
@@ -47,28 +59,9 @@ final class Mail {
     URI url = URI.create(requireNonNull(to.url()));
     String host = requireNonNull(Urls.host(url));
     boolean isTls = url.getScheme().equals("smtps") || Urls.port(url) == 465;
-    boolean needsStartTls = !isTls && !Boolean.TRUE.equals(to.insecure()) && !Loopback.isHost(host);
-    var settings = new Properties();
-    Map.of(
-            "sendpartial",
-            true,
-            "ssl.enable",
-            isTls,
-            "ssl.checkserveridentity",
-            true,
-            "starttls.enable",
-            needsStartTls,
-            "starttls.required",
-            needsStartTls,
-            "connectiontimeout",
-            timeout.toMillis(),
-            "timeout",
-            timeout.toMillis())
-        .forEach((key, value) -> settings.setProperty("mail.smtp." + key, value.toString()));
-    settings.setProperty(
-        "mail.from", requireNonNull(to.from())); // or the message ID names this machine
-    Session session = Session.getInstance(settings);
+    Session session = session(to, host, isTls, timeout);
     String secret = requireNonNullElse(to.secret(), "");
+    boolean isTaken = false;
     try (Transport server = session.getTransport("smtp")) {
       var mail = new MimeMessage(session);
       mail.setFrom(to.from());
@@ -82,8 +75,13 @@ final class Mail {
           to.username(),
           secret.isEmpty() ? null : secret);
       server.sendMessage(mail, mail.getAllRecipients());
+      isTaken = true;
       return null;
     } catch (MessagingException e) {
+      if (isTaken) {
+        LOG.debug("{} has taken the e-mail, and closed the connection before QUIT", url, e);
+        return null;
+      }
       if (e instanceof SendFailedException some
           && some.getValidSentAddresses() != null
           && some.getValidSentAddresses().length > 0) {
@@ -96,11 +94,42 @@ final class Mail {
                 .collect(Collectors.joining(", "));
       }
       String said = e.getMessage() + (e.getCause() == null ? "" : ": " + e.getCause().getMessage());
-      throw new IOException(
+      throw failure(
+          e,
           url
               + " did not take the e-mail: "
-              + Toolkit.oneLine(secret.isEmpty() ? said : said.replace(secret, "(secret)")),
-          e);
+              + Toolkit.oneLine(secret.isEmpty() ? said : said.replace(secret, "(secret)")));
     }
+  }
+
+  private static Session session(Channel to, String host, boolean isTls, Duration timeout) {
+    boolean mayBePlain = !isTls && (Boolean.TRUE.equals(to.insecure()) || Loopback.isHost(host));
+    var settings = new Properties();
+    BiConsumer<String, Object> smtp =
+        (key, value) -> settings.setProperty("mail.smtp." + key, value.toString());
+    smtp.accept("sendpartial", true);
+    smtp.accept("quitwait", false);
+    smtp.accept("connectiontimeout", CONNECT_TIMEOUT.toMillis());
+    smtp.accept("timeout", timeout.toMillis());
+    smtp.accept("ssl.enable", isTls);
+    smtp.accept("ssl.checkserveridentity", true);
+    smtp.accept("starttls.enable", !isTls && !mayBePlain);
+    smtp.accept("starttls.required", !isTls && !mayBePlain);
+    // Otherwise the message ID names this machine.
+    settings.setProperty("mail.from", requireNonNull(to.from()));
+    return Session.getInstance(settings);
+  }
+
+  /// Each address has a reply of its own. If one of them is temporary, so is the failure.
+  static IOException failure(MessagingException failure, String why) {
+    return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+        .map(cause -> REPLY.matcher(String.valueOf(cause.getMessage())))
+        .filter(Matcher::lookingAt)
+        .map(reply -> Integer.parseInt(reply.group()))
+        .min(Comparator.naturalOrder())
+        .<IOException>map(
+            code ->
+                ChannelFailure.ofSmtp(code, failure instanceof AuthenticationFailedException, why))
+        .orElseGet(() -> new IOException(why, failure));
   }
 }

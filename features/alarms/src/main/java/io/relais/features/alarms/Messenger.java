@@ -23,16 +23,30 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread that may wait.
 final class Messenger {
-  private static final Duration TIMEOUT = Duration.ofSeconds(15);
-
   private final Taps taps;
+  private final Duration httpTimeout;
+  private final Duration mailTimeout;
 
-  Messenger(Taps taps) {
+  private Messenger(Taps taps, Duration httpTimeout, Duration mailTimeout) {
     this.taps = taps;
+    this.httpTimeout = httpTimeout;
+    this.mailTimeout = mailTimeout;
+  }
+
+  /// A message arrives twice if its answer comes too late. RFC 5321, 4.5.3.2.6, has the time for
+  /// mail.
+  static Messenger forAlarms(Taps taps) {
+    return new Messenger(taps, Duration.ofMinutes(1), Duration.ofMinutes(10));
+  }
+
+  /// For a person who waits.
+  static Messenger forTrials(Taps taps) {
+    return new Messenger(taps, Duration.ofSeconds(15), Duration.ofSeconds(15));
   }
 
   /// @return who has not got it, if others have; null: all have
-  /// @throws IOException with a reason that has no secret
+  /// @throws IOException with a reason that has no secret. It is a [ChannelFailure] if the service
+  ///   has answered
   @Nullable String send(Channel channel, String text) throws IOException, InterruptedException {
     String url = requireNonNullElse(channel.url(), "");
     String root = url.endsWith("/") ? url : url + "/";
@@ -55,7 +69,7 @@ final class Messenger {
               URI.create(url).getRawPath());
       case EMAIL -> {
         try {
-          return Mail.send(channel, text, TIMEOUT);
+          return Mail.send(channel, text, mailTimeout);
         } catch (NoClassDefFoundError e) {
           throw new IOException("E-mail needs org.eclipse.angus:angus-mail on the class path", e);
         }
@@ -86,9 +100,9 @@ final class Messenger {
 
   /// @param body a text, or what becomes JSON
   /// @param hidden the secret part of the URL
-  private static void post(String url, List<Endpoint.Header> headers, Object body, String hidden)
+  private void post(String url, List<Endpoint.Header> headers, Object body, String hidden)
       throws IOException, InterruptedException {
-    var endpoint = new Endpoint(URI.create(url), headers, null, TIMEOUT);
+    var endpoint = new Endpoint(URI.create(url), headers, null, httpTimeout);
     try (var requests = new Requests(endpoint)) {
       Requests.Answer answer =
           body instanceof String text
@@ -104,7 +118,11 @@ final class Messenger {
                 .asString(answer.body().matches("\\w{1,60}") ? answer.body() : "");
         String said =
             requests.describe(answer) + (more.isEmpty() ? "" : " (" + requests.quote(more) + ")");
-        throw new IOException(hidden.length() < 8 ? said : said.replace(hidden, "(secret)"));
+        long ofTelegram = answer.json().at("/parameters/retry_after").asLong(0);
+        throw ChannelFailure.ofHttp(
+            answer.status(),
+            ofTelegram > 0 ? Duration.ofSeconds(ofTelegram) : answer.pause(),
+            hidden.length() < 8 ? said : said.replace(hidden, "(secret)"));
       }
     }
   }

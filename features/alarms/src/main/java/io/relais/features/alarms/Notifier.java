@@ -109,6 +109,11 @@ final class Notifier implements Worker.Task {
     return Worker.UNTIL_WOKEN;
   }
 
+  @Override
+  public void onStop() {
+    queue.cancel();
+  }
+
   private void turn() {
     queue.settle();
     if (!store.leads() || !store.hasQuorum()) {

@@ -1,0 +1,58 @@
+package io.relais.features.alarms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.runtime.delivery.Answer;
+import jakarta.mail.AuthenticationFailedException;
+import jakarta.mail.MessagingException;
+import jakarta.mail.SendFailedException;
+import jakarta.mail.internet.InternetAddress;
+import java.net.SocketTimeoutException;
+import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
+import org.eclipse.angus.mail.smtp.SMTPSendFailedException;
+import org.junit.jupiter.api.Test;
+
+class MailTest {
+  private static Answer answer(MessagingException failure) {
+    return ((ChannelFailure) Mail.failure(failure, "why")).answer();
+  }
+
+  private static MessagingException afterText(int code) {
+    return new SMTPSendFailedException(
+        ".", code, code + "-first\n" + code + " last", null, null, null, null);
+  }
+
+  private static MessagingException afterAddresses(int... codes) {
+    var all = new SendFailedException("Invalid Addresses");
+    for (int code : codes) {
+      all.setNextException(
+          new SMTPAddressFailedException(new InternetAddress(), "RCPT", code, code + " no"));
+    }
+    return all;
+  }
+
+  @Test
+  void only_permanent_replies_refuse_a_text() {
+    assertThat(answer(afterText(554))).isInstanceOf(Answer.Refused.class);
+    assertThat(answer(afterText(451))).isInstanceOf(Answer.NotNow.class);
+    assertThat(answer(afterAddresses(550, 553))).isInstanceOf(Answer.Refused.class);
+    assertThat(answer(afterAddresses(550, 450))).isInstanceOf(Answer.NotNow.class);
+  }
+
+  @Test
+  void a_wrong_or_missing_login_differs_from_one_that_cannot_be_checked() {
+    assertThat(answer(new AuthenticationFailedException("535 no")))
+        .isInstanceOf(Answer.Unauthorized.class);
+    assertThat(answer(afterText(530))).isInstanceOf(Answer.Unauthorized.class);
+    assertThat(answer(new AuthenticationFailedException("454 later")))
+        .isInstanceOf(Answer.NotNow.class);
+  }
+
+  @Test
+  void a_number_in_an_error_of_the_network_is_no_reply() {
+    var failure =
+        new MessagingException("Cannot connect to port 587", new SocketTimeoutException());
+
+    assertThat(Mail.failure(failure, "why")).isNotInstanceOf(ChannelFailure.class);
+  }
+}

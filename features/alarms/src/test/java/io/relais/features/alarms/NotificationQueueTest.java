@@ -1,0 +1,179 @@
+package io.relais.features.alarms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.api.Channel;
+import io.relais.node.feature.MemoryDocuments;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class NotificationQueueTest {
+  private static final Channel PHONE =
+      new Channel("phone", Channel.Kind.MQTT, "", "a", null, "", "", false, false, null);
+
+  private final MemoryDocuments store = new MemoryDocuments();
+  private final List<String> arrived = new ArrayList<>();
+  private final List<Instant> attempts = new ArrayList<>();
+  private NotificationQueue queue = start();
+  private @Nullable IOException failure;
+
+  private NotificationQueue start() {
+    return new NotificationQueue(store, store.clock, (_, text) -> receive(text), Runnable::run);
+  }
+
+  private @Nullable String receive(String text) throws IOException {
+    attempts.add(store.clock.instant());
+    if (failure != null) {
+      throw failure;
+    }
+    if (text.contains("spam")) {
+      throw ChannelFailure.ofSmtp(554, false, "554 rejected");
+    }
+    text.lines().forEach(line -> arrived.add(line.replaceFirst(" \\(.* ago\\)", "")));
+    return null;
+  }
+
+  private void add(String... texts) {
+    for (String text : texts) {
+      store.clock.advance(Duration.ofMillis(1));
+      queue.add("phone", text, text);
+    }
+  }
+
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      step(Duration.ofSeconds(1));
+    }
+  }
+
+  private void step(Duration time) {
+    store.clock.advance(time);
+    queue.send(Map.of("phone", PHONE), Set.of());
+    queue.settle();
+  }
+
+  @Test
+  void a_refused_text_is_repeated_seldom_and_dropped_when_a_later_one_is_taken() {
+    add("spam");
+    pass(3_600);
+    assertThat(attempts).hasSizeBetween(2, 8);
+    assertThat(queue.problems()).containsEntry("phone", "554 rejected");
+
+    add("freezer");
+    pass(15);
+
+    assertThat(arrived).containsExactly("freezer");
+    assertThat(queue.isIdle()).isTrue();
+    assertThat(queue.dropped()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 9, 20})
+  void a_refused_text_takes_none_of_the_same_message_with_it(int place) {
+    List<String> good = IntStream.range(0, 20).mapToObj(i -> "alarm " + i).toList();
+    List<String> all = new ArrayList<>(good);
+    all.add(place, "spam");
+    all.forEach(this::add);
+
+    pass(600);
+
+    assertThat(arrived).isEqualTo(good);
+  }
+
+  @Test
+  void a_channel_that_refuses_everything_loses_nothing() {
+    failure = ChannelFailure.ofHttp(403, Duration.ZERO, "forbidden");
+    add("a", "b", "c");
+    pass(3_600);
+
+    failure = null;
+    pass(3_610);
+
+    assertThat(arrived).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void new_alarms_do_not_hasten_the_next_login_with_a_wrong_password() {
+    failure = ChannelFailure.ofSmtp(535, true, "535 not accepted");
+
+    for (int minute = 0; minute < 60; minute++) {
+      add("swings");
+      pass(60);
+    }
+
+    assertThat(attempts).hasSizeBetween(3, 4);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"429, 300, 300", "503, 120, 120", "429, 0, 60", "429, 999999999, 3600"})
+  void a_service_gets_the_pause_that_it_asks_for(int status, long asked, int seconds) {
+    failure = ChannelFailure.ofHttp(status, Duration.ofSeconds(asked), "later");
+    add("freezer");
+    pass(seconds);
+    assertThat(attempts).hasSize(1);
+
+    failure = null;
+    pass(1);
+
+    assertThat(arrived).containsExactly("freezer");
+  }
+
+  @Test
+  void a_corrected_channel_does_not_wait_for_a_server_that_hangs() {
+    List<Runnable> begun = new ArrayList<>();
+    queue = new NotificationQueue(store, store.clock, (_, text) -> receive(text), begun::add);
+    var wrong = new Channel("phone", Channel.Kind.MQTT, "", "b", null, "", "", false, false, null);
+    add("freezer");
+    queue.send(Map.of("phone", wrong), Set.of());
+
+    pass(1);
+    begun.forEach(Runnable::run);
+
+    assertThat(begun).hasSize(2);
+    assertThat(arrived).containsExactly("freezer");
+  }
+
+  @Test
+  void a_week_of_faults_and_restarts_loses_no_alarm_and_repeats_none() {
+    var random = new Random(Long.getLong("relais.seed", 1));
+    List<IOException> faults =
+        List.of(
+            new IOException("nothing is listening there"),
+            ChannelFailure.ofHttp(429, Duration.ofMinutes(5), "too many"),
+            ChannelFailure.ofHttp(502, Duration.ZERO, "bad gateway"),
+            ChannelFailure.ofSmtp(451, false, "greylisted"),
+            ChannelFailure.ofSmtp(535, true, "not accepted"));
+    List<String> good = new ArrayList<>();
+
+    for (int minute = 0; minute < 7 * 24 * 60; minute++) {
+      switch (random.nextInt(200)) {
+        case 0 -> queue = start();
+        case 1, 2 -> failure = faults.get(random.nextInt(faults.size()));
+        case 3, 4, 5 -> failure = null;
+        case 6 -> add("spam " + minute);
+        case 7, 8, 9, 10, 11, 12 -> {
+          good.add("alarm " + minute);
+          add(good.getLast());
+        }
+        default -> {}
+      }
+      step(Duration.ofMinutes(1));
+    }
+    failure = null;
+    pass(2 * 3_600);
+
+    assertThat(arrived).isEqualTo(good);
+  }
+}
