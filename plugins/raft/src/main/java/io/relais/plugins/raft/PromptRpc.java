@@ -207,9 +207,12 @@ public final class PromptRpc implements RpcType {
       return unconfirmedBytes > UNCONFIRMED_BYTES_MAX && hasPendingDataRequests();
     }
 
+    /// Without a stream to the follower, Ratis would not wait at all, even with nothing to send.
     @Override
     public long getWaitTimeMs() {
-      return isNetworkBusy() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
+      return isNetworkBusy() || !hasAppendEntries()
+          ? getHeartbeatWaitTimeMs()
+          : super.getWaitTimeMs();
     }
 
     @Override

@@ -51,6 +51,7 @@ final class Follower implements Worker.Task {
   private static final long PAGE_BYTES = 1 << 20;
   private static final long BATCH_BYTES = 6 << 20;
   private static final Duration IDLE = Duration.ofMillis(50);
+  private static final Duration WITHOUT_RULES = Duration.ofMillis(300); // see Sink.maintain
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
   /// @param name of the sink
@@ -144,6 +145,7 @@ final class Follower implements Worker.Task {
       hasStarted = true;
       worker.start();
     }
+    worker.wake();
   }
 
   void setRules(List<ActiveRule> wanted) {
@@ -153,7 +155,10 @@ final class Follower implements Worker.Task {
   @Override
   public Duration step() throws InterruptedException {
     Duration pause = ignoresWakes() ? task.batchTime : IDLE;
-    return turn() ? Duration.ZERO : pause;
+    if (turn()) {
+      return Duration.ZERO;
+    }
+    return rules.isEmpty() ? WITHOUT_RULES : pause;
   }
 
   /// One wake for each batch is enough.

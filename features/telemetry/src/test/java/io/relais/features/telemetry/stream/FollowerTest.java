@@ -278,4 +278,14 @@ class FollowerTest {
     follower.step();
     assertThat(follower.problem()).isNull();
   }
+
+  @Test
+  void a_follower_without_rules_wakes_less_often_but_several_times_a_second()
+      throws InterruptedException {
+    Duration withRules = follower.step();
+
+    follower.setRules(List.of());
+
+    assertThat(follower.step()).isGreaterThan(withRules).isLessThan(Duration.ofMillis(500));
+  }
 }
