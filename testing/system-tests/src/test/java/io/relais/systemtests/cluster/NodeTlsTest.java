@@ -10,7 +10,7 @@ import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Roster;
 import io.relais.node.ClusterCertificates;
 import io.relais.server.config.ClusterTlsConfiguration;
-import io.relais.testkit.RelaisProcess;
+import io.relais.systemtests.WarmProgram;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,11 +25,15 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes with certificates of one authority talk to each other, and to nobody else.
 class NodeTlsTest {
+  @AutoClose private static WarmProgram program;
+
   @TempDir private Path folder;
 
   private final Map<String, InetSocketAddress> members = new LinkedHashMap<>();
@@ -39,6 +43,11 @@ class NodeTlsTest {
     for (String node : List.of("n1", "n2", "n3", "n4")) {
       members.put(node, InetSocketAddress.createUnresolved("127.0.0.1", ServerProcess.freePort()));
     }
+  }
+
+  @BeforeAll
+  static void startProgram(@TempDir Path home) throws IOException {
+    program = new WarmProgram(home, Map.of(), null);
   }
 
   @AfterEach
@@ -144,16 +153,13 @@ class NodeTlsTest {
     }
   }
 
-  private Path certificates(String name, String... options)
-      throws IOException, InterruptedException {
+  private Path certificates(String name, String... options) throws IOException {
     Path into = folder.resolve(name);
     List<String> command =
-        new ArrayList<>(
-            RelaisProcess.command(
-                List.of(), "certs", "--cluster", "n1,n2,n3", "--dir", into.toString()));
+        new ArrayList<>(List.of("certs", "--cluster", "n1,n2,n3", "--dir", into.toString()));
     command.addAll(List.of(options));
-    var builder = new ProcessBuilder(command);
-    assertThat(builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor()).isZero();
+    WarmProgram.Ended ended = program.run(command, ProcessCluster.PATIENCE);
+    assertThat(ended.code()).as(ended.output()).isZero();
     return into;
   }
 
