@@ -18,4 +18,10 @@ public interface Feature extends AutoCloseable {
   /// Called while the broker and its store still run.
   @Override
   default void close() {}
+
+  /// Whether it brings messages into the broker. Then its changes come after those of the other
+  /// features, so that a new data rule or webhook misses none of them.
+  default boolean isSource() {
+    return false;
+  }
 }

@@ -1,6 +1,7 @@
 package io.relais.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Comparator.comparing;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.node.FeatureContext.Stage;
@@ -92,7 +93,7 @@ public final class Features {
   /// See [Feature#reconfigure].
   Runnable reconfigure(Configuration next) throws IOException {
     List<Runnable> changes = new ArrayList<>();
-    for (Feature feature : running) {
+    for (Feature feature : running.stream().sorted(comparing(Feature::isSource)).toList()) {
       changes.add(feature.reconfigure(next));
     }
     return () -> changes.forEach(Runnable::run);

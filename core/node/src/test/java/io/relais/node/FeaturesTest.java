@@ -88,6 +88,10 @@ class FeaturesTest {
   }
 
   private Node start(String text) throws IOException {
+    return start(text, List.of(new Greeter(), new Needed()));
+  }
+
+  private Node start(String text, List<FeatureFactory<?>> features) throws IOException {
     var sources =
         new ConfigurationLoader.Sources(write(text), Map.of(), List.of("127.0.0.1:0"), List.of());
     var options =
@@ -104,9 +108,7 @@ class FeaturesTest {
             _ -> {},
             _ -> {});
     return Node.start(
-        ConfigurationLoader.load(sources, Plugins.NONE.with(KEYS)),
-        options,
-        List.of(new Greeter(), new Needed()));
+        ConfigurationLoader.load(sources, Plugins.NONE.with(KEYS)), options, features);
   }
 
   @Test
@@ -142,5 +144,27 @@ class FeaturesTest {
   void a_failed_start_closes_those_that_run() {
     assertThatThrownBy(() -> start("rude")).hasMessage("greeting.text is rude");
     assertThat(events).containsExactly("needed starts", "needed closes");
+  }
+
+  @Test
+  void a_source_of_messages_changes_after_the_features_that_start_later() throws IOException {
+    var source =
+        new Feature() {
+          @Override
+          public Runnable reconfigure(Configuration next) {
+            return () -> events.add("source changes");
+          }
+
+          @Override
+          public boolean isSource() {
+            return true;
+          }
+        };
+    FeatureFactory<Feature> sources = _ -> source;
+    try (Node node = start("hello", List.of(sources, new Needed()))) {
+      node.features().reconfigure(node.configuration()).run();
+
+      assertThat(events).endsWith("needed changes", "source changes");
+    }
   }
 }

@@ -66,6 +66,11 @@ public final class ConnectorsFeature implements Feature, EntryTester {
   }
 
   @Override
+  public boolean isSource() {
+    return true;
+  }
+
+  @Override
   public @Nullable String test(Object entry) throws IOException, InterruptedException {
     return entry instanceof Connector.Settings bridge ? bridge.test() : null;
   }
