@@ -112,9 +112,12 @@ final class Mail {
     smtp.accept("connectiontimeout", CONNECT_TIMEOUT.toMillis());
     smtp.accept("timeout", timeout.toMillis());
     smtp.accept("ssl.enable", isTls);
-    smtp.accept("ssl.checkserveridentity", true);
-    smtp.accept("starttls.enable", !isTls && !mayBePlain);
+    smtp.accept("ssl.checkserveridentity", !mayBePlain);
+    smtp.accept("starttls.enable", !isTls);
     smtp.accept("starttls.required", !isTls && !mayBePlain);
+    if (mayBePlain) {
+      smtp.accept("ssl.trust", "*"); // any certificate is better than plain text
+    }
     // Otherwise the message ID names this machine.
     settings.setProperty("mail.from", requireNonNull(to.from()));
     return Session.getInstance(settings);

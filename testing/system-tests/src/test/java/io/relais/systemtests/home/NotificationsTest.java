@@ -10,6 +10,7 @@ import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.testkit.MqttSocket;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -114,6 +115,19 @@ class NotificationsTest {
     assertThat(api.post("/api/v1/channels/mail/test", json(channel)).text("problem"))
         .endsWith("has refused gone@example.com");
     assertThat(services.messages).hasSize(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void mail_on_loopback_uses_starttls_if_it_is_offered(@TempDir Path folder) throws IOException {
+    services.requireStartTls(folder);
+    String channel =
+        "{'type': 'email', 'url': '%s', 'to': 'a@example.com', 'username': 'ann', 'secret': 'right-token'}"
+            .formatted(services.mailUrl());
+
+    Api.Answer trial = api.post("/api/v1/channels/mail/test", json(channel)).is(200);
+
+    assertThat(services.messages).as(trial.body()).hasSize(1);
   }
 
   @Test

@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.relais.api.Json;
+import io.relais.formats.tls.ClientTls;
+import io.relais.testkit.Commands;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,10 +18,14 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URLDecoder;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /// Local stand-ins for ntfy, Telegram, a Slack webhook and a mail server. No test reaches the real
 /// services.
@@ -28,6 +34,7 @@ public final class StandIns implements AutoCloseable {
   public final List<String> messages = new CopyOnWriteArrayList<>();
 
   volatile boolean isDown;
+  private volatile @Nullable SSLContext mailTls;
   private final HttpServer web;
   private final ServerSocket mail;
 
@@ -86,40 +93,66 @@ public final class StandIns implements AutoCloseable {
   private void takeMail() {
     while (!mail.isClosed()) {
       try (Socket client = mail.accept()) {
-        var in = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
-        var out = new PrintWriter(client.getOutputStream(), true, UTF_8);
-        out.printf("220 ready\r\n");
-        for (String line = in.readLine(); line != null; line = in.readLine()) {
-          out.printf(
-              "%s\r\n",
-              switch (line.substring(0, 4)) {
-                case "EHLO" -> "250-hello\r\n250 AUTH PLAIN";
-                case "AUTH" ->
-                    new String(Base64.getDecoder().decode(line.substring(11)), UTF_8)
-                            .endsWith("\0ann\0right-token")
-                        ? "235 ok"
-                        : "535 not accepted";
-                case "DATA" -> {
-                  out.printf("354 go on\r\n");
-                  String body =
-                      in.lines()
-                          .takeWhile(one -> !one.equals("."))
-                          .dropWhile(one -> !one.isEmpty())
-                          .collect(Collectors.joining());
-                  messages.add(
-                      "email "
-                          + URLDecoder.decode(body.replace('=', '%'), UTF_8)); // quoted-printable
-                  yield "250 queued";
-                }
-                case "RCPT" -> line.contains("gone@") ? "550 no such user" : "250 ok";
-                case "QUIT" -> "221 bye";
-                default -> "250 ok";
-              });
-        }
+        client.getOutputStream().write("220 ready\r\n".getBytes(UTF_8));
+        converse(client);
       } catch (IOException e) {
         System.out.println("The mail stand-in has lost a socket: " + e);
       }
     }
+  }
+
+  private void converse(Socket client) throws IOException {
+    SSLContext tls = mailTls;
+    var in = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
+    var out = new PrintWriter(client.getOutputStream(), true, UTF_8);
+    for (String line = in.readLine(); line != null; line = in.readLine()) {
+      if (line.equals("STARTTLS") && tls != null) {
+        out.printf("220 go on\r\n");
+        converse(tls.getSocketFactory().createSocket(client, null, true));
+        return;
+      }
+      out.printf(
+          "%s\r\n",
+          switch (line.substring(0, 4)) {
+            case "EHLO" ->
+                "250-hello\r\n250 "
+                    + (tls == null || client instanceof SSLSocket ? "AUTH PLAIN" : "STARTTLS");
+            case "MAIL" ->
+                tls == null || client instanceof SSLSocket ? "250 ok" : "530 use STARTTLS";
+            case "AUTH" ->
+                new String(Base64.getDecoder().decode(line.substring(11)), UTF_8)
+                        .endsWith("\0ann\0right-token")
+                    ? "235 ok"
+                    : "535 not accepted";
+            case "DATA" -> {
+              out.printf("354 go on\r\n");
+              String body =
+                  in.lines()
+                      .takeWhile(one -> !one.equals("."))
+                      .dropWhile(one -> !one.isEmpty())
+                      .collect(Collectors.joining());
+              messages.add(
+                  "email " + URLDecoder.decode(body.replace('=', '%'), UTF_8)); // quoted-printable
+              yield "250 queued";
+            }
+            case "RCPT" -> line.contains("gone@") ? "550 no such user" : "250 ok";
+            case "QUIT" -> "221 bye";
+            default -> "250 ok";
+          });
+    }
+  }
+
+  /// With a certificate for another name, which nobody trusts.
+  void requireStartTls(Path folder) throws IOException {
+    Path certificate = folder.resolve("mail.crt");
+    Path key = folder.resolve("mail.key");
+    Commands.run(
+        "sh",
+        "-c",
+        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=other -out \"$0\" -keyout \"$1\"",
+        certificate.toString(),
+        key.toString());
+    mailTls = new ClientTls(null, certificate, key).context();
   }
 
   @Override
