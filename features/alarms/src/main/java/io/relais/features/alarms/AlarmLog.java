@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Records when alarms are raised and cleared: in the log, as events, and as documents. It never
 /// waits for the store, because a slow store is one of the alarms.
 ///
-/// Owner: any thread. The documents are in the state. Limits: the newest [#KEPT_MAX].
+/// Owner: any thread. The documents are in the state. Limits: [#KEPT_MAX], unless more are active.
 final class AlarmLog implements Alarms.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(AlarmLog.class);
   private static final String COLLECTION = "alarms";
@@ -52,7 +52,7 @@ final class AlarmLog implements Alarms.Listener {
   private Stream<Alarm> active() {
     // Every second asks this, so cleared alarms are not even parsed.
     return broker.store().documents().all(COLLECTION).entrySet().stream()
-        .filter(one -> !one.getValue().contains("\"clearedAt\":\""))
+        .filter(one -> !isCleared(one.getValue()))
         .map(one -> shelf.get(one.getKey()))
         .filter(Objects::nonNull)
         .filter(alarm -> alarm.clearedAt() == null);
@@ -93,9 +93,6 @@ final class AlarmLog implements Alarms.Listener {
   private void keep(Alarm alarm, String topic) {
     try {
       shelf.putLater(alarm.id(), alarm);
-      List<String> beyond =
-          shelf.ids().stream().limit(Math.max(0, shelf.size() - KEPT_MAX)).toList();
-      beyond.forEach(shelf::dropLater);
       broker
           .messages()
           .publishEvent(
@@ -103,6 +100,18 @@ final class AlarmLog implements Alarms.Listener {
     } catch (IllegalStateException e) {
       LOG.debug("The node stops before an alarm is stored and published: {}", e.toString());
     }
+  }
+
+  /// Deletes the oldest alarms that have ended. Other nodes know the active ones only from here.
+  void trim() {
+    broker.store().documents().all(COLLECTION).entrySet().stream()
+        .filter(document -> isCleared(document.getValue()))
+        .limit(Math.max(0, shelf.size() - KEPT_MAX))
+        .forEach(document -> shelf.dropLater(document.getKey()));
+  }
+
+  private static boolean isCleared(String json) {
+    return json.contains("\"clearedAt\":\"");
   }
 
   NavigableSet<String> newestFirst() {

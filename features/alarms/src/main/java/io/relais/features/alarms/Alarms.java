@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: its lock. Limits: [#SUBJECTS_MAX] subjects.
 final class Alarms {
-  private static final int SUBJECTS_MAX = 1_000;
+  static final int SUBJECTS_MAX = FeatureWatch.TROUBLES_MAX + 1_000;
 
   /// Identifies an alarm.
   private record Key(AlarmKind kind, @Nullable String subject) {}

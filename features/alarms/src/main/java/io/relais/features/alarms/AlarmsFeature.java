@@ -116,6 +116,9 @@ public final class AlarmsFeature implements Feature {
     if (node.isReady()) {
       checkFeatures();
     }
+    if (store.leads() && store.hasQuorum()) {
+      log.trim();
+    }
     return PERIOD;
   }
 

@@ -20,7 +20,9 @@ import org.slf4j.LoggerFactory;
 /// devices cannot crowd out those of the node.
 final class FeatureWatch {
   private static final Logger LOG = LoggerFactory.getLogger(FeatureWatch.class);
-  private static final int TROUBLES_MAX = 400;
+
+  /// Data rules have up to 2,000 conditions, with two alarms each and 400 more.
+  static final int TROUBLES_MAX = 5_000;
 
   private final Alarms alarms;
   private final Interval errorLog;

@@ -36,7 +36,6 @@ final class Notifier implements Worker.Task {
   /// A series that is neither wrong nor normal for this long was deleted.
   private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-  private static final int UNSEEN_MAX = 5_000;
   private static final Set<String> ON_VALUES =
       Set.of(ValueConditions.OUT_OF_RANGE.name(), ValueConditions.MISSING.name());
 
@@ -80,7 +79,7 @@ final class Notifier implements Worker.Task {
     for (Alarm alarm : active) {
       boolean isOfValue = ON_VALUES.contains(alarm.name());
       Trouble.Origin origin = isOfValue ? origins.get(alarm.subject()) : null;
-      if ((origin != null || !isOfValue) && unseen.size() < UNSEEN_MAX) {
+      if ((origin != null || !isOfValue) && unseen.size() < Alarms.SUBJECTS_MAX) {
         unseen.put(Incidents.key(alarm), new Active(alarm, origin));
       }
     }

@@ -11,6 +11,7 @@ import io.relais.runtime.ManualClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// When alarms are raised and cleared.
@@ -141,5 +142,19 @@ class AlarmsTest {
     alarms.replace(List.of(outage), both.subList(1, 2));
 
     assertThat(alarms.active()).extracting(Alarm::subject).containsExactly("a", "b");
+  }
+
+  @Test
+  void a_flood_on_all_conditions_of_all_rules_leaves_room_for_the_node() {
+    AlarmKind kind = ValueConditions.OUT_OF_RANGE;
+    List<Trouble> flood =
+        IntStream.range(0, 4_400).mapToObj(i -> new Trouble(kind, "s" + i, "warm")).toList();
+
+    new FeatureWatch(alarms, new ManualClock())
+        .check(List.of(new AlarmSource(List.of(kind), () -> flood)));
+    see("a", 20, DROPS.raiseAfter());
+
+    assertThat(alarms.active(kind)).isEqualTo(4_400);
+    assertThat(alarms.active(DROPS)).isOne();
   }
 }

@@ -1,6 +1,7 @@
 package io.relais.features.telemetry.stream;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.relais.features.alarms.ValueConditions;
 import io.relais.node.feature.Trouble;
@@ -36,12 +37,14 @@ import org.jspecify.annotations.Nullable;
 /// is a sink of its own, so it also works while the others fail. After a start, it takes the latest
 /// values from the history.
 ///
-/// Owner: its lock. Limits: [#HEAP_BYTES_MAX] for the series that it watches. Each condition raises
-/// up to [#TOLD_MAX] alarms, and one more for the rest.
+/// Owner: its lock. Limits: [#HEAP_BYTES_MAX] for the series that it watches. Up to [#LISTED_MAX]
+/// series of a condition have an alarm of their own, and one more alarm counts the rest. Beyond
+/// [#ALL_LISTED_MAX] in all, only the first series of a condition gets one.
 final class ValueAlarms implements Sink {
   static final String NAME = "alarms";
   private static final long HEAP_BYTES_MAX = 48 << 20;
-  private static final int TOLD_MAX = 20;
+  private static final int LISTED_MAX = 20;
+  private static final int ALL_LISTED_MAX = 400;
   private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(30);
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -56,6 +59,10 @@ final class ValueAlarms implements Sink {
     Trouble.Origin origin(@Nullable SortedMap<String, String> tags) {
       return new Trouble.Origin(rule, condition.name(), tags);
     }
+
+    long limitMillis() {
+      return requireNonNullElse(condition.silence(), condition.duration()).toMillis();
+    }
   }
 
   /// One series under one condition.
@@ -65,6 +72,7 @@ final class ValueAlarms implements Sink {
     double value; // the last one beyond a threshold
     long beyondSinceMillis = NEVER;
     boolean isUntold; // it met the condition, perhaps only between two looks
+    boolean isListed; // it has an alarm, which no other series can take away
   }
 
   private static final class Watch {
@@ -224,7 +232,11 @@ final class ValueAlarms implements Sink {
   synchronized List<Trouble> troubles() {
     List<Trouble> found = new ArrayList<>();
     heapBytes = 0;
-    watches.forEach((key, watch) -> look(key, watch, steadyMillis.getAsLong(), found));
+    long now = steadyMillis.getAsLong();
+    Map<Key, Map<String, Watched>> met = new LinkedHashMap<>();
+    watches.forEach((key, watch) -> met.put(key, meeting(key, watch, now)));
+    chooseListed(met.values());
+    met.forEach((key, series) -> describe(key, series, now, found));
     if (heapBytes >= HEAP_BYTES_MAX) {
       found.addFirst(
           new Trouble(
@@ -261,48 +273,78 @@ final class ValueAlarms implements Sink {
     return false;
   }
 
-  private void look(Key key, Watch watch, long now, List<Trouble> found) {
-    Duration silence = key.condition.silence();
-    long limit = (silence == null ? key.condition.duration() : silence).toMillis();
-    String name = key.rule + "/" + key.condition.name();
+  /// The series that meet a condition.
+  private Map<String, Watched> meeting(Key key, Watch watch, long now) {
+    long limit = key.limitMillis();
     watch.series.values().removeIf(series -> now - series.seenMillis - FORGOTTEN_MILLIS > limit);
-    int met = 0;
-    for (Map.Entry<String, Watched> one : watch.series.entrySet()) {
-      heapBytes += heapBytes(one.getKey());
-      Watched series = one.getValue();
-      boolean isMet =
-          silence == null
-              ? series.isUntold || series.beyondSinceMillis <= now - limit
-              : now - series.seenMillis >= limit
-                  && now - watch.sinceMillis >= Math.min(limit, GRACE_MILLIS);
-      series.isUntold = false;
-      if (isMet && ++met <= TOLD_MAX) {
-        String subject =
-            name
-                + Series.tags(one.getKey()).entrySet().stream()
-                    .map(
-                        tag -> " " + tag.getKey() + ":" + tag.getValue().replaceAll("\\p{Cc}", "?"))
-                    .collect(Collectors.joining());
-        Trouble trouble =
-            silence == null
-                ? beyond(subject, key.condition, series.value)
-                : silent(subject, key.condition, now - series.seenMillis, limit);
-        found.add(trouble.from(key.origin(Series.tags(one.getKey()))));
+    Map<String, Watched> met = new LinkedHashMap<>();
+    watch.series.forEach(
+        (id, series) -> {
+          heapBytes += heapBytes(id);
+          boolean isMet =
+              key.condition.silence() == null
+                  ? series.isUntold || series.beyondSinceMillis <= now - limit
+                  : now - series.seenMillis >= limit
+                      && now - watch.sinceMillis >= Math.min(limit, GRACE_MILLIS);
+          series.isUntold = false;
+          series.isListed &= isMet;
+          if (isMet) {
+            met.put(id, series);
+          }
+        });
+    return met;
+  }
+
+  private static void chooseListed(Collection<Map<String, Watched>> byCondition) {
+    long all = byCondition.stream().mapToLong(ValueAlarms::listed).sum();
+    for (Map<String, Watched> met : byCondition) {
+      long own = listed(met);
+      for (Watched series : met.values()) {
+        if (!series.isListed && (own == 0 || own < LISTED_MAX && all < ALL_LISTED_MAX)) {
+          series.isListed = true;
+          own++;
+          all++;
+        }
       }
     }
-    if (met > TOLD_MAX) {
+  }
+
+  private static long listed(Map<String, Watched> met) {
+    return met.values().stream().filter(series -> series.isListed).count();
+  }
+
+  private void describe(Key key, Map<String, Watched> met, long now, List<Trouble> found) {
+    Watch watch = requireNonNull(watches.get(key));
+    boolean isOfSilence = key.condition.silence() != null;
+    long limit = key.limitMillis();
+    String name = key.rule + "/" + key.condition.name();
+    met.forEach(
+        (id, series) -> {
+          if (series.isListed) {
+            String subject = name + shown(Series.tags(id));
+            Trouble trouble =
+                isOfSilence
+                    ? silent(subject, key.condition, now - series.seenMillis, limit)
+                    : beyond(subject, key.condition, series.value);
+            found.add(trouble.from(key.origin(Series.tags(id))));
+          }
+        });
+    long listed = listed(met);
+    if (met.size() > listed) {
+      String rest =
+          "and %d more: %d series meet this condition".formatted(met.size() - listed, met.size());
       found.add(
-          new Trouble(
-                  found.getLast().kind(),
-                  name,
-                  met,
-                  TOLD_MAX,
-                  "%d series meet this condition; only the first %d have their own alarm"
-                      .formatted(met, TOLD_MAX))
+          new Trouble(found.getLast().kind(), name, met.size(), (double) listed, rest)
               .from(key.origin(null)));
-    } else if (silence != null && watch.series.isEmpty() && now - watch.sinceMillis >= limit) {
+    } else if (isOfSilence && watch.series.isEmpty() && now - watch.sinceMillis >= limit) {
       found.add(silent(name, key.condition, now - watch.sinceMillis, limit).from(key.origin(null)));
     }
+  }
+
+  private static String shown(Map<String, String> tags) {
+    return tags.entrySet().stream()
+        .map(tag -> " " + tag.getKey() + ":" + tag.getValue().replaceAll("\\p{Cc}", "?"))
+        .collect(Collectors.joining());
   }
 
   private static Trouble beyond(String subject, Rule.Condition condition, double value) {

@@ -95,4 +95,37 @@ class ValueAlarmsTest {
 
     assertThat(after(0)).hasSize(21).last().asString().contains("500 series");
   }
+
+  @Test
+  void an_alarm_stays_while_it_holds_although_others_come_before_it() {
+    watch(8.0, Duration.ZERO, null);
+    send("z", 9, now);
+    List<String> first = after(0);
+
+    IntStream.range(0, 332).forEach(i -> send("d" + i, 9, now));
+
+    assertThat(after(0)).containsAll(first).last().asString().contains("and 313 more");
+  }
+
+  @Test
+  void in_a_flood_every_condition_has_an_alarm_and_counts_the_rest() {
+    List<Rule.Condition> conditions =
+        IntStream.rangeClosed(0, 30)
+            .mapToObj(
+                i ->
+                    new Rule.Condition(
+                        "c" + i, "t", Map.of(), (double) i, null, Duration.ZERO, null))
+            .toList();
+    alarms.watch(
+        List.of(
+            new Rule("fridge", "#", List.of(), null, List.of(), false, null, null, conditions)));
+    IntStream.range(0, 25).forEach(i -> send("d" + i, 30, now));
+    assertThat(after(0))
+        .hasSize(400 + 10 + 30)
+        .endsWith("fridge/c29: and 24 more: 25 series meet this condition");
+
+    send("freezer", 31, now);
+
+    assertThat(after(0)).contains("fridge/c30 id:freezer: t is 31, above 30");
+  }
 }
