@@ -137,7 +137,7 @@ public final class AdminServer implements AdminListener {
     metrics.add(api.refusals());
 
     var proxies = TrustedProxies.of(settings);
-    var dashboard = new Dashboard(Dashboard.class.getClassLoader(), proxies);
+    var dashboard = new Dashboard(Dashboard.class.getClassLoader(), proxies, settings.hsts());
     TlsSettings files = Settings.tls(settings.tls(), node.configuration().data());
     tls = files == null ? null : tls(files);
     try {

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -104,11 +105,14 @@ final class Dashboard implements WebServer.Handler {
 
   private final ClassLoader classes;
   private final TrustedProxies proxies;
+  private final @Nullable Duration hsts;
   private final Map<String, WebFile> files = new HashMap<>();
   private final Map<String, Form> read = new ConcurrentHashMap<>();
 
   /// @param classes finds the files. There are none if the program was built without the dashboard
-  Dashboard(ClassLoader classes, TrustedProxies proxies) throws IOException {
+  Dashboard(ClassLoader classes, TrustedProxies proxies, @Nullable Duration hsts)
+      throws IOException {
+    this.hsts = hsts;
     this.proxies = proxies;
     this.classes = classes;
     Set<String> names = new LinkedHashSet<>();
@@ -187,8 +191,11 @@ final class Dashboard implements WebServer.Handler {
     headers.set(
         "Content-Security-Policy", policy(host, Objects.requireNonNullElse(ancestors, "'none'")));
     // Browsers apply this to all ports of a host. On localhost, it would affect other programs.
-    if (exchange.isSecure() && host != null && !host.equalsIgnoreCase("localhost")) {
-      headers.set("Strict-Transport-Security", "max-age=31536000");
+    if (hsts != null
+        && exchange.isSecure()
+        && host != null
+        && !host.equalsIgnoreCase("localhost")) {
+      headers.set("Strict-Transport-Security", "max-age=" + hsts.toSeconds());
     }
   }
 

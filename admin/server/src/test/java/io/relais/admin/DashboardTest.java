@@ -17,6 +17,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -104,7 +105,7 @@ class DashboardTest {
   private InetSocketAddress serve(Path classes) throws IOException {
     var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, null);
     loaders.add(loader);
-    var dashboard = new Dashboard(loader, TrustedProxies.NONE);
+    var dashboard = new Dashboard(loader, TrustedProxies.NONE, Duration.ofDays(1));
     var server =
         new WebServer(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, new Refusals());

@@ -47,7 +47,12 @@ public record AdminConfiguration(
             value =
                 "Single sign-on with OpenID Connect. See [single-sign-on.md](single-sign-on.md).",
             setBy = SetBy.FILE)
-        @Nullable OidcConfiguration oidc) {
+        @Nullable OidcConfiguration oidc,
+    @Key(
+            value =
+                "With `tls`, how long browsers must use HTTPS for this host name, on all of its ports (HSTS). `0s` makes them forget that. Up to 730d. Default: they are told nothing.",
+            setBy = SetBy.FILE)
+        @Nullable Duration hsts) {
   private static final int PASSWORD_MIN = 8;
 
   public AdminConfiguration(
@@ -78,8 +83,35 @@ public record AdminConfiguration(
         null);
   }
 
+  /// As in release 1.0.0.
+  public AdminConfiguration(
+      HostPort bind,
+      @Nullable String password,
+      @Nullable TlsConfiguration tls,
+      List<String> trustedProxies,
+      List<String> frameAncestors,
+      boolean discovery,
+      String discoveryPrefix,
+      Duration ghostAfter,
+      @Nullable OidcConfiguration oidc) {
+    this(
+        bind,
+        password,
+        tls,
+        trustedProxies,
+        frameAncestors,
+        discovery,
+        discoveryPrefix,
+        ghostAfter,
+        oidc,
+        null);
+  }
+
   public AdminConfiguration {
     Violations violations = new Violations();
+    if (hsts != null) {
+      violations.range("hsts", hsts, Duration.ZERO, Duration.ofDays(730));
+    }
     trustedProxies = List.copyOf(trustedProxies);
     frameAncestors = List.copyOf(frameAncestors);
     violations.require(

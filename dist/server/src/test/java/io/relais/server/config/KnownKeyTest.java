@@ -87,6 +87,7 @@ class KnownKeyTest {
             "admin.trusted-proxies",
             "admin.frame-ancestors",
             "admin.oidc",
+            "admin.hsts",
             "acme",
             "limits.store-cache-bytes",
             "limits.plugin-timeout",

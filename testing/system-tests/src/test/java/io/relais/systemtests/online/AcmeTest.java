@@ -1,5 +1,6 @@
 package io.relais.systemtests.online;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -72,6 +73,17 @@ class AcmeTest {
         .until(() -> shown(pebble, at, name), now -> !List.of(old).contains(now));
   }
 
+  private static String dashboard(Pebble pebble, EmbeddedRelais relais) throws IOException {
+    var sockets = new ClientTls(pebble.root(), null, null).context().getSocketFactory();
+    try (Socket socket = sockets.createSocket(relais.api().getAddress(), relais.api().getPort())) {
+      socket.setSoTimeout((int) PATIENCE.toMillis());
+      socket
+          .getOutputStream()
+          .write("GET / HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n".getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+  }
+
   private static String alarm(Api api) {
     return await()
         .atMost(PATIENCE)
@@ -86,12 +98,17 @@ class AcmeTest {
                 settings(pebble, "admin.tls.acme=true", "acme.email=ops@example.com"))) {
       X509Certificate first = awaited(pebble, relais.listener(0), DOMAIN);
       assertThat(awaited(pebble, relais.api(), DOMAIN)).isEqualTo(first);
+      assertThat(dashboard(pebble, relais))
+          .startsWith("HTTP/1.1 200")
+          .doesNotContainIgnoringCase("Strict-Transport-Security");
       assertThat(Files.getPosixFilePermissions(folder.resolve("data/acme.pem")))
           .isEqualTo(PosixFilePermissions.fromString("rw-------"));
 
       relais.restart("store=memory"); // it leaves the directory
       Files.delete(folder.resolve("data/acme.pem")); // as after a restore
-      relais.restart(settings(pebble));
+      relais.restart(settings(pebble, "admin.tls.acme=true", "admin.hsts=2d"));
+      assertThat(dashboard(pebble, relais))
+          .containsIgnoringCase("Strict-Transport-Security: max-age=172800");
 
       assertThat(shown(pebble, relais.listener(0), DOMAIN)).isEqualTo(first);
       assertThat(pebble.issued()).isOne();
