@@ -172,17 +172,20 @@ final class NotificationQueue {
       onAnswer(
           line, attempt, new Answer.NoAnswer("an alarm names this channel, but it does not exist"));
     } else {
-      var answer = new FutureTask<>(() -> deliver(channel, attempt.text()));
+      var answer = new FutureTask<>(() -> deliver(channel, attempt));
       threads.execute(answer);
       line.sending = new Sending(attempt, answer);
     }
   }
 
-  private Answer deliver(Channel channel, String text) throws IOException, InterruptedException {
+  private Answer deliver(Channel channel, Attempt attempt)
+      throws IOException, InterruptedException {
     try {
-      String refused = sender.send(channel, text);
+      String refused = sender.send(channel, attempt.text());
       if (refused != null) {
-        LOG.warn("The channel {} has not reached everybody: {}", channel.name(), refused);
+        attempt
+            .items()
+            .forEach(item -> onDropped(item.sentence(), "others have got it, but " + refused));
       }
       return Answer.TAKEN;
     } catch (ChannelFailure e) {
@@ -190,7 +193,7 @@ final class NotificationQueue {
     }
   }
 
-  /// The number of sentences that this node has given up.
+  /// The number of sentences that this node has given up, for all recipients or for some.
   long dropped() {
     return dropped.get();
   }

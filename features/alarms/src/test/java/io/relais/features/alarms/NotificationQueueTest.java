@@ -93,6 +93,17 @@ class NotificationQueueTest {
   }
 
   @Test
+  void what_only_some_addresses_get_is_counted() {
+    queue = new NotificationQueue(store, store.clock, (_, _) -> "bob is refused", Runnable::run);
+    add("a", "b");
+
+    pass(2);
+
+    assertThat(queue.isIdle()).isTrue();
+    assertThat(queue.dropped()).isEqualTo(2);
+  }
+
+  @Test
   void a_channel_that_refuses_everything_loses_nothing() {
     failure = ChannelFailure.ofHttp(403, Duration.ZERO, "forbidden");
     add("a", "b", "c");
