@@ -64,6 +64,8 @@
   </modules>
 
   <properties>
+    <!-- ModiTect refuses a jar that has its descriptor from the build before. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <!-- For what other programs embed. The modules of the server, the tools and the tests set 25. -->
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
