@@ -110,7 +110,8 @@ public final class CallForwarder {
       throws Exception {
     A own = Json.MAPPER.convertValue(operation.handler().handle(call), all.type());
     NodeAnswers<A> parts =
-        askOthers(operation, call).map(json -> NodeRpc.READER.forType(all.type()).readValue(json));
+        askOthers(operation, call)
+            .map(json -> NodeRpc.reader().forType(all.type()).readValue(json));
     return all.merge().apply(parts.with(questions.self(), own), call);
   }
 

@@ -39,12 +39,13 @@ public final class NodeRpc {
   public static final Duration PATIENTLY = Duration.ofSeconds(3);
 
   /// A newer node may send more fields, and an older one fewer.
-  public static final ObjectReader READER =
-      Json.MAPPER
-          .reader()
-          .without(
-              DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-              DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+  public static ObjectReader reader() {
+    return Json.MAPPER
+        .reader()
+        .without(
+            DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+            DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+  }
 
   /// Replaces [#BRIEFLY] for a node that was too late last time and has not answered since.
   /// Otherwise a node that hangs would slow down every call.
@@ -78,12 +79,12 @@ public final class NodeRpc {
       byte[] asked =
           Json.MAPPER.writeValueAsBytes(new Asked(name, Json.MAPPER.valueToTree(question)));
       try {
-        Answered answer = READER.forType(Answered.class).readValue(store.bus().ask(node, asked));
+        Answered answer = reader().forType(Answered.class).readValue(store.bus().ask(node, asked));
         late.remove(node);
         if (answer.problem != null) {
           throw ApiException.of(answer.problem);
         }
-        return READER.treeToValue(answer.content, answerType);
+        return reader().treeToValue(answer.content, answerType);
       } catch (JacksonException e) {
         throw new IOException(node + " is still starting, or has another version", e);
       }
@@ -138,7 +139,7 @@ public final class NodeRpc {
 
   public <Q, A> Question<Q, A> define(
       String name, Class<Q> questionType, Class<A> answerType, Answerer<Q, A> answerer) {
-    answerers.put(name, json -> answerer.answer(READER.treeToValue(json, questionType)));
+    answerers.put(name, json -> answerer.answer(reader().treeToValue(json, questionType)));
     return new Question<>(name, answerType);
   }
 
@@ -150,7 +151,7 @@ public final class NodeRpc {
   private byte[] answer(byte[] question) {
     Answered answer;
     try {
-      Asked asked = READER.forType(Asked.class).readValue(question);
+      Asked asked = reader().forType(Asked.class).readValue(question);
       Answerer<JsonNode, ?> answerer = answerers.get(asked.name);
       if (answerer == null) {
         throw ApiException.notFound(

@@ -10,7 +10,7 @@ class NodeRpcTest {
   @Test
   void another_version_may_send_more_or_fewer_fields() {
     Sample read =
-        NodeRpc.READER.forType(Sample.class).readValue("{\"name\": \"a\", \"unknown\": 1}");
+        NodeRpc.reader().forType(Sample.class).readValue("{\"name\": \"a\", \"unknown\": 1}");
 
     assertThat(read).isEqualTo(new Sample("a", 0));
   }

@@ -149,7 +149,7 @@ public final class Members implements MetricsSampler.Watcher {
   private @Nullable Told about(String other) {
     try {
       String text = broker.store().about(other);
-      return text.isEmpty() ? Told.STARTING : NodeRpc.READER.forType(Told.class).readValue(text);
+      return text.isEmpty() ? Told.STARTING : NodeRpc.reader().forType(Told.class).readValue(text);
     } catch (IOException | JacksonException e) { // `gone` tells the operator
       return null;
     }

@@ -205,7 +205,7 @@ public final class ClusterTraces {
         line.write(piece, from, at - from);
         if (at < piece.length) {
           at++;
-          return NodeRpc.READER.forType(TimelineEntry.class).readValue(line.toByteArray());
+          return NodeRpc.reader().forType(TimelineEntry.class).readValue(line.toByteArray());
         }
         if (isLastPiece) {
           return null;

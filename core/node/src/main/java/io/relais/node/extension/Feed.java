@@ -45,7 +45,10 @@ final class Feed implements Broker.Listening {
 
   /// @param first runs before what was offered
   void start(Runnable first) {
-    thread = Thread.ofPlatform().daemon().name("relais-subscription").start(() -> run(first));
+    Thread own =
+        Thread.ofPlatform().daemon().name("relais-subscription").unstarted(() -> run(first));
+    thread = own; // before the listener can ask for it
+    own.start();
   }
 
   private void run(Runnable first) {

@@ -83,8 +83,15 @@ public final class NodeBroker implements Broker {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("The wait for the broker was interrupted", e);
     }
+    CompletableFuture<?> answer;
+    try {
+      answer = ask(() -> broker.messages().publish(own));
+    } catch (RuntimeException e) {
+      room.release(bytes);
+      throw e;
+    }
     // What the caller appends must not run on an event loop.
-    return ask(() -> broker.messages().publish(own))
+    return answer
         .whenComplete((level, failure) -> room.release(bytes))
         .handleAsync(
             (level, failure) -> {
@@ -303,6 +310,8 @@ public final class NodeBroker implements Broker {
     try {
       if (room.tryAcquire(bytesMax, 5, TimeUnit.SECONDS)) {
         room.release(bytesMax);
+      } else {
+        LOG.warn("The broker stops before all messages of publishAsync have an answer");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
