@@ -394,6 +394,9 @@ public final class Relais implements Broker, AutoCloseable {
   }
 
   private void stop(Runnable how) {
+    if (isClosed && node.handle().isInListener()) {
+      return; // the first caller waits for this listener
+    }
     boolean wasInterrupted = Thread.interrupted(); // it would leave the work half done
     stopping.lock();
     try {

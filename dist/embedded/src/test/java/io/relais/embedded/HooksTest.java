@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -230,5 +232,58 @@ class HooksTest {
       socket.getOutputStream().write(HexFormat.of().parseHex("100c00044d515454040200000000"));
       return new DataInputStream(socket.getInputStream()).readInt();
     }
+  }
+
+  @Test
+  void answers_come_on_threads_of_the_broker() {
+    Relais broker = running.start(Relais.builder());
+    Set<String> threads = new HashSet<>();
+    await()
+        .pollInSameThread()
+        .until(
+            () -> {
+              threads.add(
+                  broker
+                      .publishAsync(Message.of("a", "b").withRetain(true))
+                      .thenApply(_ -> Thread.currentThread().getName())
+                      .join());
+              return threads.contains("relais-answer");
+            });
+    assertThat(threads).isSubsetOf("relais-answer", Thread.currentThread().getName());
+  }
+
+  @Test
+  void a_listener_can_close_a_broker_that_is_closing() {
+    Relais broker = running.start(Relais.builder());
+    running.open().connect("a");
+    var interrupted = new CompletableFuture<Boolean>();
+    broker.onEvent(
+        event -> {
+          if (event instanceof Event.Disconnected) {
+            broker.close();
+            interrupted.complete(Thread.interrupted());
+          }
+        });
+    broker.close();
+    assertThat(interrupted).isCompletedWithValue(false);
+  }
+
+  @Test
+  void a_hook_that_closes_the_broker_is_not_interrupted() {
+    var broker = new CompletableFuture<Relais>();
+    var interrupted = new CompletableFuture<Boolean>();
+    broker.complete(
+        running.start(
+            Relais.builder()
+                .interceptor(
+                    (_, message) -> {
+                      broker.join().close();
+                      interrupted.complete(Thread.interrupted());
+                      return message;
+                    })));
+    MqttSocket client = running.open();
+    client.connect("a");
+    client.sendPublish("a", "b", 0, 0).close();
+    assertThat(interrupted).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(false);
   }
 }

@@ -107,6 +107,10 @@ final class Feed implements Broker.Listening {
     closed.thenRun(action);
   }
 
+  boolean isCalling() {
+    return thread == Thread.currentThread();
+  }
+
   boolean isClosed() {
     return closed.isDone();
   }

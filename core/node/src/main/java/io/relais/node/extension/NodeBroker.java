@@ -21,9 +21,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,6 +44,7 @@ public final class NodeBroker implements Broker {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBroker.class);
   private static final long ANSWER_SECONDS = 30;
   private static final int RETAINED_AT_ONCE = 100;
+  private static final int ANSWER_THREADS = 4;
   private static final int PUBLISH_BYTES = 300;
 
   private final Administration broker;
@@ -52,6 +54,15 @@ public final class NodeBroker implements Broker {
   private final Set<Feed> feeds = ConcurrentHashMap.newKeySet();
   private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
   private final EventFeeds events = new EventFeeds(this);
+  private final ThreadPoolExecutor answers =
+      new ThreadPoolExecutor(
+          ANSWER_THREADS,
+          ANSWER_THREADS,
+          0,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().daemon().name("relais-answer").factory(),
+          (afterClose, unused) -> afterClose.run());
   private volatile boolean isClosed;
 
   /// Create it before the first listener opens.
@@ -69,8 +80,6 @@ public final class NodeBroker implements Broker {
   }
 
   @Override
-  // Given the pool itself, Java 21 starts a thread for each answer on a machine with two cores.
-  @SuppressWarnings("UnnecessaryMethodReference")
   public CompletableFuture<Void> publishAsync(Message message) {
     var own = own(message);
     int bytes = Math.min(bytesMax, PUBLISH_BYTES + own.bytes());
@@ -101,7 +110,7 @@ public final class NodeBroker implements Broker {
               }
               return null;
             },
-            ForkJoinPool.commonPool()::execute);
+            answers);
   }
 
   @Override
@@ -323,6 +332,12 @@ public final class NodeBroker implements Broker {
     isClosed = true;
     unanswered.forEach(
         one -> one.completeExceptionally(new IllegalStateException("The broker is closed")));
+    answers.shutdown();
     feeds.forEach(Feed::finish);
+  }
+
+  /// Whether a listener calls this.
+  public boolean isInListener() {
+    return feeds.stream().anyMatch(Feed::isCalling);
   }
 }

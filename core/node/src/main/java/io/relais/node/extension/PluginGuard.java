@@ -223,6 +223,10 @@ public final class PluginGuard implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
+    boolean wasInterrupted = Thread.currentThread().isInterrupted();
     threads.values().forEach(HookThreads::shutdownNow);
+    if (!wasInterrupted) {
+      var unused = Thread.interrupted(); // the caller can be one of these threads
+    }
   }
 }
