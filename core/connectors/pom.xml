@@ -22,5 +22,12 @@
       <groupId>io.relais</groupId>
       <artifactId>relais-rules</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-runtime</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

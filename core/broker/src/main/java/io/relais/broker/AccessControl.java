@@ -10,17 +10,24 @@ import io.relais.broker.access.NamedPolicy;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rules;
 import io.relais.broker.rate.Flapping;
+import io.relais.broker.rate.Rates;
 import io.relais.broker.rewrite.Rewrites;
+import io.relais.broker.tenant.Tenancy;
+import io.relais.broker.tenant.Tenant;
+import io.relais.broker.tenant.TenantSettings;
 import io.relais.cluster.Store;
+import io.relais.storage.MountUsage;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Access rules, users, bans and rewrite rules, for operators. Changes apply at once, also to
@@ -31,6 +38,7 @@ public final class AccessControl {
   private final LiveRules rules;
   private final Authentication authentication;
   private final Flapping flapping;
+  private final Rates rates;
   private final Directory directory;
   private final Store store;
   private final List<LoopParts> loops;
@@ -41,6 +49,7 @@ public final class AccessControl {
       LiveRules rules,
       Authentication authentication,
       Flapping flapping,
+      Rates rates,
       Directory directory,
       Store store,
       List<LoopParts> loops,
@@ -50,6 +59,7 @@ public final class AccessControl {
     this.rules = rules;
     this.authentication = authentication;
     this.flapping = flapping;
+    this.rates = rates;
     this.directory = directory;
     this.store = store;
     this.loops = loops;
@@ -59,12 +69,22 @@ public final class AccessControl {
   /// Replaces the access rules.
   public void setRules(Rules next) {
     rules.policy().setRules(next);
+    askPoliciesAgain();
+  }
+
+  /// Checks all clients and their subscriptions.
+  public void askPoliciesAgain() {
     eachConnection(one -> one.admission().onPolicy());
   }
 
   /// Sets the policies of plugins. Call it before a listener opens.
   public void setPoliciesOfPlugins(List<NamedPolicy> policies) {
     rules.policy().setOfPlugins(policies);
+  }
+
+  /// Adds one behind those of plugins. Call it before a listener opens.
+  public void addPolicy(NamedPolicy policy) {
+    rules.policy().add(policy);
   }
 
   /// Applies to clients that connect afterwards.
@@ -82,7 +102,7 @@ public final class AccessControl {
   /// Replaces the policy of the program that embeds the node. The access rules apply as well.
   public void setPolicy(Policy policy) {
     rules.policy().set(policy);
-    eachConnection(one -> one.admission().onPolicy());
+    askPoliciesAgain();
   }
 
   Policy policy() {
@@ -134,6 +154,30 @@ public final class AccessControl {
             session.inbound().onRewrites();
           }
         });
+  }
+
+  /// Disconnects the clients that now belong elsewhere.
+  ///
+  /// @return completes when the store has counted what new tenants have
+  public CompletableFuture<?> setTenancy(Tenancy.Settings wanted) {
+    Tenancy next = tenancy().changed(wanted, store.node());
+    rates.setTenants(
+        wanted.tenants().stream()
+            .collect(Collectors.toMap(TenantSettings::mount, TenantSettings::rates)));
+    rules.tenants().set(next);
+    eachConnection(one -> one.admission().onTenancy());
+    Map<String, MountUsage> usages =
+        next.all().stream()
+            .collect(Collectors.toMap(one -> one.settings().mount().prefix(), Tenant::stored));
+    return desk.askState(
+        state -> {
+          state.countFor(usages);
+          return true;
+        });
+  }
+
+  public Tenancy tenancy() {
+    return rules.tenancy();
   }
 
   public Rewrites rewrites() {

@@ -84,6 +84,7 @@ public final class Administration implements FlatAdministration, AutoCloseable {
             services.rules(),
             services.authentication(),
             flapping,
+            services.rates(),
             directory,
             store,
             loops,

@@ -9,6 +9,8 @@ import io.relais.broker.access.Rules;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.rate.Rates;
+import io.relais.broker.tenant.Tenancy;
+import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Store;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
@@ -28,6 +30,7 @@ final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
   private static final String BANNED = "this client is banned";
   private static final String MAY_NOT_CONNECT = "this client may not connect under this client id";
+  private static final String OTHER_TENANT = "its tenant has changed";
   private static final String USER_REMOVED = "its user was removed";
 
   private final LiveRules rules;
@@ -38,6 +41,8 @@ final class Admission {
   private final Connection connection;
   private @Nullable Client client; // from CONNECT on
   private @Nullable Login login; // until CONNACK; for good if the client may authenticate again
+  private @Nullable Tenant tenant;
+  private boolean isCountedByTenant;
   private boolean policyAsked;
 
   Admission(
@@ -91,7 +96,20 @@ final class Admission {
   /// The login was successful.
   void onLoggedIn(Client authenticated) {
     assert loop.inEventLoop();
-    Client known = withGroups(authenticated);
+    client = withGroups(authenticated);
+    switch (rules.tenancy().admit(client, login == null ? null : login.givenName())) {
+      case Tenancy.Refused(ReasonCode reason, String why) -> {
+        loop.counters().increment(Counter.DENIED_CONNECTS);
+        life().refuse(reason, why);
+      }
+      case Tenancy.Placed placed -> {
+        tenant = placed.tenant();
+        onPlaced(placed.client());
+      }
+    }
+  }
+
+  private void onPlaced(Client known) {
     client = known;
     trace().onRenamed(known);
     if (authentication.hasRemoved(known)) { // while its password was checked
@@ -139,7 +157,9 @@ final class Admission {
     life()
         .refuse(
             ReasonCode.CONNECTION_RATE_EXCEEDED,
-            "the rate of connections is exceeded (limits.rates." + whose + ")");
+            "the rate of connections is exceeded (%s)"
+                .formatted(
+                    whose.equals(Rates.TENANT) ? "rates of the tenant" : "limits.rates." + whose));
     return true;
   }
 
@@ -165,6 +185,56 @@ final class Admission {
       reader.limitBy(null); // first: the client may have what it used until now
       reader.limitBy(rates.throttle(client, loop.index(), loop.nowMillis()));
     }
+  }
+
+  // ---- tenants
+
+  @Nullable Tenant tenant() {
+    return tenant;
+  }
+
+  /// @return whether the client was refused
+  boolean refuseIfTenantIsFull(String clientId, boolean isPersistent) {
+    String full = tenant == null ? null : tenant.enter(clientId, isPersistent);
+    isCountedByTenant = full == null;
+    if (full != null) {
+      life().refuse(ReasonCode.QUOTA_EXCEEDED, full);
+    }
+    return full != null;
+  }
+
+  /// The connection has ended.
+  void onEnd() {
+    if (isCountedByTenant && tenant != null && client != null) {
+      tenant.leave(client.clientId());
+    }
+  }
+
+  /// The tenants have changed.
+  void onTenancy() {
+    if (policyAsked
+        && client != null
+        && !life().isOver()
+        && !leavesTenant(client)
+        && tenant != null
+        && life().isOpen()) {
+      limitRates();
+    }
+  }
+
+  /// Ends the connection if the client now belongs elsewhere.
+  private boolean leavesTenant(Client now) {
+    if (!policyAsked
+        || rules.tenancy().place(now) instanceof Tenancy.Placed placed
+            && placed.tenant() == tenant) {
+      return false;
+    }
+    if (life().isOpening()) {
+      life().refuse(ReasonCode.SERVER_UNAVAILABLE, OTHER_TENANT);
+    } else {
+      life().disconnect(ReasonCode.ADMINISTRATIVE_ACTION, OTHER_TENANT);
+    }
+    return true;
   }
 
   // ---- AUTH
@@ -263,6 +333,9 @@ final class Admission {
   }
 
   private void become(Client as) {
+    if (leavesTenant(as)) {
+      return;
+    }
     client = as;
     Session session = connection.session();
     if (session != null) {

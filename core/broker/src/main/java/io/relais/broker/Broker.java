@@ -236,6 +236,10 @@ public final class Broker implements AutoCloseable {
     listeners.forEach(one -> one.listener().onHoldChanged());
   }
 
+  public boolean holdsClients() {
+    return holdsClients;
+  }
+
   /// Call it before the first listener opens. There can be only one.
   public void observe(ClientObserver observer) {
     services.events().observe(observer);

@@ -4,8 +4,10 @@ import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Drop;
 import io.relais.broker.count.Drops;
+import io.relais.protocol.Mount;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Message;
 import io.relais.storage.StoredSubscription;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +18,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,18 +84,17 @@ final class ClientEvents {
 
   void connected(Loop loop, Client client) {
     tell(one -> one.onConnected(client));
-    if (isWanted(loop, CONNECTED)) {
-      publish(CONNECTED, loop, client, begin(loop, client));
-    }
+    announce(CONNECTED, loop, client, (json, view) -> json);
   }
 
   /// @param reason null: the connection was lost
   void disconnected(Loop loop, Client client, @Nullable ReasonCode reason) {
     tell(one -> one.onDisconnected(client, word(reason)));
-    if (isWanted(loop, DISCONNECTED)) {
-      StringBuilder json = begin(loop, client).append(",\"reason\":");
-      publish(DISCONNECTED, loop, client, text(json, word(reason)));
-    }
+    announce(
+        DISCONNECTED,
+        loop,
+        client,
+        (json, view) -> text(json.append(",\"reason\":"), word(reason)));
   }
 
   /// @param reason null: the connection was lost
@@ -105,19 +108,44 @@ final class ClientEvents {
 
   void subscribed(Loop loop, Client client, StoredSubscription subscription) {
     tell(one -> one.onSubscribed(client, subscription.filter().text(), subscription.qos()));
-    if (isWanted(loop, SUBSCRIBED)) {
-      StringBuilder json = begin(loop, client).append(",\"filter\":");
-      text(json, subscription.filter().text()).append(",\"qos\":").append(subscription.qos());
-      publish(SUBSCRIBED, loop, client, json);
-    }
+    announce(SUBSCRIBED, loop, client, (json, view) -> add(subscription, json, view));
   }
 
   void unsubscribed(Loop loop, Client client, StoredSubscription subscription) {
     tell(one -> one.onUnsubscribed(client, subscription.filter().text()));
-    if (isWanted(loop, UNSUBSCRIBED)) {
-      StringBuilder json = begin(loop, client).append(",\"filter\":");
-      text(json, subscription.filter().text()).append(",\"qos\":").append(subscription.qos());
-      publish(UNSUBSCRIBED, loop, client, json);
+    announce(UNSUBSCRIBED, loop, client, (json, view) -> add(subscription, json, view));
+  }
+
+  private static StringBuilder add(
+      StoredSubscription subscription, StringBuilder json, UnaryOperator<String> view) {
+    SubscriptionFilter filter = subscription.filter();
+    String seen =
+        new SubscriptionFilter(filter.kind(), filter.group(), view.apply(filter.filter())).text();
+    return text(json.append(",\"filter\":"), seen).append(",\"qos\":").append(subscription.qos());
+  }
+
+  /// A tenant gets the events of its clients too, with the names that they use.
+  private void announce(
+      Topic topic,
+      Loop loop,
+      Client client,
+      BiFunction<StringBuilder, UnaryOperator<String>, StringBuilder> details) {
+    if (isWanted(loop, topic)) {
+      publish(
+          topic,
+          loop,
+          client,
+          details.apply(begin(loop, client, client.clientId()), UnaryOperator.identity()));
+    }
+    if (client.mount() instanceof Mount mount) {
+      var own = new Topic(mount.mounted(topic.name));
+      if (isWanted(loop, own)) {
+        publish(
+            own,
+            loop,
+            client,
+            details.apply(begin(loop, client, client.ownId()), mount::unmounted));
+      }
     }
   }
 
@@ -196,9 +224,9 @@ final class ClientEvents {
   // ---- JSON
 
   /// Starts an object with the fields that all events have.
-  private static StringBuilder begin(Loop loop, Client client) {
+  private static StringBuilder begin(Loop loop, Client client, String clientId) {
     var json = new StringBuilder(256).append("{\"clientId\":");
-    text(json, client.clientId()).append(",\"username\":");
+    text(json, clientId).append(",\"username\":");
     text(json, client.username()).append(",\"address\":");
     text(json, Client.written(client.address())).append(",\"listener\":");
     text(json, client.listener()).append(",\"protocol\":");

@@ -4,7 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.TopicMeter;
+import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.trace.MessageTrace;
+import io.relais.protocol.Mount;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.PublishView;
 import io.relais.storage.DropReason;
@@ -51,6 +53,8 @@ final class Delivery {
   private boolean sentStraight; // the payload to one subscriber, from where it lies
   private @Nullable MessageTrace trace; // of a message that is followed
   private long nowMillis;
+  private @Nullable Delivery unmounted; // reused, like this one
+  private @Nullable Mount unmountedFrom;
 
   // The encoded packets: for both versions, with and without packet ID.
   private final byte[][] frames = {NONE, NONE, NONE, NONE};
@@ -170,6 +174,19 @@ final class Delivery {
     return this;
   }
 
+  /// The message as the clients of its tenant get it. It is valid as long as this one.
+  Delivery unmounted(Mount mount) {
+    if (unmounted == null) {
+      unmounted = new Delivery(counters, loop);
+    }
+    if (unmounted.message == null || !mount.equals(unmountedFrom)) {
+      unmounted.begin(MountedMessages.unmounted(message(), mount), nowMillis);
+      unmounted.meters = meters;
+      unmountedFrom = mount;
+    }
+    return unmounted;
+  }
+
   private void clearFrames() {
     sentStraight = false;
     for (int i = 0; i < FORMS; i++) {
@@ -182,6 +199,9 @@ final class Delivery {
 
   /// Releases the arrays, because the loop reuses them.
   void end() {
+    if (unmounted != null) {
+      unmounted.end();
+    }
     message = null;
     frame = null;
     trace = null;

@@ -5,6 +5,8 @@ import io.relais.broker.access.Interception;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.Traffic;
+import io.relais.broker.tenant.MountedMessages;
+import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Lane;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.MalformedPacket;
@@ -164,8 +166,21 @@ final class Inbound {
     }
     Delivery delivery = distributor.delivery();
     delivery.begin(view, !topics.isRewritten(), route, clientId, expiry(view), loop.nowMillis());
+    if (session.tenant() instanceof Tenant tenant) {
+      onFromTenant(tenant, view, delivery);
+    }
     act(judge(delivery, route, packetId), delivery, route, packetId);
     delivery.end();
+  }
+
+  private void onFromTenant(Tenant tenant, PublishView view, Delivery delivery) {
+    tenant.add(Tenant.Count.RECEIVED, 1);
+    tenant.add(Tenant.Count.RECEIVED_BYTES, delivery.payloadBytes());
+    if (view.forwardableLength() > 0) {
+      delivery.begin(
+          MountedMessages.withMountedResponse(delivery.message(), tenant.settings().mount()),
+          loop.nowMillis());
+    }
   }
 
   private void onControlCharacters(Route route) throws MalformedPacket {
@@ -446,6 +461,9 @@ final class Inbound {
   private void store(
       Delivery delivery, Route route, ChosenMembers members, boolean unmatched, Owed owed) {
     Message message = delivery.message();
+    if (refuseIfTenantIsFull(message, owed)) {
+      return;
+    }
 
     var append =
         new Command.Append(
@@ -478,6 +496,9 @@ final class Inbound {
       acks.begin(packetId);
     }
     Owed owed = owe(delivery, route, packetId, true);
+    if (refuseIfTenantIsFull(message, owed)) {
+      return;
+    }
     long atMillis = loop.nowMillis() + delayMillis;
     loop.lane()
         .submit(
@@ -486,6 +507,32 @@ final class Inbound {
     if (owed.isAhead()) {
       acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
     }
+  }
+
+  /// The store would accept the message, so this answers in its place.
+  private boolean refuseIfTenantIsFull(Message message, Owed owed) {
+    Tenant tenant = session.tenant();
+    String full =
+        tenant == null || !takesRoom(message, owed) ? null : tenant.submit(message.bytes());
+    if (full == null) {
+      return false;
+    }
+    if (owed.isAhead()) {
+      acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
+    }
+    var refused = new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.STORE_FULL, full);
+    if (v5 || owed.qos() == 0 || owed.isAhead()) {
+      answer(refused, message, false, owed);
+    } else { // its connection ends, after the acknowledgements of what came before
+      connection.pause(PauseReason.ANSWER);
+      acks.whenNext(() -> answer(refused, message, false, owed));
+    }
+    return true;
+  }
+
+  /// A full tenant can still delete its retained messages.
+  private static boolean takesRoom(Message message, Owed owed) {
+    return owed.survives() && !(message.retain() && message.payload().length == 0);
   }
 
   // ---- answers
@@ -522,6 +569,13 @@ final class Inbound {
   /// @param unmatched whether the route had no subscribers
   private void onStored(Outcome outcome, Message message, boolean unmatched, Owed owed) {
     assert loop.inEventLoop();
+    if (session.tenant() instanceof Tenant tenant && takesRoom(message, owed)) {
+      tenant.onStored(message.bytes());
+    }
+    answer(outcome, message, unmatched, owed);
+  }
+
+  private void answer(Outcome outcome, Message message, boolean unmatched, Owed owed) {
     observer().onStored(outcome, owed.trace());
     if (owed.isAhead()) {
       if (outcome instanceof Outcome.Refused refused) {

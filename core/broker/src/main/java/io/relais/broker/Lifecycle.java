@@ -419,6 +419,7 @@ final class Lifecycle {
     phase = Phase.CLOSING;
     opening = null; // a log-in that is still being checked must not hold on to CONNECT
     connection.reader().limitBy(null);
+    connection.admission().onEnd();
     if (wasOpen && reason == ReasonCode.SESSION_TAKEN_OVER) {
       loop.counters().increment(Counter.SESSIONS_TAKEN_OVER);
     }

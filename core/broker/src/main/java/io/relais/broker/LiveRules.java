@@ -1,10 +1,13 @@
 package io.relais.broker;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.broker.access.Interception;
 import io.relais.broker.access.LiveBans;
 import io.relais.broker.access.LivePolicy;
 import io.relais.broker.access.Policy;
 import io.relais.broker.rewrite.LiveRewrites;
+import io.relais.broker.tenant.Tenancy;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +18,19 @@ record LiveRules(
     LivePolicy policy,
     LiveBans bans,
     LiveRewrites rewrites,
-    AtomicReference<@Nullable Interception> interception) {
+    AtomicReference<@Nullable Interception> interception,
+    AtomicReference<Tenancy> tenants) {
   /// Begins without bans, rewrite rules and interceptors.
   LiveRules(Policy policy) {
-    this(new LivePolicy(policy), new LiveBans(), new LiveRewrites(), new AtomicReference<>());
+    this(
+        new LivePolicy(policy),
+        new LiveBans(),
+        new LiveRewrites(),
+        new AtomicReference<>(),
+        new AtomicReference<>(Tenancy.NONE));
+  }
+
+  Tenancy tenancy() {
+    return requireNonNull(tenants.get());
   }
 }

@@ -31,6 +31,7 @@ final class Login {
   private final Loop loop;
   private final Connection connection;
   private @Nullable String method;
+  private @Nullable String givenName;
   private @Nullable Exchange exchange;
   private byte @Nullable [] lastData; // for the CONNACK
   private boolean thinking; // a source has not answered the client's last AUTH
@@ -46,6 +47,7 @@ final class Login {
   /// @param certificateName the user name from the client's certificate; null: the certificate is
   ///   not used for that
   void begin(Client asking, Packet.Connect said, @Nullable String certificateName) {
+    givenName = said.username();
     method = said.properties().string(Property.AUTHENTICATION_METHOD);
     if (method != null) {
       exchange = authentication.begin(method, asking.withUsername(certificateName));
@@ -252,5 +254,10 @@ final class Login {
     Properties.Builder properties = Properties.builder();
     addTo(properties, data);
     return new Packet.Auth(reason, properties.build());
+  }
+
+  /// The user name in CONNECT, which nobody may have checked.
+  @Nullable String givenName() {
+    return givenName;
   }
 }

@@ -50,6 +50,11 @@ public final class NamedQueues {
     return desk.askState(KeptState::namedQueues);
   }
 
+  /// Also those of shared groups.
+  public CompletableFuture<List<KeptState.Depth>> depths(int limit) {
+    return desk.askState(state -> state.depths(limit));
+  }
+
   /// The connected consumers on all nodes.
   public int consumers(SubscriptionFilter queue) {
     SharedGroup here = tree.group(queue);

@@ -7,8 +7,11 @@ import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.rewrite.Rewrites;
+import io.relais.broker.tenant.MountedMessages;
+import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Store;
 import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.Mount;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.PacketEncoder;
@@ -114,10 +117,6 @@ final class Opening {
     Packet.Will will = connect.will();
     if (connection.isOfBridge()) {
       admission.ask(reports.attached(asking(), connect), connect, peer);
-    } else if (connect.clientId().startsWith(BRIDGE_PREFIX)) {
-      life.refuse(
-          ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
-          "client IDs that begin with " + BRIDGE_PREFIX + " belong to the bridges of this broker");
     } else if (settings.mqtt().redirectTo() != null) {
       redirect(settings.mqtt().redirectTo(), settings.mqtt().redirectForGood());
     } else if (store.isDraining()) {
@@ -126,12 +125,8 @@ final class Opening {
       life.refuse(
           ReasonCode.QUOTA_EXCEEDED,
           "The limit of " + settings.limits().connections() + " connections is reached");
-    } else if (connect.clientId().getBytes(StandardCharsets.UTF_8).length
-        > settings.limits().clientIdBytes()) {
-      life.refuse( // [MQTT-3.1.3-8]
-          ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
-          "the client id is longer than %d bytes (limits.client-id-bytes)"
-              .formatted(settings.limits().clientIdBytes()));
+    } else if (problemWithId(connect.clientId()) instanceof String problem) {
+      life.refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, problem); // [MQTT-3.1.3-8]
     } else if (will != null && !isTopicName(will.topic())) {
       life.refuse(ReasonCode.TOPIC_NAME_INVALID, "the will's topic is not one to publish to");
     } else if (will != null && settings.mqtt().refusesControlCharacters() && !isPortable(will)) {
@@ -146,6 +141,18 @@ final class Opening {
       trace.onRenamed(asking);
       admission.ask(reports.attached(asking, connect), connect, peer);
     }
+  }
+
+  private @Nullable String problemWithId(String id) {
+    if (id.startsWith(BRIDGE_PREFIX)) {
+      return "client IDs that begin with "
+          + BRIDGE_PREFIX
+          + " belong to the bridges of this broker";
+    }
+    return id.getBytes(StandardCharsets.UTF_8).length > settings.limits().clientIdBytes()
+        ? "the client id is longer than %d bytes (limits.client-id-bytes)"
+            .formatted(settings.limits().clientIdBytes())
+        : null;
   }
 
   /// An estimate of the memory that CONNECT needs: text can need two bytes for each byte in the
@@ -192,6 +199,13 @@ final class Opening {
 
   void onAdmitted() {
     Client client = client();
+    // The listener may have made the user name its ID.
+    if (!connection.isOfBridge()
+        && rules.tenancy().settings().withUsernameAsId().contains(client.listener())
+        && problemWithId(client.ownId()) instanceof String problem) {
+      life.refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, problem);
+      return;
+    }
     Packet.Will said = connect.will();
     if (said == null) {
       takeSession(null);
@@ -200,6 +214,11 @@ final class Opening {
     Packet.Will will = rewritten(said, client);
     if (will == null || !isForClients(will.topic())) {
       onWillVerdict(Policy.Verdict.DENY);
+      return;
+    }
+    Tenant tenant = admission.tenant();
+    if (will.retain() && tenant != null && !tenant.hasRoomForWills()) {
+      leaveWillOut("its tenant stores twice its limit");
       return;
     }
     if (!isPortable(will)) {
@@ -236,7 +255,13 @@ final class Opening {
           Topics.levels(topic) > settings.limits().topicLevels()
               ? null
               : new Packet.Will(
-                  topic, will.payload(), will.qos(), will.retain(), will.properties());
+                  topic,
+                  will.payload(),
+                  will.qos(),
+                  will.retain(),
+                  by.mount() instanceof Mount mount
+                      ? MountedMessages.withResponse(will.properties(), mount::mounted)
+                      : will.properties());
       case Rewrites.Outcome.Refused unused -> null;
     };
   }
@@ -318,6 +343,9 @@ final class Opening {
     }
     long expiry = expirySeconds();
     boolean persistent = !connect.cleanStart() || expiry != 0;
+    if (admission.refuseIfTenantIsFull(client().clientId(), persistent)) {
+      return;
+    }
     Session session = connection.newSession(connect, client(), persistent, expiry);
     connection.claim().take(session, withWill(will), this);
   }
@@ -401,7 +429,7 @@ final class Opening {
         Property.MAXIMUM_PACKET_SIZE,
         Math.min(peer.listener().maximumPacketBytes(), ANNOUNCED_BYTES_MAX));
     if (isUnnamed()) { // [MQTT-3.1.3-7]
-      properties.add(Property.ASSIGNED_CLIENT_IDENTIFIER, session.clientId());
+      properties.add(Property.ASSIGNED_CLIENT_IDENTIFIER, session.client().ownId());
     }
     if (settings.limits().topicAlias() > 0) {
       properties.add(Property.TOPIC_ALIAS_MAXIMUM, settings.limits().topicAlias());
@@ -412,7 +440,7 @@ final class Opening {
     if (settings.mqtt().responseInformation() != null
         && connect.properties().intValue(Property.REQUEST_RESPONSE_INFORMATION, 0) == 1) {
       String prefix = settings.mqtt().responseInformation();
-      String own = (prefix.endsWith("/") ? prefix : prefix + "/") + session.clientId();
+      String own = (prefix.endsWith("/") ? prefix : prefix + "/") + session.client().ownId();
       properties.add(Property.RESPONSE_INFORMATION, own); // [MQTT-3.1.2-28]
     }
     admission.addTo(properties);

@@ -52,6 +52,7 @@ final class PublishAcks {
   private final AckRing waiting = new AckRing();
   private final BitSet openIds = new BitSet(); // QoS 2, between PUBLISH and PUBCOMP
   private @Nullable String undecided; // why the connection ends after the waiting ones
+  private @Nullable Runnable whenNext;
   private int unacknowledged; // QoS 1 and 2 whose exchange is not over
   private int ahead; // acknowledged, and the store has not answered
 
@@ -216,12 +217,25 @@ final class PublishAcks {
       }
       connection.send(ack);
     }
+    if (whenNext != null && waiting.size() == 1) {
+      Runnable due = whenNext;
+      whenNext = null;
+      due.run();
+      return;
+    }
     if (undecided != null && waiting.isEmpty()) {
       connection.closeUndecided(undecided);
       return;
     }
     readOn();
     connection.endIfHandled();
+  }
+
+  /// Runs something when only the newest message is without an acknowledgement. Reading must be
+  /// paused.
+  void whenNext(Runnable action) {
+    whenNext = action;
+    sendAcks();
   }
 
   private void readOn() {

@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.tenant.MountedMessages;
+import io.relais.broker.tenant.Tenant;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
@@ -24,6 +26,7 @@ final class PublishWriter {
   private final Loop loop;
   private final Outbox out;
   private final String clientId;
+  private final @Nullable Tenant tenant;
   private final boolean v5;
   private final boolean separateCopies;
   private final int packetBytesMax;
@@ -40,6 +43,7 @@ final class PublishWriter {
       boolean separateCopies) {
     this.connection = connection;
     this.loop = session.loop();
+    this.tenant = session.tenant();
     this.out = connection.outbox();
     this.clientId = session.clientId();
     this.v5 = session.client().version().isV5();
@@ -55,7 +59,11 @@ final class PublishWriter {
 
   /// Whether a QoS 1 or 2 message is not too large for the client.
   boolean fits(Message message, int[] ids) {
-    return !v5 || packetBytes(message, ids) <= packetBytesMax;
+    return !v5
+        || packetBytes(message, ids) <= packetBytesMax
+        || tenant != null
+            && packetBytes(MountedMessages.unmounted(message, tenant.settings().mount()), ids)
+                <= packetBytesMax;
   }
 
   /// The size of an MQTT 5 PUBLISH with a packet ID, if it introduces a topic alias.
@@ -83,21 +91,26 @@ final class PublishWriter {
     if (ids.length > 1 && sendToFurtherIds(delivery, retain, ids)) {
       return send(delivery, qos, retain, dup, packetId, new int[] {ids[0]});
     }
+    Delivery seen = tenant == null ? delivery : delivery.unmounted(tenant.settings().mount());
     int written;
     if (v5 && (ids.length > 0 || aliasesMax > 0)) {
       int alias = alias(delivery.topic());
       written =
-          delivery.writeOwn(
+          seen.writeOwn(
               out, qos, retain, dup, packetId, ids, Math.abs(alias), alias > 0, packetBytesMax);
       if (written < 0 && alias < 0 && aliases != null) {
         aliases.remove(delivery.topic()); // the client was never told
       }
     } else {
-      written = delivery.write(out, v5, qos, retain, dup, packetId, packetBytesMax);
+      written = seen.write(out, v5, qos, retain, dup, packetId, packetBytesMax);
     }
     if (written < 0) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
       delivery.countDrop(loop, DropReason.TOO_LARGE, clientId);
       return DeliveryOutcome.DROPPED;
+    }
+    if (tenant != null) {
+      tenant.add(Tenant.Count.SENT, 1);
+      tenant.add(Tenant.Count.SENT_BYTES, delivery.payloadBytes());
     }
     return DeliveryOutcome.SENT;
   }

@@ -54,7 +54,10 @@ final class PublishedTopics {
   /// The rewrite rules or the client's name have changed.
   void onRewrites() {
     Rewrites rules = rewrites.now();
-    rewriter = rules.isEmpty() ? null : new Rewriter(rules, session.client());
+    rewriter =
+        rules.isEmpty() && session.client().mount() == null
+            ? null
+            : new Rewriter(rules, session.client());
     rewritten = false;
     refusal = null;
   }

@@ -61,7 +61,9 @@ final class ReadRights {
   boolean holdsBack(String topic) {
     Predicate<String> check = readable;
     try {
-      return isLimitedToAllowed && !isCovered(topic) || check != null && !check.test(topic);
+      return session.isForeign(topic)
+          || isLimitedToAllowed && !isCovered(topic)
+          || check != null && !check.test(topic);
     } catch (RuntimeException e) { // must not hold up other subscribers
       if (!hasFailed) {
         LOG.warn("The policy of the application has failed", e);
@@ -134,7 +136,7 @@ final class ReadRights {
   // ---- subscriptions
 
   boolean refuses(SubscriptionFilter filter) {
-    return refused.contains(filter);
+    return refused.contains(filter) || session.isForeign(filter.filter());
   }
 
   /// The policies have allowed a SUBSCRIBE.
@@ -151,7 +153,7 @@ final class ReadRights {
   }
 
   private boolean forgetRefusal(SubscriptionFilter filter) {
-    return refuses(filter) && refused.remove(filter);
+    return refused.contains(filter) && refused.remove(filter);
   }
 
   private static void count(

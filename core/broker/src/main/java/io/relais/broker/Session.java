@@ -59,7 +59,13 @@ final class Session {
       Client client,
       boolean persistent,
       long expirySeconds) {
-    this.status = new SessionStatus(parts.loop(), client, persistent, services.rules().policy());
+    this.status =
+        new SessionStatus(
+            parts.loop(),
+            client,
+            connection.admission().tenant(),
+            persistent,
+            services.rules().policy());
     this.distributor = parts.distributor();
     this.connection = connection;
     this.address = client.address();

@@ -4,6 +4,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.access.LivePolicy;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rules;
+import io.relais.broker.tenant.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /// What all parts of a [Session] must know about it: whose it is, what the client may do, and
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionStatus {
   private final Loop loop;
   private final String clientId;
+  private final @Nullable Tenant tenant;
   private final boolean persistent;
   private final LivePolicy livePolicy;
   private Client client;
@@ -23,7 +25,13 @@ final class SessionStatus {
   private long epoch;
   private boolean open;
 
-  SessionStatus(Loop loop, Client client, boolean persistent, LivePolicy livePolicy) {
+  SessionStatus(
+      Loop loop,
+      Client client,
+      @Nullable Tenant tenant,
+      boolean persistent,
+      LivePolicy livePolicy) {
+    this.tenant = tenant;
     this.loop = loop;
     this.clientId = client.clientId();
     this.persistent = persistent;
@@ -40,6 +48,15 @@ final class SessionStatus {
 
   String clientId() {
     return clientId;
+  }
+
+  @Nullable Tenant tenant() {
+    return tenant;
+  }
+
+  /// Whether a topic or filter lies outside the mount point of the client.
+  boolean isForeign(String topic) {
+    return tenant != null && !tenant.settings().mount().contains(topic);
   }
 
   boolean isPersistent() {

@@ -156,7 +156,7 @@ final class OneLoop implements AutoCloseable {
     final Outbound outbound;
 
     private Connected(Client client, boolean persistent, Properties connect) {
-      session = new SessionStatus(loop, client, persistent, rules.policy());
+      session = new SessionStatus(loop, client, null, persistent, rules.policy());
       connection = new FakeConnection(parts, client);
       outbound =
           new Outbound(

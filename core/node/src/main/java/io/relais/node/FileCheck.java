@@ -99,6 +99,9 @@ public final class FileCheck {
     if (service != null) {
       read("authentication.http", () -> SourceOpener.http(service).close());
     }
+    for (var source : configuration.authorization().sources()) {
+      read("authorization.sources", () -> source.settings().open().close());
+    }
     read("secrets.key-file", configuration.secrets()::keys);
     ProxyConfiguration proxy = configuration.proxy();
     if (proxy != null) {

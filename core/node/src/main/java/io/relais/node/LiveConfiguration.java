@@ -387,6 +387,24 @@ final class LiveConfiguration implements RunningConfiguration {
     if (wanted != base) {
       throw new IOException("somebody else changed the configuration at the same time; try again");
     }
+    // A new listener must not accept clients before it has its tenant.
+    boolean holds =
+        !broker.holdsClients()
+            && !TenantsFeature.settings(next.configuration())
+                .equals(TenantsFeature.settings(base.configuration()));
+    if (holds) {
+      broker.holdClients(true);
+    }
+    try {
+      putInForce(base, next, nextStored);
+    } finally {
+      if (holds) {
+        broker.holdClients(false);
+      }
+    }
+  }
+
+  private void putInForce(Loaded base, Loaded next, Stored nextStored) throws IOException {
     Configuration from = base.configuration();
     Configuration to = next.configuration();
     Runnable changeFeatures = node.features().reconfigure(to);

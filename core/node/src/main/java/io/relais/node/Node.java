@@ -181,6 +181,8 @@ public final class Node implements AutoCloseable {
 
     live = new LiveConfiguration(startup, keyring, this, listeners);
     api = ApiParts.of(this);
+    features.start(TenantsFeature::new, context);
+    features.start(PermissionsFeature::new, context);
     for (FeatureFactory<?> factory : factories) {
       features.start(factory, context);
     }

@@ -65,7 +65,8 @@ record StartupConfiguration(
     return stored.values().keySet().stream()
         .anyMatch(
             key ->
-                key.startsWith("authentication.jwt.") && own.jwt() == null
+                key.startsWith("tenants.")
+                    || key.startsWith("authentication.jwt.") && own.jwt() == null
                     || key.startsWith("authentication.http.") && own.http() == null);
   }
 

@@ -70,7 +70,8 @@ public final class Topics {
   }
 
   /// Whether only the broker may publish to this topic.
-  public static boolean isReserved(String topic) {
+  public static boolean isReserved(String given) {
+    String topic = Mount.withoutReserved(given);
     return topic.equals("$SYS")
         || topic.startsWith("$SYS/") && !BRIDGE_STATE.matcher(topic).matches()
         || topic.startsWith("$events/")

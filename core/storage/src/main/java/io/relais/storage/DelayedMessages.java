@@ -71,6 +71,7 @@ final class DelayedMessages {
       sessions.receive(receiver, c.receivedId());
     }
     usage.addMessage(c.message().bytes());
+    usage.mounts.onBytes(c.message().topic(), c.message().bytes());
     count++;
     long id = progress.newNumber();
     schedule.add(c.dueAtMillis(), id, new Due.DelayedDue(c.dueAtMillis(), id));
@@ -121,6 +122,7 @@ final class DelayedMessages {
   private void remove(long id, Message message) {
     changed.add(id);
     usage.removeMessage(message.bytes());
+    usage.mounts.onBytes(message.topic(), -message.bytes());
     count--;
     Keys.number(batch.key, Keys.DELAYED, id);
     batch.delete();
@@ -138,5 +140,14 @@ final class DelayedMessages {
       }
     }
     return found;
+  }
+
+  void countFor(MountUsages mounts) {
+    try (Cursor cursor = batch.cursor(Keys.first(Keys.DELAYED), Keys.behind(Keys.DELAYED))) {
+      for (; cursor.isValid(); cursor.next()) {
+        Message message = Records.readMessage(new ByteReader(cursor.value(), Long.BYTES));
+        mounts.onBytes(message.topic(), message.bytes());
+      }
+    }
   }
 }

@@ -26,6 +26,19 @@ public interface KeptState {
   /// The queues of `$queue` filters, sorted by filter.
   List<KeptQueue> namedQueues();
 
+  /// What waits in the queue of a shared group, or in a named one.
+  ///
+  /// @param head no entry has a lower sequence
+  /// @param next the sequence of the next entry
+  record Depth(
+      SubscriptionFilter filter, long id, int messages, long bytes, long head, long next) {}
+
+  List<Depth> depths(int limit);
+
+  /// Counts for these mount points from now on, and for no others. A new one costs a pass over all
+  /// sessions and its retained messages.
+  void countFor(Map<String, MountUsage> byPrefix);
+
   /// Finds the persistent sessions and shared groups that match a topic.
   Matching matching(String topic);
 

@@ -25,6 +25,7 @@ public final class Queue {
   private long next;
   private int count;
   private long bytes;
+  private @Nullable MountUsage tenant;
   private @Nullable TreeMap<Long, Long> holes; // removed behind the head: first, and behind last
   private @Nullable Set<Long> released;
   private @Nullable Map<Long, Integer> otherPacketIds; // by sequence
@@ -104,7 +105,7 @@ public final class Queue {
     noteNear(next, entryBytes, pooledId);
     next++;
     count++;
-    bytes += entryBytes;
+    addBytes(entryBytes);
   }
 
   /// An entry was added before the first one. There may be unused sequences between them.
@@ -119,7 +120,7 @@ public final class Queue {
     }
     head = sequence;
     count++;
-    bytes += entryBytes;
+    addBytes(entryBytes);
     dropsFrom = UNKNOWN;
   }
 
@@ -154,7 +155,7 @@ public final class Queue {
 
   void removed(long sequence, int entryBytes) {
     count--;
-    bytes -= entryBytes;
+    addBytes(-entryBytes);
     if (sequence >= nearFrom && sequence < nearTo) {
       nearBytes[slot(sequence)] = 0;
     }
@@ -280,5 +281,22 @@ public final class Queue {
 
   Set<Long> renumbered() {
     return otherPacketIds == null ? Set.of() : otherPacketIds.keySet();
+  }
+
+  private void addBytes(long more) {
+    bytes += more;
+    if (tenant != null) {
+      tenant.add(more);
+    }
+  }
+
+  /// @param next null: its bytes count for no tenant
+  void countFor(@Nullable MountUsage next) {
+    if (tenant != next) {
+      long all = bytes;
+      addBytes(-all);
+      tenant = next;
+      addBytes(all);
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.relais.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.protocol.Mount;
 import io.relais.storage.Command.Due;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.Cursor;
@@ -138,7 +139,7 @@ public final class RetainedMessages {
     write(message, expiryNumber, pooledId, progress.nowMillis());
     pool.refer(pooledId, message);
     count += before == null ? 1 : 0;
-    bytes += message.bytes() - (before == null ? 0 : before.bytes);
+    addBytes(message.topic(), message.bytes() - (before == null ? 0 : before.bytes));
     if (expiryNumber != 0) {
       schedule.add(
           expiresAt,
@@ -186,7 +187,27 @@ public final class RetainedMessages {
     batch.delete();
     know(topic, NOTHING);
     count--;
-    bytes -= before.bytes;
+    addBytes(topic, -before.bytes);
+  }
+
+  private void addBytes(String topic, int more) {
+    bytes += more;
+    usage.mounts.onBytes(topic, more);
+  }
+
+  void countFor(MountUsages mounts) {
+    for (String prefix : mounts.byPrefix.keySet()) {
+      for (String beginning : List.of(prefix, Mount.RESERVED + prefix)) {
+        byte[] from = Keys.retained(batch.key, beginning.getBytes(UTF_8)).copy();
+        byte[] behind = from.clone();
+        behind[behind.length - 1]++;
+        try (Cursor cursor = batch.cursor(from, behind)) {
+          for (; cursor.isValid(); cursor.next()) {
+            mounts.onBytes(prefix, decodeHeld(cursor.value()).bytes);
+          }
+        }
+      }
+    }
   }
 
   /// Forgets the details of the oldest topics. Call it after the batch has been written.

@@ -147,12 +147,14 @@ final class Sessions {
   void remove(StoredSession session) {
     byClient.remove(session.clientId);
     usage.removeSession(session);
+    usage.mounts.onSession(session, false);
     Keys.text(batch.key, Keys.SESSION, session.clientId);
     batch.delete();
   }
 
   /// Writes the record of a session that has changed.
   void write(StoredSession session) {
+    usage.mounts.onSession(session, true);
     Keys.text(batch.key, Keys.SESSION, session.clientId);
     session.write(batch.value.clear());
     batch.put();
@@ -203,5 +205,9 @@ final class Sessions {
         }
       }
     }
+  }
+
+  void countFor(MountUsages mounts) {
+    byClient.values().forEach(session -> mounts.onSession(session, true));
   }
 }

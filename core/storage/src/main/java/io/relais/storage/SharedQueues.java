@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The queues of shared groups. A group gets one when its first persistent member joins. Entries
@@ -27,6 +28,7 @@ final class SharedQueues {
   private final Usage usage;
   private final Runnable relief;
   private final Map<String, SharedQueue> named = new TreeMap<>(); // by filter
+  private final Map<Long, SharedQueue> all = new TreeMap<>(); // by ID
 
   /// @param relief is run after each entry that has returned
   SharedQueues(
@@ -61,7 +63,7 @@ final class SharedQueues {
           if (queue == null) {
             queue = new Queue(id, SharedQueue.FIRST_SEQUENCE);
           }
-          var group = new SharedQueue(Records.filter(Restoration.text(key)), queue);
+          SharedQueue group = register(Records.filter(Restoration.text(key)), queue);
           subscriptions.put(group);
           if (group.isNamed()) {
             addNamed(group);
@@ -157,7 +159,35 @@ final class SharedQueues {
     batch.value.clear().u8(queue.id);
     batch.put();
     effects.sharedQueueBegan(filter, queue.id);
-    return new SharedQueue(filter, queue);
+    return register(filter, queue);
+  }
+
+  private SharedQueue register(SubscriptionFilter filter, Queue queue) {
+    var group = new SharedQueue(filter, queue);
+    all.put(queue.id, group);
+    usage.mounts.onQueue(group);
+    return group;
+  }
+
+  void countFor(MountUsages mounts) {
+    all.values().forEach(mounts::onQueue);
+  }
+
+  /// Named queues first, then the oldest groups.
+  List<KeptState.Depth> depths(int limit) {
+    return Stream.concat(
+            named.values().stream(), all.values().stream().filter(one -> !one.isNamed()))
+        .limit(limit)
+        .map(
+            one ->
+                new KeptState.Depth(
+                    one.filter,
+                    one.queue.id,
+                    one.queue.count(),
+                    one.queue.bytes(),
+                    one.queue.head(),
+                    one.queue.next()))
+        .toList();
   }
 
   /// Removes a member, if it is one. When the last persistent member leaves, an empty queue ends.
@@ -181,6 +211,7 @@ final class SharedQueues {
   }
 
   private void end(SharedQueue group) {
+    all.remove(group.queue.id);
     subscriptions.remove(group);
     queues.end(group.queue);
     Keys.text(batch.key, Keys.GROUP, group.filter.text());

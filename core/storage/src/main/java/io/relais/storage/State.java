@@ -550,6 +550,26 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   @Override
+  public List<Depth> depths(int limit) {
+    return sharedQueues.depths(limit);
+  }
+
+  @Override
+  public void countFor(Map<String, MountUsage> byPrefix) {
+    var added = new MountUsages();
+    added.byPrefix.putAll(byPrefix);
+    usage.mounts.byPrefix.forEach(added.byPrefix::remove);
+    usage.mounts.byPrefix.clear();
+    usage.mounts.byPrefix.putAll(byPrefix);
+    if (!added.byPrefix.isEmpty()) {
+      sessions.countFor(added);
+      sharedQueues.countFor(added);
+      retained.countFor(added);
+      delayed.countFor(added);
+    }
+  }
+
+  @Override
   public Matching matching(String topic) {
     return new Matching(
         durable.matching(topic),

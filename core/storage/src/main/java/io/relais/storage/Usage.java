@@ -17,6 +17,7 @@ final class Usage {
   private static final int GROUP_BYTES = 300;
   private static final int EXCLUSIVE_BYTES = 120;
 
+  final MountUsages mounts = new MountUsages();
   private final Batch batch;
   private volatile StoreLimits limits = StoreLimits.defaults();
   private boolean limited; // by a command, now or before the start

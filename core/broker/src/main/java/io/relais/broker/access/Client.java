@@ -2,6 +2,7 @@ package io.relais.broker.access;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.protocol.Mount;
 import io.relais.protocol.ProtocolVersion;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param grant what the source of authentication has said, in addition to the name
 /// @param forwarded whether it shows a sign of a proxy
 /// @param attachment what plugins know of its connection; null: there are none
+/// @param mount that of its tenant, which is then a part of `clientId`; null: it has none
 public record Client(
     String clientId,
     @Nullable String username,
@@ -34,7 +36,8 @@ public record Client(
     boolean anonymousAllowed,
     Grant grant,
     boolean forwarded,
-    @Nullable Object attachment) {
+    @Nullable Object attachment,
+    @Nullable Mount mount) {
   private static final int NETWORK_BYTES = 8;
 
   public Client(
@@ -57,6 +60,7 @@ public record Client(
         anonymousAllowed,
         grant,
         forwarded,
+        null,
         null);
   }
 
@@ -164,7 +168,8 @@ public record Client(
         anonymousAllowed,
         granted,
         forwarded,
-        attachment);
+        attachment,
+        mount);
   }
 
   public Client withAttachment(Object attached) {
@@ -178,6 +183,27 @@ public record Client(
         anonymousAllowed,
         grant,
         forwarded,
-        attached);
+        attached,
+        mount);
+  }
+
+  /// The client ID as the client knows it.
+  public String ownId() {
+    return mount == null ? clientId : mount.unmountedId(clientId);
+  }
+
+  public Client named(String ownId, @Nullable Mount at) {
+    return new Client(
+        at == null ? ownId : at.mountedId(ownId),
+        username,
+        version,
+        address,
+        certificate,
+        listener,
+        anonymousAllowed,
+        grant,
+        forwarded,
+        attachment,
+        at);
   }
 }

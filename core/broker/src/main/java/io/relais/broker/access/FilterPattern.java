@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// levels, and a client called `$SYS` gets none of the broker's topics.
 ///
 /// Owner: immutable.
-final class FilterPattern {
+public final class FilterPattern {
   private static final String ONE = "+";
   private static final String REST = "#";
   private static final String USER = "%u";
@@ -22,12 +22,12 @@ final class FilterPattern {
   }
 
   /// Whether a filter contains `%u` or `%c`.
-  static boolean namesClients(String filter) {
+  public static boolean namesClients(String filter) {
     return filter.contains(USER) || filter.contains(CLIENT);
   }
 
   /// For a filter without `%u` and `%c`.
-  static FilterPattern of(String filter) {
+  public static FilterPattern of(String filter) {
     String[] levels = filter.split("/", -1);
     boolean[] wild = new boolean[levels.length];
     for (int i = 0; i < levels.length; i++) {
@@ -37,7 +37,7 @@ final class FilterPattern {
   }
 
   /// @return null if the filter cannot match anything for this client
-  static @Nullable FilterPattern of(String filter, Client client) {
+  public static @Nullable FilterPattern of(String filter, Client client) {
     FilterPattern pattern = of(filter);
     String[] levels = pattern.levels;
     for (int i = 0; i < levels.length; i++) {
@@ -61,7 +61,7 @@ final class FilterPattern {
         return null;
       }
       if (isUser || level.startsWith(CLIENT, at)) {
-        text.append(isUser ? client.username() : client.clientId());
+        text.append(isUser ? client.username() : client.ownId());
         at += USER.length();
       } else {
         text.append(level.charAt(at++));
@@ -79,7 +79,7 @@ final class FilterPattern {
   }
 
   /// Whether it matches all topics that a filter matches.
-  boolean coversFilter(String filter) {
+  public boolean coversFilter(String filter) {
     return covers(filter, true);
   }
 
@@ -111,7 +111,7 @@ final class FilterPattern {
   }
 
   /// Whether there is a topic that both match.
-  boolean overlaps(String filter) {
+  public boolean overlaps(String filter) {
     boolean system = filter.startsWith("$");
     boolean theirsBeginsWild = filter.startsWith(ONE) || filter.startsWith(REST);
     if (wild[0] && system || theirsBeginsWild && !wild[0] && levels[0].startsWith("$")) {

@@ -142,7 +142,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
   private static byte[] question(Client client, @Nullable String username, byte @Nullable [] given)
       throws CharacterCodingException {
     Map<String, Object> question = new LinkedHashMap<>();
-    question.put("clientId", client.clientId());
+    question.put("clientId", client.ownId());
     if (username != null) {
       question.put("username", username);
     }

@@ -121,7 +121,7 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
       reply.accept(refused("the token has more than " + TOKEN_BYTES_MAX + " bytes"));
       return;
     }
-    if (!workers.execute(client.network(), () -> check(text, client.clientId(), reply))) {
+    if (!workers.execute(client.network(), () -> check(text, client.ownId(), reply))) {
       reply.accept(new Answer.Refuse(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping"));
     }
   }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The current access rules, and the policies besides them. All of them must allow something. They
@@ -45,6 +46,10 @@ public final class LivePolicy implements Policy {
   public synchronized void setOfPlugins(List<NamedPolicy> policies) {
     ofPlugins = List.copyOf(policies);
     now = combine(rules, ofHost, ofPlugins);
+  }
+
+  public synchronized void add(NamedPolicy policy) {
+    setOfPlugins(Stream.concat(ofPlugins.stream(), Stream.of(policy)).toList());
   }
 
   /// Without access rules, the policy of the host also decides who may read `$SYS`.

@@ -139,8 +139,8 @@ public record Rule(
 
   private boolean isAboutId(String wanted, Client client) {
     return isAboutConnecting()
-        ? ClientIdPattern.matches(wanted, client.clientId(), client.username())
-        : wanted.equals(client.clientId());
+        ? ClientIdPattern.matches(wanted, client.ownId(), client.username())
+        : wanted.equals(client.ownId());
   }
 
   private static String named(Client client) {

@@ -2,6 +2,7 @@ package io.relais.broker.access;
 
 import io.relais.broker.access.Rule.Effect;
 import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.Mount;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +110,8 @@ public final class Rules implements Policy {
   }
 
   /// Whether a filter is for `$SYS` or `$events`.
-  public static boolean isOfTheBroker(String filter) {
+  public static boolean isOfTheBroker(String given) {
+    String filter = Mount.withoutReserved(given);
     return filter.startsWith("$SYS/")
         || filter.startsWith("$events/")
         || filter.equals("$SYS")

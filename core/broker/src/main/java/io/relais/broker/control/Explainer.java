@@ -19,6 +19,8 @@ import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rule;
 import io.relais.broker.access.Rules;
 import io.relais.broker.rewrite.Rewrites;
+import io.relais.broker.tenant.Tenancy;
+import io.relais.broker.tenant.Tenant;
 import io.relais.broker.view.ClientState;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.ProtocolVersion;
@@ -33,6 +35,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -68,7 +71,7 @@ public final class Explainer {
   // ---- the client
 
   /// Returns the connected client, or the one that the request describes.
-  private Client client(
+  private @Nullable Client client(
       @Nullable String clientId,
       @Nullable String username,
       @Nullable String address,
@@ -104,7 +107,29 @@ public final class Explainer {
                     clientId == null ? "any client id" : "a client with the id '" + clientId + "'",
                     user(username),
                     from.getAddress().getHostAddress())));
-    return withGroupsTold(identity(clientId, username, from, listener(listener)), steps);
+    Client assumed = withGroupsTold(identity(clientId, username, from, listener(listener)), steps);
+    return placed(assumed, username, steps);
+  }
+
+  /// @return null if it cannot connect
+  private @Nullable Client placed(Client client, @Nullable String givenName, List<Step> steps) {
+    return switch (broker.access().tenancy().admit(client, givenName)) {
+      case Tenancy.Refused refused -> {
+        steps.add(new Step("tenant", "denied", refused.why()));
+        yield null;
+      }
+      case Tenancy.Placed placed -> {
+        if (placed.tenant() instanceof Tenant tenant) {
+          steps.add(
+              new Step(
+                  "tenant",
+                  "member",
+                  "of '%s', with the mount point '%s'"
+                      .formatted(tenant.settings().name(), tenant.settings().mount().prefix())));
+        }
+        yield placed.client();
+      }
+    };
   }
 
   /// A real login may add groups from a token or certificate. This client has neither, so the
@@ -175,7 +200,9 @@ public final class Explainer {
       List<Step> steps, BiFunction<Policy, Consumer<Policy.Verdict>, Policy.Verdict> question) {
     for (NamedPolicy one : broker.access().policies()) {
       var later = new CompletableFuture<Policy.Verdict>();
-      Policy.Verdict verdict = question.apply(one.policy(), later::complete);
+      var source = new AtomicReference<>(one.name());
+      Policy.Verdict verdict =
+          question.apply(one.policy(), new NamedPolicy.Asker(later::complete, source::set));
       Policy.Verdict answer =
           verdict == Policy.Verdict.LATER ? BrokerAnswers.await(later) : verdict;
       boolean isAllowed = answer == Policy.Verdict.ALLOW;
@@ -185,7 +212,7 @@ public final class Explainer {
             case DENY, LATER -> " does not allow this";
             case FAILED -> " fails, so the client would have to try again";
           };
-      steps.add(new Step("policy", isAllowed ? "allowed" : "denied", one.name() + said));
+      steps.add(new Step("policy", isAllowed ? "allowed" : "denied", source.get() + said));
       if (!isAllowed) {
         return false;
       }
@@ -238,7 +265,8 @@ public final class Explainer {
             new Step(
                 "rewrite",
                 "rewritten",
-                "rewrite rule %d changes the topic to '%s'".formatted(rule, topic)));
+                "%s changes the topic to '%s'"
+                    .formatted(rule == 0 ? "the mount point" : "rewrite rule " + rule, topic)));
         yield topic;
       }
       case Rewrites.Outcome.Refused(String why, int unused) -> {
@@ -269,6 +297,9 @@ public final class Explainer {
     List<Step> steps = new ArrayList<>();
     Client client =
         client(asked.clientId(), asked.username(), asked.address(), asked.listener(), steps);
+    if (client == null) {
+      return new Explanation("denied", steps);
+    }
     String written = rewritten(broker.access().rewrites().ofTopic(topic, client), topic, steps);
     if (written == null) {
       return new Explanation("denied", steps);
@@ -417,6 +448,9 @@ public final class Explainer {
     List<Step> steps = new ArrayList<>();
     Client client =
         client(asked.clientId(), asked.username(), asked.address(), asked.listener(), steps);
+    if (client == null) {
+      return new Explanation("denied", steps);
+    }
     String written =
         rewritten(broker.access().rewrites().ofFilter(filter, client), filter.filter(), steps);
     if (written == null) {
@@ -526,7 +560,13 @@ public final class Explainer {
       steps.add(new Step("client-id", "assumed", "the broker generates one, like " + MADE_UP));
     }
     Client client =
-        identity(isMadeUp ? MADE_UP : given, username, address(asked.address()), listener);
+        placed(
+            identity(isMadeUp ? MADE_UP : given, username, address(asked.address()), listener),
+            asked.username(),
+            steps);
+    if (client == null) {
+      return new Explanation("denied", steps);
+    }
     Rules rules = authorization.rules();
     Rules.Decision decision = rules.onConnect(withGroupsTold(client, steps));
     String unruledConnect = unruled(decision, rules, "connect under any client id");

@@ -140,6 +140,10 @@ final class Allowances {
     }
   }
 
+  boolean hasUse() {
+    return !used.isEmpty();
+  }
+
   /// See [Rates#writeUse].
   boolean writeUse(ByteWriter to) {
     int count = used.size();

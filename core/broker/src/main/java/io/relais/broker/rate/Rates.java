@@ -1,8 +1,11 @@
 package io.relais.broker.rate;
 
 import io.relais.broker.access.Client;
+import io.relais.protocol.Mount;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Limits how fast clients may connect, publish and subscribe: each client alone, and all clients
@@ -13,6 +16,12 @@ import org.jspecify.annotations.Nullable;
 public final class Rates {
   private static final int AWAY_MAX = 100_000; // names without a connection
 
+  /// Whose limit is exceeded, if it is none of `limits.rates`.
+  public static final String TENANT = "tenant";
+
+  private final int loops;
+  private final boolean clustered;
+  private volatile Map<Mount, Allowances> tenants = Map.of();
   private final boolean on;
   private final Allowances clients;
   private final Allowances users;
@@ -22,12 +31,30 @@ public final class Rates {
   /// @param connectionsMax of all listeners together
   /// @param clustered whether there are other nodes
   public Rates(RateSettings settings, int loops, int connectionsMax, boolean clustered) {
+    this.loops = loops;
+    this.clustered = clustered;
     this.on = !settings.isOff();
     long names = (long) connectionsMax + AWAY_MAX;
     this.clients = new Allowances(settings.client(), 0, names, false);
     this.users = new Allowances(settings.user(), loops, names, clustered);
     this.addresses = new Allowances(settings.address(), loops, names, clustered);
     this.listeners = new Allowances(settings.listener(), loops, names, false);
+  }
+
+  /// Connections get new limits with their next [#throttle].
+  public void setTenants(Map<Mount, RateLimits> limits) {
+    Map<Mount, Allowances> next = new HashMap<>();
+    limits.forEach(
+        (mount, own) -> {
+          if (!own.isOff()) {
+            next.put(mount, new Allowances(own, loops, 1, clustered));
+          }
+        });
+    tenants = next;
+  }
+
+  private @Nullable Allowances ofTenant(Client client) {
+    return client.mount() == null ? null : tenants.get(client.mount());
   }
 
   /// Counts a connection before the login. It checks the address first, so that one address cannot
@@ -49,6 +76,10 @@ public final class Rates {
   ///
   /// @return whose limit is exceeded, or null
   public @Nullable String exceededAfterLogin(Client admitted, long nowMillis) {
+    Allowances tenant = ofTenant(admitted);
+    if (tenant != null && !tenant.mayConnect(TENANT, nowMillis)) {
+      return TENANT;
+    }
     if (!on) {
       return null;
     }
@@ -62,10 +93,14 @@ public final class Rates {
   ///
   /// @return null if there are no limits
   public @Nullable Throttle throttle(Client client, int loop, long nowMillis) {
-    if (!on) {
+    Allowances tenant = ofTenant(client);
+    if (!on && tenant == null) {
       return null;
     }
     var made = new Throttle(loop);
+    if (tenant != null) {
+      made.add(tenant, TENANT, nowMillis);
+    }
     made.add(clients, client.clientId(), nowMillis);
     made.add(users, client.username(), nowMillis);
     made.add(addresses, network(client), nowMillis);
@@ -78,13 +113,28 @@ public final class Rates {
   /// @return whether anything was used
   public boolean writeUse(ByteWriter to) {
     boolean byUsers = users.writeUse(to);
-    return addresses.writeUse(to) || byUsers;
+    boolean isUsed = addresses.writeUse(to) || byUsers;
+    for (Map.Entry<Mount, Allowances> tenant : tenants.entrySet()) {
+      if (tenant.getValue().hasUse()) {
+        var use = new ByteWriter(64);
+        isUsed |= tenant.getValue().writeUse(use);
+        to.sized(tenant.getKey().prefix()).sized(use.copy());
+      }
+    }
+    return isUsed;
   }
 
   /// Counts what [#writeUse] has written on another node. Any thread.
   public void readUse(ByteReader from, long nowMillis) {
     users.readUse(from, nowMillis);
     addresses.readUse(from, nowMillis);
+    while (!from.isAtEnd()) {
+      Allowances tenant = tenants.get(new Mount(from.string()));
+      var use = new ByteReader(from.sized());
+      if (tenant != null) {
+        tenant.readUse(use, nowMillis);
+      }
+    }
   }
 
   /// @return null if the address does not belong to a network

@@ -4,6 +4,7 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import io.relais.broker.access.Client;
 import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.Mount;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
 import java.util.List;
@@ -63,14 +64,17 @@ public final class Rewrites {
   /// Rewrites the topic of a message. For delayed messages, this is the inner topic.
   public Outcome ofTopic(String topic, Client client) {
     String inner = DelayedTopic.inner(topic);
-    Outcome outcome = of(inner, client, RewriteRule.Action.PUBLISH);
+    if (client.mount() != null && inner.equals(topic) && topic.startsWith(DelayedTopic.PREFIX)) {
+      return new Outcome.Refused("expected " + DelayedTopic.SHAPE, 0);
+    }
+    Outcome outcome = mounted(inner, client, RewriteRule.Action.PUBLISH);
     if (!(outcome instanceof Outcome.Other(String other, int rule))) {
       return outcome;
     }
     String problem = Topics.problemWithName(other);
     if (problem != null) {
       return new Outcome.Refused(
-          "rule %d gives a topic that is not valid: %s".formatted(rule, problem), rule);
+          "%s gives a topic that is not valid: %s".formatted(cause(rule), problem), rule);
     }
     String prefix = topic.substring(0, topic.length() - inner.length());
     return new Outcome.Other(prefix + other, rule);
@@ -79,7 +83,7 @@ public final class Rewrites {
   /// Rewrites the filter of a subscription. For shared and exclusive ones, this is the inner
   /// filter.
   public Outcome ofFilter(SubscriptionFilter filter, Client client) {
-    Outcome outcome = of(filter.filter(), client, RewriteRule.Action.SUBSCRIBE);
+    Outcome outcome = mounted(filter.filter(), client, RewriteRule.Action.SUBSCRIBE);
     if (!(outcome instanceof Outcome.Other(String other, int rule))) {
       return outcome;
     }
@@ -87,12 +91,32 @@ public final class Rewrites {
     return problem == null
         ? outcome
         : new Outcome.Refused(
-            "rule %d gives a filter that is not valid: %s".formatted(rule, problem), rule);
+            "%s gives a filter that is not valid: %s".formatted(cause(rule), problem), rule);
   }
 
   /// Puts a rewritten filter into a shared or exclusive one.
   public static SubscriptionFilter with(SubscriptionFilter filter, String inner) {
     return new SubscriptionFilter(filter.kind(), filter.group(), inner);
+  }
+
+  /// The rules see the names of the client, so none can lead out of its mount point.
+  private Outcome mounted(String own, Client client, RewriteRule.Action action) {
+    Mount mount = client.mount();
+    Outcome outcome = of(own, client, action);
+    if (mount == null || own.isEmpty()) {
+      return outcome;
+    }
+    return switch (outcome) {
+      case Outcome.Same() -> new Outcome.Other(mount.mounted(own), 0);
+      case Outcome.Other(String other, int rule) ->
+          other.isEmpty() ? outcome : new Outcome.Other(mount.mounted(other), rule);
+      case Outcome.Refused refused -> refused;
+    };
+  }
+
+  /// @param rule as in an [Outcome], where 0 stands for the mount point alone
+  private static String cause(int rule) {
+    return rule == 0 ? "the mount point" : "rule " + rule;
   }
 
   private Outcome of(String topic, Client client, RewriteRule.Action action) {
@@ -126,7 +150,7 @@ public final class Rewrites {
             case RewriteRule.Part.Text(String literal) -> literal;
             case RewriteRule.Part.Group(int group) -> group(found, group);
             case RewriteRule.Part.Username() -> asLevel(client.username());
-            case RewriteRule.Part.ClientId() -> asLevel(client.clientId());
+            case RewriteRule.Part.ClientId() -> asLevel(client.ownId());
           };
       if (text == null) {
         return new Outcome.Refused(

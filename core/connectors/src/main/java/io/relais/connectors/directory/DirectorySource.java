@@ -57,7 +57,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   private final Directory directory;
   private final Passwords passwords;
   private final int wrongPasswordsMax;
-  private final Links links;
+  private final Links<Directory.Link> links;
   private final Workers workers;
   private final Thread prober;
   private final FairBudget waiting = new FairBudget(WAITING_MAX);
@@ -74,7 +74,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     this.directory = directory;
     this.passwords = passwords;
     this.wrongPasswordsMax = wrongPasswordsMax;
-    links = new Links(directory);
+    links = new Links<>(directory.remote(), directory::connect, Directory.Link::close);
     workers = new Workers("relais-directory-" + directory.name() + "-", THREADS);
     prober = Threads.light().name("relais-directory-probe").unstarted(this::probe);
   }
@@ -106,7 +106,11 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
 
   private void probeOnce() {
     try {
-      links.probe();
+      links.probe(
+          link -> {
+            link.probe();
+            return true;
+          });
       problem = null;
     } catch (IOException | RuntimeException e) {
       if (!Thread.currentThread().isInterrupted()) {
@@ -268,7 +272,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       if (!beginGuess()) {
         return () -> answer(tooManyGuesses());
       }
-      Finding found = links.ask(username, clientId, password, () -> !next.isDone());
+      Finding found =
+          links.ask(link -> link.ask(username, clientId, password), () -> !next.isDone());
       if (found instanceof Finding.Wrong) {
         endGuess(true); // now, because a client that leaves early must not get a free guess
       }

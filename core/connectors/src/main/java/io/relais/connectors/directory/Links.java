@@ -1,12 +1,11 @@
 package io.relais.connectors.directory;
 
 import io.relais.connectors.Remote;
-import io.relais.connectors.directory.Directory.Finding;
-import io.relais.connectors.directory.Directory.Link;
 import java.io.IOException;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,66 +13,69 @@ import org.slf4j.LoggerFactory;
 /// Keeps the connections to a directory open between logins.
 ///
 /// Owner: any thread. Limits: as many connections as threads that ask at the same time.
-final class Links implements AutoCloseable {
+public final class Links<L> implements AutoCloseable {
+  /// Opens a connection, or uses one.
+  public interface Step<A, R> {
+    R apply(A given) throws IOException;
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger(Links.class);
 
   /// Firewalls forget quiet connections without telling either side.
   private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-  private record Idle(Link link, long sinceNanos) {}
+  private record Idle<L>(L link, long sinceNanos) {}
 
-  private final Directory directory;
-  private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>(); // newest first
+  private final Step<Remote, L> connect;
+  private final Consumer<L> close;
+  private final ConcurrentLinkedDeque<Idle<L>> idle = new ConcurrentLinkedDeque<>(); // newest first
   private volatile Remote remote; // only the probe changes it
   private volatile boolean isClosed;
 
-  Links(Directory directory) {
-    this.directory = directory;
-    remote = directory.remote();
+  public Links(Remote remote, Step<Remote, L> connect, Consumer<L> close) {
+    this.remote = remote;
+    this.connect = connect;
+    this.close = close;
   }
 
   /// If an old connection fails, this tries a new one, because the server may have restarted.
   ///
   /// @param hasTime whether the login still waits
-  Finding ask(String username, String clientId, String password, BooleanSupplier hasTime)
-      throws IOException {
-    Link old = take();
+  public <T> T ask(Step<L, T> question, BooleanSupplier hasTime) throws IOException {
+    L old = take();
     if (old != null) {
       try {
-        return ask(old, username, clientId, password);
+        return ask(old, question);
       } catch (IOException e) {
         closeIdle();
         if (!hasTime.getAsBoolean()) {
           throw e;
         }
-        LOG.debug(
-            "An old connection to {} has failed, so Relais opens a new one",
-            directory.remote().url());
+        LOG.debug("An old connection to {} has failed, so Relais opens a new one", remote.url());
       }
     }
-    return ask(directory.connect(remote), username, clientId, password);
+    return ask(connect.apply(remote), question);
   }
 
-  private @Nullable Link take() {
-    for (Idle one = idle.poll(); one != null; one = idle.poll()) {
+  private @Nullable L take() {
+    for (Idle<L> one = idle.poll(); one != null; one = idle.poll()) {
       if (System.nanoTime() - one.sinceNanos < IDLE_NANOS_MAX) {
         return one.link;
       }
-      one.link.close();
+      close.accept(one.link);
     }
     return null;
   }
 
-  private Finding ask(Link link, String username, String clientId, String password)
-      throws IOException {
-    Finding found;
+  private <T> T ask(L link, Step<L, T> question) throws IOException {
+    T found;
     try {
-      found = link.ask(username, clientId, password);
+      found = question.apply(link);
     } catch (IOException | RuntimeException e) {
-      link.close();
+      close.accept(link);
       throw e;
     }
-    idle.push(new Idle(link, System.nanoTime()));
+    idle.push(new Idle<>(link, System.nanoTime()));
     if (isClosed) {
       closeIdle();
     }
@@ -83,15 +85,15 @@ final class Links implements AutoCloseable {
   /// Checks the server with a connection of its own. If that takes about as long as a login may,
   /// new connections begin with the next address. Otherwise, a silent server would hold them all
   /// up.
-  void probe() throws IOException {
+  void probe(Step<L, ?> question) throws IOException {
     Remote tried = remote;
     long beganNanos = System.nanoTime();
     try {
-      Link link = directory.connect(tried);
+      L link = connect.apply(tried);
       try {
-        link.probe();
+        question.apply(link);
       } finally {
-        link.close();
+        close.accept(link);
       }
     } finally {
       if (System.nanoTime() - beganNanos >= tried.timeout().toNanos() * 9 / 10) {
@@ -102,8 +104,8 @@ final class Links implements AutoCloseable {
   }
 
   private void closeIdle() {
-    for (Idle one = idle.poll(); one != null; one = idle.poll()) {
-      one.link.close();
+    for (Idle<L> one = idle.poll(); one != null; one = idle.poll()) {
+      close.accept(one.link);
     }
   }
 

@@ -3,6 +3,7 @@ package io.relais.server.config;
 import io.relais.spi.Authorizer;
 import io.relais.spi.Embedded;
 import io.relais.spi.Key;
+import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,17 @@ public record AuthorizationConfiguration(
         @Applies(Effect.CONNECT)
         @NewKey(3)
         WideFilters wideFilters,
-    @Embedded(fileOnly = true) Map<String, Authorizer.Settings> authorizers) {
+    @Embedded(fileOnly = true) Map<String, Authorizer.Settings> authorizers,
+    @Key(
+            value =
+                "Web services and databases that are asked about topics, besides the rules. At most 8. See [permissions.md](permissions.md).",
+            setBy = SetBy.FILE)
+        List<PermissionSection> sources,
+    @Key(
+            value = "What holds if none of the sources allows or denies something.",
+            defaultValue = "deny",
+            setBy = SetBy.FILE)
+        RuleEffect noMatch) {
   static final int RULES_MAX = 10_000;
 
   public AuthorizationConfiguration {
@@ -35,7 +46,16 @@ public record AuthorizationConfiguration(
         rules.size() <= RULES_MAX,
         "rules",
         "has %d entries, more than %d".formatted(rules.size(), RULES_MAX));
+    violations.entries("sources", sources.size(), 8);
     violations.throwIfAny();
+  }
+
+  /// As in release 1.0.0.
+  public AuthorizationConfiguration(
+      List<RuleConfiguration> rules,
+      WideFilters wideFilters,
+      Map<String, Authorizer.Settings> authorizers) {
+    this(rules, wideFilters, authorizers, List.of(), RuleEffect.DENY);
   }
 
   /// As in release 5b12257.

@@ -105,6 +105,11 @@ public record Configuration(
                 "Proxy for outgoing HTTP, as to channels, sinks, webhooks and authorities. It holds for all nodes in one JVM.",
             setBy = SetBy.FILE)
         @Nullable ProxyConfiguration proxy,
+    @Key(
+            "Groups of clients that see only their own topics and client IDs. At most 1000. See [tenants.md](tenants.md).")
+        @Applies(Effect.NOW)
+        @NewKey(4)
+        Map<String, TenantConfiguration> tenants,
     @Embedded Map<String, FeatureKeys> features) {
 
   static final int LISTENERS_MAX = 64;
@@ -220,6 +225,7 @@ public record Configuration(
         acme,
         SecretsConfiguration.DEFAULT,
         null,
+        Map.of(),
         Map.of());
   }
 
@@ -228,6 +234,7 @@ public record Configuration(
     rewrite = List.copyOf(rewrite);
     webhooks = List.copyOf(webhooks);
     bridges = Collections.unmodifiableMap(new TreeMap<>(bridges));
+    tenants = Collections.unmodifiableMap(new TreeMap<>(tenants));
     queues = Collections.unmodifiableMap(new TreeMap<>(queues));
     streams = Collections.unmodifiableMap(new TreeMap<>(streams));
     Violations violations = new Violations();
@@ -250,6 +257,7 @@ public record Configuration(
       checkPayloads(cluster, limits, listeners, violations);
     }
     checkNames(listeners, authorization, violations);
+    TenantConfiguration.checkAll(tenants, listeners, violations);
     checkUserSources(listeners, authentication, violations);
     checkWebhooks(webhooks, mqtt, violations);
     checkAcme(acme, store, listeners, admin, violations);

@@ -116,7 +116,17 @@ public record ListenerConfiguration(
             defaultValue = "false")
         @Applies(Effect.NOW)
         @NewKey(4)
-        boolean onlyWhenReady) {
+        boolean onlyWhenReady,
+    @Key(value = "Refuses clients that belong to no [tenant](tenants.md).", defaultValue = "false")
+        @Applies(Effect.NOW)
+        @NewKey(4)
+        boolean tenantsOnly,
+    @Key(
+            value = "Replaces the client ID by the user name, and refuses clients without one.",
+            defaultValue = "false")
+        @Applies(Effect.CONNECT)
+        @NewKey(4)
+        boolean useUsernameAsClientId) {
 
   static final String ALL = "all";
 
@@ -275,6 +285,8 @@ public record ListenerConfiguration(
         true,
         connectTimeout,
         ProxyTls.OPTIONAL,
+        false,
+        false,
         false);
   }
 

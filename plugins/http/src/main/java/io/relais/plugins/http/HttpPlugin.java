@@ -15,6 +15,7 @@ public final class HttpPlugin implements Plugin {
   public List<Extension> extensions() {
     return List.of(
         new Extension("influxdb", "InfluxDB", InfluxSinkSettings.class),
-        new Extension("http", "HTTP", HttpSinkSettings.class));
+        new Extension("http", "HTTP", HttpSinkSettings.class),
+        new Extension("http", "Permissions from a web service", HttpPermissionsSettings.class));
   }
 }

@@ -17,6 +17,7 @@ public final class RedisPlugin implements Plugin {
         new Extension("redis", "Redis", RedisSinkSettings.class),
         new Extension("redis", "Redis", RedisSourceSettings.class),
         new Extension("redis", "Redis", RedisLogSettings.class),
-        new Extension("redis", "Users in Redis", RedisDirectorySettings.class));
+        new Extension("redis", "Users in Redis", RedisDirectorySettings.class),
+        new Extension("redis", "Permissions in Redis", RedisPermissionsSettings.class));
   }
 }

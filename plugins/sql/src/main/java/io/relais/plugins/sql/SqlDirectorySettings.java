@@ -1,6 +1,5 @@
 package io.relais.plugins.sql;
 
-import io.relais.connectors.Remote;
 import io.relais.connectors.directory.Directory;
 import io.relais.server.config.HashConfiguration;
 import io.relais.spi.Key;
@@ -43,13 +42,12 @@ public record SqlDirectorySettings(
 
   @Override
   public Directory directory() {
-    Remote remote =
-        Remote.of(
+    var server =
+        SqlServer.of(
             new ConnectionKeys(
-                url, username, password, passwordFile, ca, null, null, insecure, timeout),
-            SqlDirectory::url);
-    boolean isVerified = ca != null || (!insecure && remote.url().isExposed());
-    return new SqlDirectory(remote, isVerified, SqlQuery.parse(query), hash.format());
+                url, username, password, passwordFile, ca, null, null, insecure, timeout));
+    return new SqlDirectory(
+        server.remote(), server.isVerified(), SqlQuery.parse(query), hash.format());
   }
 
   @Override

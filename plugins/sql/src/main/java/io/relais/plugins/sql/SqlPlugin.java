@@ -15,6 +15,8 @@ public final class SqlPlugin implements Plugin {
   public List<Extension> extensions() {
     return List.of(
         new Extension("postgresql", "PostgreSQL / TimescaleDB", PostgresSinkSettings.class),
-        new Extension("sql", "Users in PostgreSQL, MySQL or MariaDB", SqlDirectorySettings.class));
+        new Extension("sql", "Users in PostgreSQL, MySQL or MariaDB", SqlDirectorySettings.class),
+        new Extension(
+            "sql", "Permissions in PostgreSQL, MySQL or MariaDB", SqlPermissionsSettings.class));
   }
 }

@@ -10,6 +10,7 @@ import io.relais.server.Relais;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.ConfigurationLoader.Sources;
 import io.relais.server.config.Loaded;
+import io.relais.systemtests.packages.CondaTool;
 import io.relais.testkit.Commands;
 import io.relais.testkit.MosquittoProcess;
 import io.relais.testkit.ServerProcess;
@@ -164,7 +165,13 @@ class DifferentialTest {
   }
 
   private Set<String> byMosquitto(Case given) {
-    List<String> command = List.of("mosquitto", "-c", folder.resolve("mosquitto.conf").toString());
+    List<String> command =
+        List.of(
+            given.parts.containsKey("newer")
+                ? CondaTool.require("mosquitto-2.0.20").toString()
+                : "mosquitto",
+            "-c",
+            folder.resolve("mosquitto.conf").toString());
     try (var process =
         ServerProcess.start("mosquitto", command, folder, MosquittoProcess::saysReady)) {
       process.awaitReady();

@@ -36,6 +36,7 @@ public final class CtlCommand implements Callable<Integer> {
           MessageCommands.Subscribe.class,
           MessageCommands.RetainedMessages.class,
           QueueCommands.Queues.class,
+          TenantsCommand.class,
           QueueCommands.Streams.class,
           AccessCommands.Authentication.class,
           AccessCommands.Users.class,

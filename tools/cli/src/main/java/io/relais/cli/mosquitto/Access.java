@@ -1,5 +1,8 @@
 package io.relais.cli.mosquitto;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Converts who may log in on each listener, and what they may do there.
@@ -28,6 +32,7 @@ final class Access {
   private record Guard(@Nullable Path users, @Nullable List<AccessRule> rules, boolean narrows) {}
 
   private final Report report;
+  private final String idPrefix;
   private final Map<Path, List<AccessRule>> aclFiles = new HashMap<>();
   private final Map<Path, Guard> plugins = new HashMap<>();
   private final Map<ListenerSection, Guard> guards = new LinkedHashMap<>();
@@ -35,12 +40,19 @@ final class Access {
 
   private final Set<String> names = new HashSet<>();
 
-  Access(Report report) {
+  /// @param idPrefix with which all client IDs must begin
+  Access(Report report, String idPrefix) {
+    this.idPrefix = idPrefix;
     this.report = report;
   }
 
   /// @param entry of `listeners`; [#addTo] adds keys to it
   void add(ListenerSection listener, Map<String, Object> entry) throws IOException {
+    if (!idPrefix.isEmpty() && entry.containsKey("use-username-as-client-id")) {
+      report.note(
+          requireNonNull(listener.option("use_username_as_clientid")),
+          "comes before clientid_prefixes here, so the user names must have that prefix");
+    }
     Line plugin = listener.dynamicSecurity();
     Guard guard = plugin == null ? ofFiles(listener) : ofPlugin(plugin);
     guards.put(
@@ -134,6 +146,10 @@ final class Access {
           source,
           "mosquitto lets everybody read $SYS; here it is read from this machine, or where a rule allows it");
     }
+    if (!idPrefix.isEmpty()) {
+      authorization.putIfAbsent("rules", List.of(lastConnectRule()));
+    }
+    addTenants(configuration);
     if (!authorization.isEmpty()) {
       configuration.put("authorization", authorization);
     }
@@ -160,14 +176,21 @@ final class Access {
               source
                   + ": the access rules would have more than 1 MiB, which no configuration can hold; use pattern lines with %u instead of lines for each user");
         }
-        all.add(rule.entry(name));
+        boolean evadesPrefix =
+            rule.allows()
+                && rule.action().equals("connect")
+                && !requireNonNullElse(rule.clientId(), "").startsWith(idPrefix);
+        if (!evadesPrefix) {
+          all.add(rule.entry(name));
+        }
       }
       if (areSame) {
         break;
       }
     }
-    if (all.stream().anyMatch(rule -> "connect".equals(rule.get("action")))) {
-      all.add(new AccessRule(true, "connect", null, null, null).entry(null));
+    if (!idPrefix.isEmpty()
+        || all.stream().anyMatch(rule -> "connect".equals(rule.get("action")))) {
+      all.add(lastConnectRule());
     }
     return all;
   }
@@ -186,5 +209,31 @@ final class Access {
 
   private Map<String, Object> entry(ListenerSection listener) {
     return Objects.requireNonNull(entries.get(listener));
+  }
+
+  private Map<String, Object> lastConnectRule() {
+    return new AccessRule(true, "connect", null, null, idPrefix.isEmpty() ? null : idPrefix + "*")
+        .entry(null);
+  }
+
+  private void addTenants(Map<String, Object> configuration) {
+    Map<String, List<String>> byMountPoint = new LinkedHashMap<>();
+    for (ListenerSection listener : guards.keySet()) {
+      if (listener.option("mount_point") instanceof Line line) {
+        byMountPoint.computeIfAbsent(line.value(), _ -> new ArrayList<>()).add(name(listener));
+        report.note(
+            line,
+            "has become a tenant. Unlike in mosquitto, its client IDs are its own, and its topics that begin with $ are below $tenant/");
+      }
+    }
+    Map<String, Object> tenants = new LinkedHashMap<>();
+    byMountPoint.forEach(
+        (prefix, listeners) ->
+            tenants.put(
+                listeners.getFirst(),
+                new TreeMap<>(Map.of("mount-point", prefix, "listeners", listeners))));
+    if (!tenants.isEmpty()) {
+      configuration.put("tenants", tenants);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.relais.cli.mosquitto;
 
 import io.relais.formats.tls.CipherSuites;
+import io.relais.protocol.Mount;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -136,6 +137,9 @@ final class ListenerSection {
     if (options.containsKey("enable_proxy_protocol")) {
       proxy(entry, report);
     }
+    if (flag("use_username_as_clientid")) {
+      entry.put("use-username-as-client-id", true);
+    }
     Line most = option("max_connections");
     if (most != null && most.integer() > 0) {
       entry.put("max-connections", Math.min(most.integer(), MosquittoImport.MANY));
@@ -224,15 +228,9 @@ final class ListenerSection {
     obstructIfSet(
         "psk_hint",
         "asks for TLS with pre-shared keys, which Relais lacks; use certificates or passwords");
-    obstructIfSet("mount_point", "has no counterpart; use rewrite rules and access rules instead");
     obstructIfSet("tls_engine", "has no counterpart: Relais reads its key from a file");
     if (choice("tls_keyform", "pem", "engine").equals("engine")) {
       obstructIfSet("tls_keyform", "engine has no counterpart: Relais reads its key from a file");
-    }
-    if (flag("use_username_as_clientid")) {
-      obstructIfSet(
-          "use_username_as_clientid",
-          "has no counterpart. If each client uses its name as its ID, remove this line and add the rule { effect: allow, action: connect, client-id: \"%u\" }");
     }
     boolean checksCertificates = flag("require_certificate");
     if (hasProxyV2() && flag("use_subject_as_username") && !flag("use_identity_as_username")) {
@@ -359,5 +357,26 @@ final class ListenerSection {
 
   private String word(String key, String standard) {
     return options.containsKey(key) ? required(key).firstWord() : standard;
+  }
+
+  /// Leaves the listener out if its mount point cannot be that of a tenant.
+  void checkMountPoint(List<ListenerSection> all) {
+    Line own = option("mount_point");
+    if (own == null) {
+      return;
+    }
+    if (Mount.problem(own.value()) instanceof String problem) {
+      obstruct(own, problem);
+    }
+    for (ListenerSection other : all) {
+      if (other.option("mount_point") instanceof Line outer
+          && !own.value().equals(outer.value())
+          && own.value().startsWith(outer.value())) {
+        obstruct(
+            own,
+            "lies within the mount point '%s', and tenants cannot overlap"
+                .formatted(outer.value()));
+      }
+    }
   }
 }

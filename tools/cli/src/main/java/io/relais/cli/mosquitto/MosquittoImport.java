@@ -45,6 +45,7 @@ public final class MosquittoImport {
   private final ListenerSection standard = new ListenerSection(null);
   private final List<ListenerSection> listeners = new ArrayList<>();
   private final List<BridgeSection> connections = new ArrayList<>();
+  private String idPrefix = "";
 
   private MosquittoImport(Path file, @Nullable Path output) {
     this.file = file;
@@ -63,10 +64,11 @@ public final class MosquittoImport {
     sort(Line.all(file));
     Map<String, Object> root = new LinkedHashMap<>();
     general.addStoreTo(root);
-    var access = new Access(report);
+    var access = new Access(report, idPrefix);
     List<ListenerSection> kept = new ArrayList<>();
     List<Map<String, Object>> entries = new ArrayList<>();
     for (ListenerSection listener : listeners) {
+      listener.checkMountPoint(listeners);
       Map<String, Object> entry = listener.convert(report);
       if (entry != null) {
         kept.add(listener);
@@ -167,10 +169,10 @@ public final class MosquittoImport {
     } else if (key.equals("include_dir")) {
       report.note(line, "has no effect in an included file, as in mosquitto");
     } else if (key.equals("clientid_prefixes")) {
-      obstacles.put(
-          line,
-          "has no counterpart. Remove this line, and add the rule { effect: allow, action: connect, client-id: \"%s*\" }"
-              .formatted(line.firstWord()));
+      idPrefix = line.value();
+      if (idPrefix.contains("*") || AccessRule.hasPlaceholder(idPrefix)) {
+        obstacles.put(line, "contains *, %u or %c, which mean something else in an access rule");
+      }
     } else if (PROTECTS.matcher(key).find() || meant(key).isPresent()) {
       if (obstacles.size() < LISTENERS_MAX) {
         obstacles.put(

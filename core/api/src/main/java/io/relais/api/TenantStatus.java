@@ -1,0 +1,14 @@
+package io.relais.api;
+
+/// What a tenant uses on all nodes together. For limits, 0 means none.
+///
+/// @param sessions the persistent ones
+public record TenantStatus(
+    String name,
+    String mountPoint,
+    int connections,
+    int connectionsMax,
+    int sessions,
+    int sessionsMax,
+    long storedBytes,
+    long storedBytesMax) {}

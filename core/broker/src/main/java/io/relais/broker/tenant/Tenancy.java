@@ -1,0 +1,113 @@
+package io.relais.broker.tenant;
+
+import io.relais.broker.access.Client;
+import io.relais.protocol.Mount;
+import io.relais.protocol.ReasonCode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides under which client ID, and in which tenant, a client is known after its login.
+///
+/// Owner: immutable.
+public final class Tenancy {
+  /// @param forTenantsOnly names of listeners
+  /// @param withUsernameAsId names of listeners
+  public record Settings(
+      List<TenantSettings> tenants, Set<String> forTenantsOnly, Set<String> withUsernameAsId) {}
+
+  public static final Tenancy NONE =
+      new Tenancy(new Settings(List.of(), Set.of(), Set.of()), Map.of(), "");
+
+  public sealed interface Result {}
+
+  /// @param tenant null: it sees the topics of all
+  public record Placed(Client client, @Nullable Tenant tenant) implements Result {}
+
+  public record Refused(ReasonCode reason, String why) implements Result {}
+
+  private final Settings settings;
+  private final NavigableMap<String, Tenant> byPrefix = new TreeMap<>();
+  private final Map<String, Tenant> byListener = new HashMap<>();
+  private final Map<String, Tenant> byUser = new HashMap<>();
+  private final Map<String, Tenant> byGroup = new HashMap<>();
+
+  private Tenancy(Settings settings, Map<String, Tenant> before, String node) {
+    this.settings = settings;
+    for (TenantSettings one : settings.tenants) {
+      Tenant tenant =
+          Objects.requireNonNullElseGet(
+              before.get(one.mount().prefix()), () -> new Tenant(one, node));
+      tenant.change(one);
+      byPrefix.put(one.mount().prefix(), tenant);
+      one.listeners().forEach(name -> byListener.put(name, tenant));
+      one.users().forEach(name -> byUser.put(name, tenant));
+      one.groups().forEach(name -> byGroup.put(name, tenant));
+    }
+  }
+
+  /// A tenant whose mount point stays keeps its counts.
+  public Tenancy changed(Settings next, String node) {
+    return new Tenancy(next, byPrefix, node);
+  }
+
+  public Settings settings() {
+    return settings;
+  }
+
+  public List<Tenant> all() {
+    return List.copyOf(byPrefix.values());
+  }
+
+  /// @param givenName the user name in CONNECT, which counts as an ID where names are not checked
+  public Result admit(Client client, @Nullable String givenName) {
+    if (!settings.withUsernameAsId.contains(client.listener())) {
+      return place(client);
+    }
+    String name = client.username() == null ? givenName : client.username();
+    return name == null || name.isEmpty()
+        ? new Refused(
+            ReasonCode.NOT_AUTHORIZED,
+            "this listener needs a user name (use-username-as-client-id)")
+        : place(client.named(name, null));
+  }
+
+  /// Also for a client that has been placed before.
+  public Result place(Client client) {
+    Set<Tenant> found = tenantsOf(client);
+    if (found.size() > 1) {
+      return new Refused(
+          ReasonCode.NOT_AUTHORIZED,
+          "its listener, user and groups belong to more than one tenant");
+    }
+    if (!found.isEmpty()) {
+      Tenant tenant = found.iterator().next();
+      return new Placed(client.named(client.ownId(), tenant.settings().mount()), tenant);
+    }
+    if (settings.forTenantsOnly.contains(client.listener())) {
+      return new Refused(ReasonCode.NOT_AUTHORIZED, "it belongs to no tenant (tenants-only)");
+    }
+    return !byPrefix.isEmpty() && client.ownId().startsWith(Mount.RESERVED)
+        ? new Refused(
+            ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+            "client IDs that begin with " + Mount.RESERVED + " belong to tenants")
+        : new Placed(client, null);
+  }
+
+  private Set<Tenant> tenantsOf(Client client) {
+    return byPrefix.isEmpty()
+        ? Set.of()
+        : Stream.concat(
+                Stream.of(byListener.get(client.listener()), byUser.get(client.username())),
+                client.groups().stream().map(byGroup::get))
+            .filter(Objects::nonNull)
+            .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,136 @@
+package io.relais.broker.tenant;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.storage.MountUsage;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// What the clients of one mount point use, and whether they may use more. It adds what is on its
+/// way to the store to what the store has counted. Nodes of a cluster that decide at the same
+/// moment can exceed a limit together.
+///
+/// Owner: any thread. Connections and sessions are counted under its lock.
+public final class Tenant {
+  /// What is counted on this node.
+  public enum Count {
+    RECEIVED,
+    RECEIVED_BYTES,
+    SENT,
+    SENT_BYTES,
+    REFUSED_CONNECTIONS,
+    REFUSED_SESSIONS,
+    REFUSED_MESSAGES
+  }
+
+  private final String node;
+  private final MountUsage stored = new MountUsage();
+  private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
+  private final Map<String, Integer> connectionsById = new HashMap<>(); // two during a takeover
+  private final Set<String> newSessions = new HashSet<>();
+  private final AtomicLong submittedBytes = new AtomicLong();
+  private volatile TenantSettings settings;
+
+  Tenant(TenantSettings settings, String node) {
+    this.settings = settings;
+    this.node = node;
+    for (Count count : Count.values()) {
+      counts.put(count, new LongAdder());
+    }
+  }
+
+  void change(TenantSettings next) {
+    settings = next;
+  }
+
+  public TenantSettings settings() {
+    return settings;
+  }
+
+  public MountUsage stored() {
+    return stored;
+  }
+
+  public long count(Count count) {
+    return requireNonNull(counts.get(count)).sum();
+  }
+
+  public void add(Count count, long more) {
+    requireNonNull(counts.get(count)).add(more);
+  }
+
+  public synchronized int connectionsHere() {
+    return connectionsById.size();
+  }
+
+  /// On all nodes.
+  public int connections() {
+    return connectionsHere() + stored.connectedBesides(node);
+  }
+
+  /// Counts a connection until [#leave]. A client may always take over its own connection.
+  ///
+  /// @return why there is no room for it, or null
+  public synchronized @Nullable String enter(String clientId, boolean isPersistent) {
+    TenantSettings limits = settings;
+    if (limits.connections() > 0
+        && connections() >= limits.connections()
+        && !connectionsById.containsKey(clientId)
+        && !stored.isConnected(clientId)) {
+      return refusal(Count.REFUSED_CONNECTIONS, limits.connections(), "connections");
+    }
+    if (limits.sessions() > 0
+        && isPersistent
+        && !newSessions.contains(clientId)
+        && !stored.hasSession(clientId)) {
+      newSessions.removeIf(stored::hasSession);
+      if (stored.sessions() + newSessions.size() >= limits.sessions()) {
+        return refusal(Count.REFUSED_SESSIONS, limits.sessions(), "sessions");
+      }
+      newSessions.add(clientId);
+    }
+    connectionsById.merge(clientId, 1, Integer::sum);
+    return null;
+  }
+
+  public synchronized void leave(String clientId) {
+    if (connectionsById.computeIfPresent(clientId, (id, count) -> count == 1 ? null : count - 1)
+        == null) {
+      newSessions.remove(clientId);
+    }
+  }
+
+  /// Counts a message for the store until [#onStored].
+  ///
+  /// @return why there is no room for it, or null
+  public @Nullable String submit(int bytes) {
+    long limit = settings.storedBytes();
+    if (submittedBytes.addAndGet(bytes) + stored.bytes() > limit && limit > 0) {
+      onStored(bytes);
+      return refusal(Count.REFUSED_MESSAGES, limit, "stored-bytes");
+    }
+    return null;
+  }
+
+  public void onStored(int bytes) {
+    submittedBytes.addAndGet(-bytes);
+  }
+
+  /// Wills have more room than messages, because the clients that empty the queues have wills too.
+  public boolean hasRoomForWills() {
+    long limit = settings.storedBytes();
+    return limit == 0 || stored.bytes() / 2 < limit;
+  }
+
+  private String refusal(Count count, long limit, String key) {
+    add(count, 1);
+    return "the tenant has reached its limit of %d (tenants.%s.%s)"
+        .formatted(limit, settings.name(), key);
+  }
+}

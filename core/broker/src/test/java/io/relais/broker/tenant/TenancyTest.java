@@ -1,0 +1,107 @@
+package io.relais.broker.tenant;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Grant;
+import io.relais.broker.rate.RateLimits;
+import io.relais.broker.rate.RateSettings;
+import io.relais.broker.rate.Rates;
+import io.relais.protocol.Mount;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TenancyTest {
+  private final Tenancy tenancy =
+      Tenancy.NONE.changed(
+          new Tenancy.Settings(
+              List.of(tenant("a"), tenant("b")), Set.of("public"), Set.of("named")),
+          "n1");
+
+  private static TenantSettings tenant(String name) {
+    return new TenantSettings(
+        name,
+        new Mount(name + "/"),
+        List.of(name),
+        List.of(name),
+        List.of(name),
+        2,
+        1,
+        100,
+        RateLimits.OFF);
+  }
+
+  private static Client client(String listener, String user, String group, String id) {
+    return new Client(
+        id,
+        user,
+        ProtocolVersion.MQTT_5,
+        new InetSocketAddress(0),
+        null,
+        listener,
+        true,
+        Grant.NONE.withGroups(group));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a,,, x, $tenant/a/x",
+    "public, b,, x, $tenant/b/x",
+    "public, u, a, x, $tenant/a/x",
+    "a, a, a, x, $tenant/a/x",
+    "a, b,, x, NOT_AUTHORIZED",
+    "inner, a, b, x, NOT_AUTHORIZED",
+    "public, u,, x, NOT_AUTHORIZED",
+    "inner, u,, x, x",
+    "inner,,, $tenant/a/x, CLIENT_IDENTIFIER_NOT_VALID",
+    "named, a,, x, $tenant/a/a",
+    "named,,, x, NOT_AUTHORIZED",
+    "named, $tenant/a/x,, x, CLIENT_IDENTIFIER_NOT_VALID"
+  })
+  void a_client_has_at_most_one_tenant(
+      String listener, String user, String group, String id, String expected) {
+    String result =
+        switch (tenancy.admit(client(listener, user, group, id), null)) {
+          case Tenancy.Placed placed -> placed.client().clientId();
+          case Tenancy.Refused refused -> refused.reason().name();
+        };
+    assertThat(result).isEqualTo(expected);
+  }
+
+  @Test
+  void what_is_on_its_way_to_the_store_counts() {
+    Tenant tenant = tenancy.all().getFirst();
+    assertThat(tenant.enter("x", true)).isNull();
+    assertThat(tenant.enter("y", true)).contains("tenants.a.sessions");
+    tenant.leave("x");
+    assertThat(tenant.enter("y", true)).isNull();
+    assertThat(tenant.submit(100)).isNull();
+    assertThat(tenant.submit(1)).contains("tenants.a.stored-bytes");
+    tenant.onStored(100);
+    assertThat(tenant.submit(100)).isNull();
+  }
+
+  @Test
+  void its_rates_hold_for_all_nodes_together() {
+    var off = new RateSettings(RateLimits.OFF, RateLimits.OFF, RateLimits.OFF, RateLimits.OFF);
+    List<Rates> nodes = List.of(new Rates(off, 1, 10, true), new Rates(off, 1, 10, true));
+    nodes.forEach(one -> one.setTenants(Map.of(new Mount("a/"), new RateLimits(1, 0, 0, 0))));
+    Client client = client("a", null, null, "x");
+    var use = new ByteWriter(64);
+
+    assertThat(nodes.getFirst().exceededAfterLogin(client.named("x", new Mount("a/")), 0)).isNull();
+    assertThat(nodes.getFirst().writeUse(use)).isTrue();
+    nodes.getLast().readUse(new ByteReader(use.copy()), 0);
+    assertThat(nodes.getLast().exceededAfterLogin(client.named("y", new Mount("a/")), 0))
+        .isEqualTo(Rates.TENANT);
+    assertThat(nodes.getLast().exceededAfterLogin(client.named("y", new Mount("b/")), 0)).isNull();
+  }
+}

@@ -1,0 +1,77 @@
+package io.relais.connectors.permissions;
+
+import java.util.List;
+
+/// What a source has answered.
+///
+/// Owner: immutable.
+public sealed interface Permissions {
+  int ROWS_MAX = 10_000;
+
+  static void requireFew(long rows) {
+    if (rows > ROWS_MAX) {
+      throw new IllegalArgumentException(
+          "a client has more than " + ROWS_MAX + " topics; use wildcards");
+    }
+  }
+
+  Decision decide(TopicQuestion question);
+
+  /// An estimate of its memory.
+  long bytes();
+
+  /// The answer to a single question.
+  enum Decision implements Permissions {
+    ALLOW,
+    DENY,
+    /// The next source decides.
+    IGNORE;
+
+    @Override
+    public Decision decide(TopicQuestion question) {
+      return this;
+    }
+
+    @Override
+    public long bytes() {
+      return 0;
+    }
+  }
+
+  /// The first row that applies decides.
+  record Rows(List<PermissionRow> rows) implements Permissions {
+    public Rows {
+      requireFew(rows.size());
+    }
+
+    @Override
+    public Decision decide(TopicQuestion question) {
+      for (PermissionRow row : rows) {
+        if (row.appliesTo(question)) {
+          return row.allows() ? Decision.ALLOW : Decision.DENY;
+        }
+      }
+      return Decision.IGNORE;
+    }
+
+    @Override
+    public long bytes() {
+      return rows.stream().mapToLong(PermissionRow::bytes).sum();
+    }
+  }
+
+  /// Allows what each of its parts allows: one for each of [TopicQuestion#accesses].
+  record Each(List<Rows> parts) implements Permissions {
+    @Override
+    public Decision decide(TopicQuestion question) {
+      return parts.stream().allMatch(one -> one.decide(question) == Decision.ALLOW)
+          ? Decision.ALLOW
+          : Decision.IGNORE;
+    }
+
+    @Override
+    public long bytes() {
+      return parts.stream().mapToLong(Rows::bytes).sum();
+    }
+  }
+}

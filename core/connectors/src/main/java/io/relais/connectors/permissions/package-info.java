@@ -1,0 +1,5 @@
+/// Permissions for topics from a web service or a database.
+@NullMarked
+package io.relais.connectors.permissions;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,169 @@
+package io.relais.connectors.permissions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Policy.Verdict;
+import io.relais.connectors.permissions.Permissions.Decision;
+import io.relais.runtime.ManualClock;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SourcesPolicyTest {
+  private static final Client ANN =
+      Client.unknown("a/+", new InetSocketAddress(0)).withUsername("ann");
+
+  private final ManualClock clock = new ManualClock();
+  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+  private final List<Verdict> late = new ArrayList<>();
+  private final Map<String, Permissions> answers =
+      new HashMap<>(Map.of("first", Decision.IGNORE, "second", Decision.ALLOW));
+  private final CachedPermissions first = source("first");
+  private final SourcesPolicy policy =
+      new SourcesPolicy(List.of(first, source("second")), Verdict.DENY);
+
+  private CachedPermissions source(String name) {
+    var source =
+        new PermissionSource() {
+          @Override
+          public List<String> dependsOn() {
+            return List.of("topic");
+          }
+
+          @Override
+          public Permissions fetch(TopicQuestion question) throws IOException {
+            return Optional.ofNullable(answers.get(name))
+                .orElseThrow(() -> new IOException("it is away"));
+          }
+
+          @Override
+          public void close() {}
+        };
+    return new CachedPermissions(
+        name,
+        source,
+        new CachedPermissions.Limits(Duration.ofMinutes(1), 1_000, Duration.ofSeconds(5)),
+        (_, task) -> tasks.add(task),
+        clock);
+  }
+
+  private Verdict ask(String topic) {
+    return policy.mayPublish(ANN, topic, 1, false, late::add);
+  }
+
+  private void work() {
+    while (!tasks.isEmpty()) {
+      tasks.poll().run();
+    }
+  }
+
+  private Verdict answer(String topic) {
+    assertThat(ask(topic)).isEqualTo(Verdict.LATER);
+    work();
+    return late.getLast();
+  }
+
+  @Test
+  void one_request_serves_all_until_its_answer_is_old() {
+    ask("t");
+    answer("$delayed/1/t");
+    assertThat(late).containsExactly(Verdict.ALLOW, Verdict.ALLOW);
+    answers.put("second", Decision.IGNORE);
+    clock.advance(Duration.ofSeconds(59));
+    assertThat(ask("t")).isEqualTo(Verdict.ALLOW);
+    assertThat(first.requests()).isOne();
+    clock.advance(Duration.ofSeconds(1));
+    assertThat(answer("t")).isEqualTo(Verdict.DENY);
+  }
+
+  @Test
+  void a_failure_is_no_decision_and_does_not_reach_the_next_source() {
+    answers.remove("first");
+    assertThat(answer("t")).isEqualTo(Verdict.FAILED);
+    assertThat(first.problem()).isEqualTo("it is away");
+    answers.put("first", Decision.DENY);
+    clock.advance(Duration.ofSeconds(1));
+    assertThat(answer("t")).isEqualTo(Verdict.DENY);
+    clock.advance(Duration.ofMinutes(1));
+    assertThat(first.problem()).isNull();
+  }
+
+  @Test
+  void the_oldest_answers_make_room_and_none_outlasts_a_clear() {
+    List.of("a", "b", "c").forEach(this::answer);
+    assertThat(ask("b")).isEqualTo(Verdict.ALLOW);
+    assertThat(ask("a")).isEqualTo(Verdict.LATER);
+    first.clear();
+    work();
+    assertThat(ask("a")).isEqualTo(Verdict.LATER);
+  }
+
+  @Test
+  void questions_fail_if_too_many_wait_or_they_wait_too_long() {
+    String large = "x".repeat(60_000);
+    assertThat(IntStream.range(0, 300).mapToObj(i -> ask(large + i)))
+        .startsWith(Verdict.LATER)
+        .endsWith(Verdict.FAILED);
+    clock.advance(Duration.ofSeconds(6));
+    work();
+    assertThat(late).containsOnly(Verdict.FAILED);
+    assertThat(first.requests()).isZero();
+    assertThat(answer(large)).isEqualTo(Verdict.ALLOW);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "allow|publish|u/${username}/#|||true|u/ann/x|ALLOW",
+        "allow|all|u/%u|||true|u/bob|IGNORE",
+        "allow|all|${clientid}|||true|a/b|IGNORE",
+        "allow|subscribe|#|||true|a|IGNORE",
+        "allow|all|a/+|||false|a/#|IGNORE",
+        "deny|all|a/secret|||false|a/#|DENY",
+        "deny|all|eq #|||false|a/#|IGNORE",
+        "deny|all|eq #|||false|#|DENY",
+        "allow|all|a|0,2||true|a|IGNORE",
+        "Allow|ALL|a|[1,2]|0|true|a|ALLOW",
+        "deny|all|a||true|true|a|IGNORE",
+        "allow|all|#|||false|$SYS/#|IGNORE"
+      })
+  void a_row_applies_as_in_emqx(
+      String permission,
+      String action,
+      String filter,
+      String qos,
+      String retain,
+      boolean isPublish,
+      String topic,
+      Decision expected) {
+    var rows =
+        new Permissions.Rows(List.of(new PermissionRow(permission, action, filter, qos, retain)));
+    assertThat(rows.decide(new TopicQuestion(ANN, isPublish, topic, 1, false))).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "no, all, a, permission",
+    "deny, pubsub, a, action",
+    "deny, all,, topic",
+    "deny, all, ${zone}/a, topic"
+  })
+  void a_row_that_is_not_understood_is_not_skipped(
+      String permission, String action, String filter, String wrong) {
+    assertThatThrownBy(() -> new PermissionRow(permission, action, filter, null, null))
+        .hasMessageStartingWith("a rule has the " + wrong);
+  }
+}

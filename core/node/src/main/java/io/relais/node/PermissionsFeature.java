@@ -1,0 +1,138 @@
+package io.relais.node;
+
+import io.relais.api.Role;
+import io.relais.broker.access.NamedPolicy;
+import io.relais.broker.access.Policy;
+import io.relais.broker.access.Workers;
+import io.relais.broker.control.ApiException;
+import io.relais.connectors.permissions.CachedPermissions;
+import io.relais.connectors.permissions.PermissionSource;
+import io.relais.connectors.permissions.SourcesPolicy;
+import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.Meters;
+import io.relais.node.feature.Trouble;
+import io.relais.rest.NodeRpc;
+import io.relais.rest.Operations;
+import io.relais.server.config.AuthorizationConfiguration;
+import io.relais.server.config.PermissionSection;
+import io.relais.server.config.RuleEffect;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Runs `authorization.sources`. It is part of the kernel, so that no missing jar can switch them
+/// off.
+final class PermissionsFeature implements Feature {
+  private static final int THREADS = 16;
+  private static final AlarmKind FAILING = AlarmKind.critical("permissions-failing");
+
+  private final FeatureContext context;
+  private final List<CachedPermissions> sources = new ArrayList<>();
+  private final List<AutoCloseable> opened = new ArrayList<>();
+
+  PermissionsFeature(FeatureContext context) throws IOException {
+    this.context = context;
+    AuthorizationConfiguration keys = context.configuration().authorization();
+    for (PermissionSection one : keys.sources()) {
+      open(one);
+    }
+    if (!sources.isEmpty()) {
+      context
+          .broker()
+          .access()
+          .addPolicy(
+              new NamedPolicy(
+                  "authorization.sources",
+                  new SourcesPolicy(
+                      List.copyOf(sources),
+                      keys.noMatch() == RuleEffect.ALLOW
+                          ? Policy.Verdict.ALLOW
+                          : Policy.Verdict.DENY)));
+    }
+    context.alarms(List.of(FAILING), this::troubles);
+    context.metrics(this::measure);
+    context.routes(this::addTo);
+  }
+
+  private void open(PermissionSection keys) throws IOException {
+    String name = "authorization.sources.%d (%s)".formatted(sources.size(), keys.type());
+    PermissionSource source;
+    try {
+      source = keys.settings().open();
+    } catch (IOException e) {
+      close();
+      throw new IOException(name + " cannot be used: " + e.getMessage(), e);
+    }
+    var threads = new Workers("relais-permissions-", THREADS);
+    opened.addAll(List.of(threads, source));
+    sources.add(
+        new CachedPermissions(
+            name,
+            source,
+            new CachedPermissions.Limits(
+                keys.cacheTime(), keys.cacheBytes(), keys.settings().timeout()),
+            threads::execute,
+            context.clock()));
+  }
+
+  private void addTo(Operations operations) {
+    ApiParts api = context.node().api();
+    var clearing =
+        api.questions()
+            .define("clear permissions", Boolean.class, Boolean.class, unused -> clear());
+    operations
+        .delete(
+            "/api/v1/authorization/cache",
+            Role.OPERATOR,
+            "Forget the answers of authorization.sources, and check all subscriptions again")
+        .does(
+            call -> {
+              clear();
+              api.audit().note(call, null, null);
+              List<String> missing = clearing.askOthers(true, NodeRpc.PATIENTLY).missing();
+              if (!missing.isEmpty()) {
+                throw ApiException.unavailable(
+                    "These nodes did not answer, and may keep their answers: "
+                        + String.join(", ", missing));
+              }
+            });
+  }
+
+  private boolean clear() {
+    sources.forEach(CachedPermissions::clear);
+    context.broker().access().askPoliciesAgain();
+    return true;
+  }
+
+  private List<Trouble> troubles() {
+    List<Trouble> all = new ArrayList<>();
+    for (CachedPermissions one : sources) {
+      if (one.problem() instanceof String why) {
+        all.add(new Trouble(FAILING, one.name(), one.name() + " gives no decision: " + why));
+      }
+    }
+    return all;
+  }
+
+  private void measure(Meters meters) {
+    for (int i = 0; i < sources.size(); i++) {
+      meters.counter(
+          "permissions.requests",
+          "Questions to a source of permissions that its cache did not answer",
+          sources.get(i).requests(),
+          "source",
+          Integer.toString(i));
+      meters.counter(
+          "permissions.failures",
+          "Questions to a source of permissions without a decision",
+          sources.get(i).failures(),
+          "source",
+          Integer.toString(i));
+    }
+  }
+
+  @Override
+  public void close() {
+    Node.closeAll(opened);
+  }
+}

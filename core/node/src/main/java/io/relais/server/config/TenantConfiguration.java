@@ -1,0 +1,100 @@
+package io.relais.server.config;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.broker.tenant.TenantSettings;
+import io.relais.protocol.Mount;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A tenant.
+public record TenantConfiguration(
+    @Key(
+            "Prefix of its topics, which its clients do not see. It ends with `/`. Default: the name of the tenant, and `/`.")
+        @Nullable String mountPoint,
+    @Key(value = "Names of listeners whose clients belong to it.", defaultValue = "")
+        List<String> listeners,
+    @Key(value = "Users that belong to it.", defaultValue = "") List<String> users,
+    @Key(value = "Groups whose members belong to it.", defaultValue = "") List<String> groups,
+    @Key(
+            value = "Connected clients, on all nodes together. `0`: no limit, here and below.",
+            defaultValue = "0")
+        int connections,
+    @Key(value = "Persistent sessions.", defaultValue = "0") int sessions,
+    @Key(value = "Size of its queued, retained and delayed messages.", defaultValue = "0")
+        long storedBytes,
+    @Key("Rates of all its clients together.") RateConfiguration rates) {
+  private static final int TENANTS_MAX = 1_000;
+
+  public TenantConfiguration {
+    var violations = new Violations();
+    String problem = mountPoint == null ? null : Mount.problem(mountPoint);
+    violations.require(problem == null, "mount-point", String.valueOf(problem));
+    violations.range("connections", connections, 0, 100_000_000);
+    violations.range("sessions", sessions, 0, 100_000_000);
+    violations.size("stored-bytes", storedBytes, 0, 1L << 50);
+    violations.throwIfAny();
+  }
+
+  public TenantSettings settings(String name) {
+    return new TenantSettings(
+        name,
+        new Mount(requireNonNullElse(mountPoint, name + "/")),
+        listeners,
+        users,
+        groups,
+        connections,
+        sessions,
+        storedBytes,
+        rates.limits());
+  }
+
+  /// A misspelled listener would let its clients see all tenants.
+  static void checkAll(
+      Map<String, TenantConfiguration> all,
+      List<ListenerConfiguration> listeners,
+      Violations violations) {
+    violations.entries("tenants", all.size(), TENANTS_MAX);
+    List<String> known = listeners.stream().map(ListenerConfiguration::name).toList();
+    Map<List<String>, String> owners = new HashMap<>();
+    TenantSettings before = null;
+    for (TenantSettings one :
+        all.entrySet().stream()
+            .map(entry -> entry.getValue().settings(entry.getKey()))
+            .sorted(Comparator.comparing(tenant -> tenant.mount().prefix()))
+            .toList()) {
+      String key = "tenants." + one.name() + ".";
+      if (before != null && one.mount().prefix().startsWith(before.mount().prefix())) {
+        violations.add(
+            key + "mount-point",
+            "is '%s', which the tenant %s would see within '%s'; choose another"
+                .formatted(one.mount().prefix(), before.name(), before.mount().prefix()));
+      }
+      for (String name : one.listeners()) {
+        violations.require(
+            known.contains(name),
+            key + "listeners",
+            "has '%s'; the listeners are %s".formatted(name, String.join(", ", known)));
+      }
+      Map.of("listeners", one.listeners(), "users", one.users(), "groups", one.groups())
+          .forEach(
+              (kind, names) -> {
+                for (String name : names) {
+                  String owner = owners.computeIfAbsent(List.of(kind, name), unused -> one.name());
+                  if (!owner.equals(one.name())) {
+                    violations.add(
+                        key + kind,
+                        "has '%s', and so has the tenant %s; remove it from one"
+                            .formatted(name, owner));
+                  }
+                }
+              });
+      before = one;
+    }
+  }
+}

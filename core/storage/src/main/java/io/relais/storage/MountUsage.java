@@ -1,0 +1,65 @@
+package io.relais.storage;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// What one tenant has in the state. Each node counts this for itself: it is not stored, and no
+/// command depends on it.
+///
+/// Owner: the applier. Any thread may call the public methods.
+public final class MountUsage {
+  private final AtomicLong bytes = new AtomicLong();
+  private final Set<String> persistent = ConcurrentHashMap.newKeySet();
+  private final Map<String, String> nodeByClient = new ConcurrentHashMap<>();
+  private final Map<String, Integer> clientsByNode = new ConcurrentHashMap<>();
+
+  /// Retained and delayed messages, and a message once for each queue that has it.
+  public long bytes() {
+    return bytes.get();
+  }
+
+  public int sessions() {
+    return persistent.size();
+  }
+
+  public boolean hasSession(String clientId) {
+    return persistent.contains(clientId);
+  }
+
+  public boolean isConnected(String clientId) {
+    return nodeByClient.containsKey(clientId);
+  }
+
+  public int connectedBesides(String node) {
+    return clientsByNode.entrySet().stream()
+        .filter(one -> !one.getKey().equals(node))
+        .mapToInt(Map.Entry::getValue)
+        .sum();
+  }
+
+  void add(long more) {
+    bytes.addAndGet(more);
+  }
+
+  void see(StoredSession session, boolean exists) {
+    if (exists && session.persistent && !session.ended) {
+      persistent.add(session.clientId);
+    } else {
+      persistent.remove(session.clientId);
+    }
+    String node = exists ? session.owner : null;
+    String before =
+        node == null
+            ? nodeByClient.remove(session.clientId)
+            : nodeByClient.put(session.clientId, node);
+    if (node != null) {
+      clientsByNode.merge(node, 1, Integer::sum);
+    }
+    if (before != null) {
+      clientsByNode.merge(before, -1, Integer::sum);
+    }
+    session.queue.countFor(exists && !session.queue.gone ? this : null);
+  }
+}

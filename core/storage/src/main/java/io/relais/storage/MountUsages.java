@@ -1,0 +1,35 @@
+package io.relais.storage;
+
+import io.relais.protocol.Mount;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/// Passes changes of the state to the [MountUsage] that they concern.
+///
+/// Owner: the applier.
+final class MountUsages {
+  final NavigableMap<String, MountUsage> byPrefix = new TreeMap<>();
+
+  void onSession(StoredSession session, boolean exists) {
+    MountUsage usage =
+        session.clientId.startsWith(Mount.RESERVED) ? Mount.find(byPrefix, session.clientId) : null;
+    if (usage != null) {
+      usage.see(session, exists);
+    }
+  }
+
+  void onQueue(SharedQueue group) {
+    MountUsage usage = Mount.find(byPrefix, group.filter.filter());
+    if (usage != null) {
+      group.queue.countFor(usage);
+    }
+  }
+
+  /// For a retained or delayed message.
+  void onBytes(String topic, long more) {
+    MountUsage usage = Mount.find(byPrefix, topic);
+    if (usage != null) {
+      usage.add(more);
+    }
+  }
+}

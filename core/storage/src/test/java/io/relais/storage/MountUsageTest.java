@@ -1,0 +1,65 @@
+package io.relais.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.table.HeapTables;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class MountUsageTest {
+  @Test
+  void what_is_counted_command_by_command_equals_a_new_count() throws MalformedPacket {
+    long most = 0;
+    for (int seed = 0; seed < 20; seed++) {
+      var random = new Random(seed);
+      State state = State.open(new HeapTables(), new RecordedEffects(), _ -> {});
+      var running = new MountUsage();
+      state.countFor(Map.of("t/", running));
+      for (int i = 0; i < 60; i++) {
+        long now = 1_000_000 + 2_000L * i;
+        RandomHistory.batch(random, state, now, i == 0)
+            .forEach(command -> state.apply(command, now));
+        state.commit(now);
+        long counted = running.bytes();
+        running = new MountUsage();
+        state.countFor(Map.of("t/", running));
+        assertThat(counted).as("seed %d, batch %d", seed, i).isEqualTo(running.bytes());
+        most = Math.max(most, counted);
+      }
+    }
+    assertThat(most).isGreaterThan(1_000);
+  }
+
+  @Test
+  void a_session_counts_with_its_node_and_its_queue_until_it_ends() throws MalformedPacket {
+    State state = State.open(new HeapTables(), new RecordedEffects(), _ -> {});
+    var usage = new MountUsage();
+    state.countFor(Map.of("t/", usage));
+    String id = "$tenant/t/a";
+    var claimed =
+        (Outcome.Claimed)
+            state.apply(new Command.Claim(id, "n2", 1, false, true, 60, 10, null, false), 1);
+    state.apply(
+        new Command.Subscribe(
+            id,
+            claimed.epoch(),
+            List.of(
+                new StoredSubscription(SubscriptionFilter.parse("t/#"), 1, false, false, 2, 0))),
+        1);
+    state.apply(
+        new Command.Append(Message.of("t/x", new byte[500], 1, false), null, 0, 0, List.of(), 0),
+        1);
+
+    assertThat(usage.bytes()).isGreaterThan(500).isEqualTo(state.keptSession(id).queuedBytes());
+    assertThat(
+            List.of(usage.sessions(), usage.connectedBesides("n1"), usage.connectedBesides("n2")))
+        .containsExactly(1, 1, 0);
+    state.apply(new Command.LeaveSession(id, claimed.epoch(), Command.Parting.GOODBYE, 0, 0), 2);
+    assertThat(List.of((int) usage.bytes(), usage.sessions(), usage.connectedBesides("n1")))
+        .containsOnly(0);
+  }
+}

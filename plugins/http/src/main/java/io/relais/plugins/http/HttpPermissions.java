@@ -1,0 +1,172 @@
+package io.relais.plugins.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.connectors.permissions.PermissionSource;
+import io.relais.connectors.permissions.Permissions;
+import io.relais.connectors.permissions.Permissions.Decision;
+import io.relais.connectors.permissions.TopicQuestion;
+import io.relais.formats.tls.ClientTls;
+import io.relais.plugins.http.HttpPermissionsSettings.Format;
+import io.relais.runtime.WebService;
+import io.relais.spi.toolkit.HeaderKeys;
+import io.relais.spi.toolkit.Secret;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Asks a web service about a topic.
+///
+/// Owner: any thread that may wait.
+final class HttpPermissions implements PermissionSource {
+  private static final int ANSWER_BYTES_MAX = 64 * 1024;
+  private static final JsonMapper ANSWERS =
+      JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+
+  private final HttpPermissionsSettings settings;
+  private final Map<String, String> templates = new LinkedHashMap<>();
+  private final HttpClient http;
+
+  HttpPermissions(HttpPermissionsSettings settings) throws IOException {
+    this.settings = settings;
+    for (String field : settings.fields()) {
+      String[] parts = field.split("=", 2);
+      templates.put(parts[0], parts[1]);
+    }
+    if (templates.isEmpty()) {
+      (settings.format() == Format.EMQX
+              ? TopicQuestion.ALL
+              : List.of("username", "clientid", "topic"))
+          .forEach(name -> templates.put(name, "${" + name + "}"));
+    }
+    http =
+        WebService.client(
+                settings.timeout(),
+                settings.ca() == null ? null : new ClientTls(settings.ca(), null, null).context())
+            .build();
+  }
+
+  @Override
+  public List<String> dependsOn() {
+    return TopicQuestion.namesIn("${action}" + templates.values(), TopicQuestion.ALL).stream()
+        .distinct()
+        .toList();
+  }
+
+  @Override
+  public Permissions fetch(TopicQuestion question) throws IOException {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    templates.forEach((name, template) -> fields.put(name, question.fill(template)));
+    if (settings.format() == Format.EMQX) {
+      return ask(fields);
+    }
+    for (int access : question.accesses()) {
+      fields.put("acc", access);
+      if (ask(fields) != Decision.ALLOW) {
+        return Decision.DENY;
+      }
+    }
+    return Decision.ALLOW;
+  }
+
+  private Decision ask(Map<String, Object> fields) throws IOException {
+    String url = settings.url();
+    HttpRequest.Builder request = HttpRequest.newBuilder();
+    switch (settings.encoding()) {
+      case JSON ->
+          request
+              .header("Content-Type", "application/json")
+              .POST(BodyPublishers.ofString(ANSWERS.writeValueAsString(fields)));
+      case FORM ->
+          request
+              .header("Content-Type", "application/x-www-form-urlencoded")
+              .POST(BodyPublishers.ofString(form(fields)));
+      case QUERY -> url += (url.contains("?") ? "&" : "?") + form(fields);
+    }
+    for (HeaderKeys header : settings.headers()) {
+      try {
+        request.setHeader(header.name(), new Secret(header.value(), header.valueFile()).read());
+      } catch (IllegalArgumentException e) { // its message quotes the secret
+        throw new IOException(
+            "the header " + header.name() + " contains characters that it cannot have");
+      }
+    }
+    try {
+      HttpResponse<String> answer =
+          WebService.fetchJson(
+              http, URI.create(url), request, settings.timeout(), ANSWER_BYTES_MAX);
+      return read(settings.format(), answer.statusCode(), answer.body());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the node is stopping", e);
+    }
+  }
+
+  private static String form(Map<String, Object> fields) {
+    return fields.entrySet().stream()
+        .map(
+            one ->
+                URLEncoder.encode(one.getKey(), UTF_8)
+                    + "="
+                    + URLEncoder.encode(one.getValue().toString(), UTF_8))
+        .collect(Collectors.joining("&"));
+  }
+
+  static Decision read(Format format, int status, String body) throws IOException {
+    boolean isRefusal =
+        format == Format.EMQX ? status == 403 : status / 100 == 4 && status != 408 && status != 429;
+    if (isRefusal) {
+      return Decision.DENY;
+    }
+    if (status / 100 != 2) {
+      throw new IOException("it answered with status " + status);
+    }
+    return switch (format) {
+      case GO_AUTH_STATUS -> Decision.ALLOW;
+      case GO_AUTH_TEXT -> body.strip().equals("ok") ? Decision.ALLOW : Decision.DENY;
+      case GO_AUTH_JSON ->
+          field(body, "ok", Map.of("true", Decision.ALLOW, "false", Decision.DENY));
+      case EMQX ->
+          status == 204
+              ? Decision.ALLOW
+              : field(
+                  body,
+                  "result",
+                  Map.of(
+                      "allow", Decision.ALLOW, "deny", Decision.DENY, "ignore", Decision.IGNORE));
+    };
+  }
+
+  private static Decision field(String body, String name, Map<String, Decision> meanings)
+      throws IOException {
+    String wrong =
+        "its answer must be JSON whose field %s is one of %s"
+            .formatted(name, new TreeSet<>(meanings.keySet()));
+    try {
+      return ANSWERS.readTree(body).properties().stream()
+          .filter(one -> one.getKey().equalsIgnoreCase(name))
+          .findFirst()
+          .map(one -> meanings.get(one.getValue().asString("")))
+          .orElseThrow(() -> new IOException(wrong));
+    } catch (JacksonException e) {
+      throw new IOException(wrong, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+  }
+}

@@ -1,0 +1,79 @@
+package io.relais.plugins.http;
+
+import io.relais.connectors.permissions.PermissionSource;
+import io.relais.connectors.permissions.TopicQuestion;
+import io.relais.runtime.WebService;
+import io.relais.server.config.WebAddress;
+import io.relais.spi.Key;
+import io.relais.spi.Violations;
+import io.relais.spi.toolkit.ConnectionKeys;
+import io.relais.spi.toolkit.HeaderKeys;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The keys of a web service that is asked about each topic.
+public record HttpPermissionsSettings(
+    @Key("URL of the service: `https`, or `http` on this machine.") String url,
+    @Key(
+            value =
+                "What the service expects and answers. Those of mosquitto-go-auth end with its `response_mode`.",
+            defaultValue = "emqx")
+        Format format,
+    @Key(
+            value =
+                "How the fields are sent: with POST as `json` or a `form`, or with GET in the `query`.",
+            defaultValue = "json")
+        Encoding encoding,
+    @Key(
+            value = "Fields of the request, like `user=${username}`. Default: those of the format.",
+            defaultValue = "")
+        List<String> fields,
+    @Key("Headers of each request.") List<HeaderKeys> headers,
+    @Key(value = ConnectionKeys.CA, mustExist = true) @Nullable Path ca,
+    @Key(value = "Allows `http` to another machine.", defaultValue = "false") boolean insecure,
+    @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
+    implements PermissionSource.Settings {
+  public enum Format {
+    EMQX,
+    GO_AUTH_STATUS,
+    GO_AUTH_JSON,
+    GO_AUTH_TEXT
+  }
+
+  public enum Encoding {
+    JSON,
+    FORM,
+    QUERY
+  }
+
+  public HttpPermissionsSettings {
+    var violations = new Violations();
+    String problem =
+        url.contains("${")
+            ? "cannot have placeholders; use fields, with encoding: query"
+            : WebAddress.problem(url, insecure);
+    violations.require(problem == null, "url", String.valueOf(problem), "insecure");
+    for (String field : fields) {
+      violations.require(
+          field.indexOf('=') > 0,
+          "fields",
+          "has '%s'; write NAME=VALUE, like user=${username}".formatted(field));
+      violations.parses("fields", () -> TopicQuestion.namesIn(field, TopicQuestion.ALL));
+    }
+    violations.range("timeout", timeout, Duration.ofMillis(10), Duration.ofMinutes(1));
+    violations.throwIfAny();
+  }
+
+  @Override
+  public PermissionSource open() throws IOException {
+    return new HttpPermissions(this);
+  }
+
+  @Override
+  public String toString() {
+    return "HttpPermissionsSettings[%s]".formatted(WebService.shown(url));
+  }
+}

@@ -1,0 +1,98 @@
+package io.relais.plugins.redis;
+
+import io.relais.connectors.Remote;
+import io.relais.connectors.directory.Links;
+import io.relais.connectors.permissions.PermissionRow;
+import io.relais.connectors.permissions.PermissionSource;
+import io.relais.connectors.permissions.Permissions;
+import io.relais.connectors.permissions.TopicQuestion;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Reads the topics that a client may use from Redis. They only allow.
+///
+/// Owner: any thread that may wait.
+final class RedisPermissions implements PermissionSource {
+  private final Remote remote;
+  private final @Nullable String key;
+  private final Links<Jedis> links;
+
+  /// @param key of the hash of EMQX; null: the sets of mosquitto-go-auth
+  RedisPermissions(Remote remote, @Nullable String key) {
+    this.remote = remote;
+    this.key = key;
+    links = new Links<>(remote, Redis::connect, Redis::close);
+  }
+
+  @Override
+  public List<String> dependsOn() {
+    return key == null
+        ? List.of("username", "action")
+        : TopicQuestion.namesIn(key, TopicQuestion.OF_CLIENT);
+  }
+
+  @Override
+  public Permissions fetch(TopicQuestion question) throws IOException {
+    return links.ask(redis -> fetch(redis, question), () -> true);
+  }
+
+  private Permissions fetch(Jedis redis, TopicQuestion question) throws IOException {
+    try {
+      if (key == null) {
+        return new Permissions.Each(
+            question.accesses().stream()
+                .map(access -> ofSets(redis, question.value("username"), access))
+                .toList());
+      }
+      String own = question.fill(key);
+      Permissions.requireFew(redis.hlen(own));
+      return new Permissions.Rows(
+          redis.hgetAll(own).entrySet().stream()
+              .map(one -> row(one.getKey(), one.getValue()))
+              .toList());
+    } catch (JedisException e) {
+      throw remote.failure(e);
+    }
+  }
+
+  private static Permissions.Rows ofSets(Jedis redis, String username, int access) {
+    List<String> sets =
+        access == TopicQuestion.SUBSCRIBE
+            ? List.of(":sacls")
+            : List.of(access == TopicQuestion.READ ? ":racls" : ":wacls", ":rwacls");
+    return new Permissions.Rows(
+        sets.stream()
+            .flatMap(set -> Stream.of(username + set, "common" + set))
+            .flatMap(set -> redis.srandmember(set, Permissions.ROWS_MAX + 1).stream())
+            .map(PermissionRow::allowing)
+            .toList());
+  }
+
+  private static PermissionRow row(String topic, String value) {
+    if (!value.stripLeading().startsWith("{")) {
+      return new PermissionRow("allow", value, topic, null, null);
+    }
+    JsonNode rule = JsonMapper.shared().readTree(value);
+    if (!List.of("action", "qos", "retain").containsAll(rule.propertyNames())) {
+      throw new IllegalArgumentException("a rule has other fields than action, qos and retain");
+    }
+    JsonNode qos = rule.path("qos");
+    return new PermissionRow(
+        "allow",
+        rule.path("action").asString(null),
+        topic,
+        qos.isArray() ? qos.toString() : qos.asString(null),
+        rule.path("retain").asString(null));
+  }
+
+  @Override
+  public void close() {
+    links.close();
+  }
+}

@@ -1,0 +1,133 @@
+package io.relais.plugins.sql;
+
+import io.relais.connectors.directory.Links;
+import io.relais.connectors.permissions.PermissionRow;
+import io.relais.connectors.permissions.PermissionSource;
+import io.relais.connectors.permissions.Permissions;
+import io.relais.connectors.permissions.TopicQuestion;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Reads the rules of a client with a query of EMQX, or its topics with one of mosquitto-go-auth.
+///
+/// Owner: any thread that may wait.
+final class SqlPermissions implements PermissionSource {
+  private static final String ACCESS = "acc";
+  private static final Pattern NUMBERED = Pattern.compile("\\$([12])\\b");
+
+  private final SqlServer server;
+  private final SqlQuery query;
+  private final boolean isOfGoAuth;
+  private final Links<Connection> links;
+
+  SqlPermissions(SqlServer server, String text) {
+    this.server = server;
+    query = parse(text);
+    isOfGoAuth = !text.contains("${");
+    links = new Links<>(server.remote(), unused -> server.connect(), SqlServer::close);
+  }
+
+  /// @throws IllegalArgumentException with what is wrong
+  static SqlQuery parse(String text) {
+    if (text.contains("${")) {
+      return new SqlQuery(
+          text.replaceAll("('?)\\$\\{\\w+}\\1", "?"),
+          TopicQuestion.namesIn(text, TopicQuestion.OF_CLIENT));
+    }
+    List<String> numbered =
+        NUMBERED
+            .matcher(text)
+            .results()
+            .map(one -> one.group(1).equals("1") ? "username" : ACCESS)
+            .toList();
+    if (!numbered.isEmpty()) {
+      return new SqlQuery(NUMBERED.matcher(text).replaceAll("?"), numbered);
+    }
+    if (text.chars().filter(c -> c == '?').count() != 2) {
+      throw new IllegalArgumentException(
+          "needs a placeholder like ${username}, or the user name and the access as $1 and $2, or as two ?");
+    }
+    return new SqlQuery(text, List.of("username", ACCESS));
+  }
+
+  @Override
+  public List<String> dependsOn() {
+    return isOfGoAuth ? List.of("username", "action") : query.parameters();
+  }
+
+  @Override
+  public Permissions fetch(TopicQuestion question) throws IOException {
+    if (!isOfGoAuth) {
+      return rows(question, 0);
+    }
+    List<Permissions.Rows> parts = new ArrayList<>();
+    for (int access : question.accesses()) {
+      parts.add(rows(question, access));
+    }
+    return new Permissions.Each(parts);
+  }
+
+  private Permissions.Rows rows(TopicQuestion question, int access) throws IOException {
+    try {
+      return links.ask(connection -> rows(connection, question, access), () -> true);
+    } catch (IOException e) {
+      throw server.remote().failure(e);
+    }
+  }
+
+  private Permissions.Rows rows(Connection connection, TopicQuestion question, int access)
+      throws IOException {
+    try (PreparedStatement statement = connection.prepareStatement(query.sql())) {
+      statement.setMaxRows(Permissions.ROWS_MAX + 1);
+      statement.setQueryTimeout(server.timeoutSeconds());
+      int place = 1;
+      for (String name : query.parameters()) {
+        if (name.equals(ACCESS)) {
+          statement.setInt(place++, access);
+        } else {
+          statement.setString(place++, question.value(name));
+        }
+      }
+      try (ResultSet rows = statement.executeQuery()) {
+        return read(rows);
+      }
+    } catch (SQLException e) {
+      throw new IOException(e);
+    }
+  }
+
+  private Permissions.Rows read(ResultSet rows) throws SQLException {
+    List<String> columns = SqlServer.columns(rows);
+    if (isOfGoAuth
+        ? columns.size() != 1
+        : !columns.containsAll(List.of("permission", "action", "topic"))) {
+      throw new SQLException(
+          "the query returns the columns %s, but it must return %s"
+              .formatted(columns, isOfGoAuth ? "only the topic" : "permission, action and topic"));
+    }
+    List<PermissionRow> all = new ArrayList<>();
+    while (rows.next()) {
+      all.add(
+          isOfGoAuth
+              ? PermissionRow.allowing(rows.getString(1))
+              : new PermissionRow(
+                  rows.getString("permission"),
+                  rows.getString("action"),
+                  rows.getString("topic"),
+                  columns.contains("qos") ? rows.getString("qos") : null,
+                  columns.contains("retain") ? rows.getString("retain") : null));
+    }
+    return new Permissions.Rows(all);
+  }
+
+  @Override
+  public void close() {
+    links.close();
+  }
+}

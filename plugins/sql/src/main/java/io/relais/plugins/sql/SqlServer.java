@@ -1,0 +1,132 @@
+package io.relais.plugins.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.relais.connectors.Remote;
+import io.relais.connectors.ServerUrl;
+import io.relais.spi.toolkit.ConnectionKeys;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+import javax.net.ssl.SSLException;
+import org.slf4j.LoggerFactory;
+
+/// Connects to PostgreSQL, MySQL or MariaDB, for short queries.
+///
+/// @param isVerified whether it needs TLS with a certificate that is trusted
+record SqlServer(Remote remote, boolean isVerified) {
+  private static final String ANSWER_BYTES_MAX = String.valueOf(1 << 20);
+
+  static SqlServer of(ConnectionKeys keys) {
+    Remote remote = Remote.of(keys, SqlDirectory::url);
+    return new SqlServer(
+        remote, keys.ca() != null || (!keys.insecure() && remote.url().isExposed()));
+  }
+
+  Connection connect() throws IOException {
+    SQLException last = null;
+    for (ServerUrl.Address address : remote.url().addresses()) {
+      var properties = new Properties();
+      properties.setProperty("user", requireNonNull(remote.username()));
+      properties.setProperty("password", remote.password().read());
+      try {
+        return remote.url().scheme().equals(SqlDirectory.POSTGRESQL)
+            ? postgresql(address, properties)
+            : mysql(address, properties);
+      } catch (SQLException e) {
+        last = e;
+      }
+    }
+    throw new IOException(last);
+  }
+
+  private Connection postgresql(ServerUrl.Address address, Properties properties)
+      throws SQLException {
+    // These are set although empty, so the driver takes no credentials from the home directory.
+    properties.setProperty("sslcert", "");
+    properties.setProperty("sslkey", "");
+    properties.setProperty("gssEncMode", "disable");
+    properties.setProperty("sslmode", isVerified ? "verify-full" : "prefer");
+    Path ca = remote.tls().ca();
+    if (ca != null) {
+      properties.setProperty("sslrootcert", ca.toString());
+    } else if (isVerified) {
+      properties.setProperty("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
+    }
+    properties.setProperty("ApplicationName", "Relais");
+    properties.setProperty("connectTimeout", String.valueOf(timeoutSeconds()));
+    properties.setProperty("socketTimeout", String.valueOf(timeoutSeconds() + 1));
+    properties.setProperty("maxResultBuffer", ANSWER_BYTES_MAX);
+    properties.setProperty("prepareThreshold", "0"); // for poolers; parameters are still bound
+    properties.setProperty("logServerErrorDetail", "false"); // it could repeat a row
+    String database = URLEncoder.encode(remote.url().path(), UTF_8);
+    return PostgresDriver.connect("jdbc:postgresql://" + address + "/" + database, properties);
+  }
+
+  /// The driver has no mode that uses TLS only if the server can.
+  private Connection mysql(ServerUrl.Address address, Properties properties) throws SQLException {
+    try {
+      return mysql(address, properties, isVerified ? "verify-full" : "trust");
+    } catch (SQLException e) {
+      for (Throwable at = e; at != null && !isVerified; at = at.getCause()) {
+        if (at instanceof SSLException
+            || String.valueOf(at.getMessage()).contains("ssl not enabled")) {
+          return mysql(address, properties, "disable");
+        }
+      }
+      throw e;
+    }
+  }
+
+  private Connection mysql(ServerUrl.Address address, Properties properties, String sslMode)
+      throws SQLException {
+    properties.setProperty("database", remote.url().path());
+    properties.setProperty("sslMode", sslMode);
+    Path ca = remote.tls().ca();
+    if (ca != null) {
+      properties.setProperty("serverSslCert", ca.toAbsolutePath().toString());
+    }
+    properties.setProperty("useServerPrepStmts", "true"); // otherwise the driver builds SQL text
+    // The server must not read our files, send us elsewhere, or ask for the password as plain text.
+    properties.setProperty("allowLocalInfile", "false");
+    properties.setProperty("permitRedirect", "false");
+    properties.setProperty(
+        "restrictedAuth", "mysql_native_password,caching_sha2_password,client_ed25519,parsec");
+    // MySQL 8 needs this without TLS.
+    properties.setProperty("allowPublicKeyRetrieval", String.valueOf(!isVerified));
+    properties.setProperty("connectTimeout", String.valueOf(remote.timeoutMillis()));
+    properties.setProperty("socketTimeout", String.valueOf((timeoutSeconds() + 1) * 1_000));
+    properties.setProperty("maxAllowedPacket", ANSWER_BYTES_MAX);
+    return requireNonNull(
+        new org.mariadb.jdbc.Driver().connect("jdbc:mariadb://" + address + "/", properties));
+  }
+
+  int timeoutSeconds() {
+    return Math.ceilDiv(remote.timeoutMillis(), 1_000);
+  }
+
+  static void close(Connection connection) {
+    try {
+      connection.close();
+    } catch (SQLException e) {
+      LoggerFactory.getLogger(SqlServer.class)
+          .debug("Closed a broken connection: {}", e.toString());
+    }
+  }
+
+  static List<String> columns(ResultSet rows) throws SQLException {
+    List<String> columns = new ArrayList<>();
+    for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+      columns.add(rows.getMetaData().getColumnLabel(i).toLowerCase(Locale.ROOT));
+    }
+    return columns;
+  }
+}

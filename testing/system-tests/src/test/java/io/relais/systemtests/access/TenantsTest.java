@@ -1,0 +1,160 @@
+package io.relais.systemtests.access;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.broker.access.Policy;
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketType;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.ReasonCode;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.MqttSocket;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class TenantsTest {
+  @AutoClose
+  private final EmbeddedRelais relais =
+      EmbeddedRelais.start(
+          List.of(new ChallengeSource()),
+          Policy.OPEN,
+          "tenants.acme.users=alice",
+          "tenants.acme.connections=2",
+          "tenants.acme.sessions=1",
+          "tenants.acme.stored-bytes=3000");
+
+  private MqttSocket connect(
+      ProtocolVersion version, String user, String id, UnaryOperator<Connecting> more) {
+    MqttSocket client = relais.clients().open(version);
+    return client.sendConnect(
+        id, how -> more.apply(how.username(user).password(ChallengeSource.PASSWORD)));
+  }
+
+  private static MqttSocket accepted(MqttSocket client) {
+    assertThat(client.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
+    return client;
+  }
+
+  private MqttSocket connected(String user, String id) {
+    return accepted(connect(MQTT_5, user, id, how -> how));
+  }
+
+  @Test
+  void a_service_outside_sees_the_prefix_and_can_answer() {
+    MqttSocket service = connected("bob", "x").subscribe("+/ask", 1);
+    MqttSocket device = connected("alice", "x");
+    device
+        .publish(
+            "ask",
+            "?",
+            1,
+            false,
+            Properties.builder().add(Property.RESPONSE_TOPIC, "answer").build())
+        .subscribe("#", 1);
+    Packet.Publish question = service.receive();
+    for (String topic :
+        List.of(
+            "acme", "acme/", "acme/$x", question.properties().string(Property.RESPONSE_TOPIC))) {
+      service.publish(topic, "!", 1);
+    }
+
+    assertThat(question.topic()).isEqualTo("acme/ask");
+    assertThat(device.receive().topic()).isEqualTo("answer");
+    assertThat(
+            device
+                .sendPublish("$events/client/connected", "", 1, 9)
+                .expect(Packet.Puback.class)
+                .reason())
+        .isEqualTo(ReasonCode.NOT_AUTHORIZED);
+    connect(MQTT_5, "bob", "$tenant/acme/x", how -> how)
+        .expectRefused(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID);
+  }
+
+  @Test
+  void its_limits_refuse_only_its_own_clients() {
+    accepted(connect(MQTT_5, "alice", "kept", Connecting::persistent));
+    connect(MQTT_5, "alice", "more", Connecting::persistent)
+        .expectRefused(ReasonCode.QUOTA_EXCEEDED);
+    connected("alice", "second");
+    connect(MQTT_5, "alice", "third", how -> how).expectRefused(ReasonCode.QUOTA_EXCEEDED);
+    MqttSocket device = connected("alice", "second").publishRetained("a", "x".repeat(2_000), 1);
+    var large = new Packet.Publish(false, 1, true, "b", 7, Properties.NONE, new byte[2_000]);
+
+    assertThat(
+            device
+                .send(large)
+                .expect(Packet.Puback.class)
+                .properties()
+                .string(Property.REASON_STRING))
+        .contains("tenants.acme.stored-bytes");
+    connected("bob", "third").send(large).expectAck(PacketType.PUBACK, 7);
+    assertThat(
+            device
+                .publishRetained("a", "", 1)
+                .send(large)
+                .expect(Packet.Puback.class)
+                .reason()
+                .isError())
+        .isFalse();
+    try (Api api = Api.ready(relais)) {
+      assertThat(api.get("/api/v1/tenants").get("items").toString())
+          .contains(
+              Api.json(
+                  "'connections':2,'connectionsMax':2,'sessions':1,'sessionsMax':1,'storedBytes':2118"));
+      assertThat(
+              api.post("/api/v1/explain/publish", Api.json("{'username': 'alice', 'topic': 'a'}"))
+                  .body())
+          .contains("the mount point changes the topic to 'acme/a'");
+    }
+  }
+
+  @Test
+  void a_client_of_3_1_1_gets_its_earlier_acknowledgements_before_a_refusal_ends_its_connection() {
+    MqttSocket device = accepted(connect(ProtocolVersion.MQTT_3_1_1, "alice", "old", how -> how));
+    device.sendTogether(
+        IntStream.of(1, 2)
+            .mapToObj(
+                id ->
+                    new Packet.Publish(
+                        false, 1, true, "t" + id, id, Properties.NONE, new byte[2_000]))
+            .toArray(Packet[]::new));
+
+    device.expectAck(PacketType.PUBACK, 1);
+    device.expectClosed();
+  }
+
+  @Test
+  void a_client_that_gets_a_tenant_must_connect_again() {
+    MqttSocket staying = connected("alice", "x");
+    MqttSocket moved = connected("bob", "x").publishRetained("globex/a", "b", 1);
+    try (Api api = Api.ready(relais)) {
+      api.send(
+              "PATCH",
+              "/api/v1/configuration",
+              Api.json(
+                  "{'changes': {'tenants.globex': {'users': ['bob'], 'rates': {'subscribes': 1}}}}"))
+          .is(200);
+    }
+
+    moved.expectRefused(ReasonCode.ADMINISTRATIVE_ACTION);
+    staying.sendPing().expect(Packet.Pingresp.class);
+    MqttSocket again = connected("bob", "x");
+    assertThat(
+            again
+                .suback(
+                    Properties.NONE,
+                    MqttSocket.subscription("a", 0),
+                    MqttSocket.subscription("b", 0))
+                .reasons())
+        .endsWith(ReasonCode.QUOTA_EXCEEDED);
+    assertThat(again.receive().topic()).isEqualTo("a");
+  }
+}
