@@ -9,12 +9,20 @@ groups:
   - name: relais
     rules:
       - alert: RelaisDown
-        expr: up{job="relais"} == 0
+        # The Prometheus Operator names the job after the service, and adds the container.
+        expr: up{job=~"(.*-)?relais(-admin)?"} == 0 or up{container="relais"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
           description: Clients of this node cannot connect; what it acknowledged is on its disk.
+      - alert: RelaisGone
+        # Pods that do not exist are not scraped, so they are not down.
+        expr: count by (job, namespace) (max_over_time(relais_build[1d])) unless count by (job, namespace) (up)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node of {{ $labels.job }} is left"
       - alert: RelaisRestarted
         expr: relais_uptime_seconds < 300
         labels: {severity: info}
@@ -53,11 +61,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} log-ins a second"
       - alert: RelaisAlarm
-        expr: relais_alarm_active > 0
+        expr: relais_alarm_active{name=~"acme-failing|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-gone|node-stalls|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} raises {{ $labels.name }}"
+          description: relais ctl alarms tells what it is about.
+      - alert: RelaisAlarm
+        expr: relais_alarm_active{name!~"acme-failing|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-gone|node-stalls|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing"} > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} raises {{ $labels.name }}"
           description: relais ctl alarms tells what it is about; the thresholds are in alarms of relais.yaml.
+      - alert: RelaisBackupIsOld
+        expr: time() - max by (job, namespace) (relais_backup_last_timestamp_seconds > 0) > 2 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old"
       - alert: RelaisSyncsSlowly
         expr: rate(relais_store_sync_seconds_total[5m]) / rate(relais_store_syncs_total[5m]) > 0.1
         for: 5m

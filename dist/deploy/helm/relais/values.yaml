@@ -68,6 +68,12 @@ cluster:
 
 # Keys of docs/configuration.md. They go into a ConfigMap, so keep passwords out of them.
 config: {}
+# Environment variables, like { TZ: Europe/Paris }.
+env: {}
+# Options for Java, after those that follow from `memory`.
+jvmOptions: ""
+# More containers in each pod.
+sidecars: []
 # Names of secrets whose keys become environment variables, like RELAIS_METRICS_OTLP_HEADERS.
 envSecrets: []
 # Names of secrets whose keys become files in /etc/relais-secrets/NAME.

@@ -5,6 +5,7 @@
 {{- end }}
 {{- $scheme := empty .Values.admin.tlsSecret | ternary "HTTP" "HTTPS" }}
 {{- $tls := dict "cluster" (.Values.cluster.tlsSecret | default (print $name "-cluster")) "mqtt" .Values.mqtt.tlsSecret "admin" .Values.admin.tlsSecret }}
+{{- $env := mergeOverwrite (dict "RELAIS_RELOAD_ON_CHANGE" "true") (.Values.env | default dict) }}
 {{- $secrets := list }}
 {{- range $use, $secret := $tls }}
 {{- if $secret }}
@@ -33,8 +34,12 @@ spec:
       labels:
         {{- include "relais.allLabels" (list . .Values.podLabels) | nindent 8 }}
       annotations:
-        {{- /* Without the number of replicas, so that scaling restarts no pod. */}}
-        checksum/config: {{ print (include "relais.config" .) (toJson .Values.config) | sha256sum | trunc 32 | quote }}
+        {{- /* Without the number of replicas, access rules and tenants, so that they restart no pod. */}}
+        {{- $fixed := omit .Values.config "authorization" "tenants" }}
+        {{- with omit (.Values.config.authorization | default dict) "rules" }}
+        {{- $_ := set $fixed "authorization" . }}
+        {{- end }}
+        checksum/config: {{ print (include "relais.config" .) (eq (toString $env.RELAIS_RELOAD_ON_CHANGE) "true" | ternary $fixed .Values.config | toJson) | sha256sum | trunc 32 | quote }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -106,7 +111,10 @@ spec:
               valueFrom:
                 secretKeyRef: { name: {{ include "relais.passwordSecret" . | quote }}, key: password }
             - name: RELAIS_JVM_OPTIONS
-              value: {{ include "relais.jvmOptions" . }}
+              value: {{ print (include "relais.jvmOptions" .) " " (.Values.jvmOptions | default "") | trim | quote }}
+            {{- range $key, $value := $env }}
+            - { name: {{ quote $key }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }} }
+            {{- end }}
           {{- with .Values.envSecrets }}
           envFrom:
             {{- range . }}
@@ -162,6 +170,9 @@ spec:
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+        {{- with .Values.sidecars }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       volumes:
         - name: config
           configMap: { name: {{ $name }} }

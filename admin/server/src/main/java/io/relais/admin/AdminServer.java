@@ -26,12 +26,15 @@ import io.relais.admin.calls.StoreCalls;
 import io.relais.admin.calls.TimelineCalls;
 import io.relais.admin.calls.TraceCalls;
 import io.relais.admin.calls.UserCalls;
+import io.relais.admin.declared.DeclarationCalls;
+import io.relais.admin.monitor.MachineMeters;
 import io.relais.admin.monitor.Measures;
 import io.relais.admin.monitor.Members;
 import io.relais.admin.monitor.Metrics;
 import io.relais.admin.monitor.MetricsSampler;
 import io.relais.admin.monitor.OtlpExporter;
 import io.relais.admin.monitor.OtlpSettings;
+import io.relais.admin.monitor.QueueWatch;
 import io.relais.admin.monitor.TopicWatch;
 import io.relais.admin.trace.RemoteWatches;
 import io.relais.admin.trace.Traces;
@@ -133,8 +136,6 @@ public final class AdminServer implements AdminListener {
     }
     boolean loopback = Loopback.isHost(settings.bind().host());
     firstSignIn = firstSignIn(settings, data, loopback);
-    metrics = new Metrics(broker, node.features()::measure, version);
-    metrics.add(api.refusals());
 
     var proxies = TrustedProxies.of(settings);
     var dashboard = new Dashboard(Dashboard.class.getClassLoader(), proxies, settings.hsts());
@@ -152,9 +153,22 @@ public final class AdminServer implements AdminListener {
     traces = new Traces(broker, data);
     var watches = new RemoteWatches(broker.history(), broker.store().node());
     var topics = new TopicWatch(broker);
+    var queues = new QueueWatch(broker, node.clock());
+    var machine = new MachineMeters(node, tls);
+    metrics =
+        new Metrics(
+            broker,
+            meters -> {
+              node.features().measure(meters);
+              topics.measure(meters);
+              queues.measure(meters);
+              machine.measure(meters);
+            },
+            version);
+    metrics.add(api.refusals());
     pulse =
         new MetricsSampler(
-            broker, new Measures(broker), List.of(topics, members, watches), node.clock());
+            broker, new Measures(broker), List.of(topics, queues, members, watches), node.clock());
     serve(routes(watches, topics, loopback && settings.password() == null), proxies, dashboard);
 
     var unused = timer.scheduleWithFixedDelay(this::sweepTraces, 1, 1, TimeUnit.HOURS);
@@ -165,7 +179,7 @@ public final class AdminServer implements AdminListener {
     }
     OtlpConfiguration collector = node.configuration().metrics().otlp();
     otlp =
-        collector == null
+        collector == null || node.isIsolated()
             ? null
             : new OtlpExporter(
                 OtlpSettings.of(collector), metrics, broker.store().node(), version, node.clock());
@@ -188,6 +202,7 @@ public final class AdminServer implements AdminListener {
             broker, accounts, tokens, new Scopes(operations.all()), node.controls().rules(), audit)
         .addTo(operations);
     new UserCalls(broker, node.users(), audit).addTo(operations);
+    new DeclarationCalls(node, tokens, new Scopes(operations.all()), signIns).addTo(operations);
     new StoreCalls(node).addTo(operations);
     new BanCalls(broker, node.controls().bans(), audit).addTo(operations);
     new DropCalls(broker).addTo(operations);

@@ -253,20 +253,36 @@ public final class ApiClient implements AutoCloseable {
 
   public void download(String method, String path, @Nullable Object json, Path file)
       throws IOException {
-    Path target = file.toAbsolutePath();
+    if (Files.exists(file) && !Files.isRegularFile(file)) { // a pipe or a device
+      try (OutputStream out = Files.newOutputStream(file)) {
+        downloadTo(method, path, json, out);
+      }
+      return;
+    }
+    Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     Path unfinished = target.resolveSibling(target.getFileName() + ".part");
+    try {
+      try (OutputStream out = createPrivate(unfinished)) {
+        downloadTo(method, path, json, out);
+      }
+      Files.move(unfinished, target, StandardCopyOption.REPLACE_EXISTING);
+    } finally {
+      Files.deleteIfExists(unfinished);
+    }
+  }
+
+  /// The same into a stream, which stays open.
+  public void downloadTo(String method, String path, @Nullable Object json, OutputStream to)
+      throws IOException {
     HttpResponse<InputStream> response =
         send(request(method, path, json).build(), BodyHandlers.ofInputStream());
     try (InputStream body = response.body()) {
       if (response.statusCode() >= 300) {
         throw failure(response.statusCode(), body.readAllBytes());
       }
-      try (OutputStream out = createPrivate(unfinished)) {
-        body.transferTo(out);
-      }
-      Files.move(unfinished, target, StandardCopyOption.REPLACE_EXISTING);
-    } finally {
-      Files.deleteIfExists(unfinished);
+      body.transferTo(to);
+    } catch (IOException e) {
+      throw new IOException("The download was cut short, and is incomplete: " + e.getMessage(), e);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.relais.cluster;
 
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /// Counts how long something takes. Instead of single times, it counts ranges of times. Each range
@@ -17,11 +19,22 @@ public final class TimeCounts {
   public static final int COUNTS = (DOUBLINGS_MAX - PARTS_BITS + 2) * PARTS;
 
   private final AtomicLongArray counts = new AtomicLongArray(COUNTS);
+  private final AtomicLong sumNanos = new AtomicLong();
 
   /// Called by the thread that writes.
   public void add(long nanos) {
     int place = place(nanos / 1_000);
     counts.setRelease(place, counts.getPlain(place) + 1);
+    sumNanos.setRelease(sumNanos.getPlain() + nanos);
+  }
+
+  public long sumNanos() {
+    return sumNanos.getAcquire();
+  }
+
+  /// @param micros a power of two
+  public static long countBelow(long[] counts, long micros) {
+    return Arrays.stream(counts, 0, place(micros)).sum();
   }
 
   private static int place(long micros) {

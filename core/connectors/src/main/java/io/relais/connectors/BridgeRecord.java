@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 ///   may have the same configuration
 /// @param filters what the bridge has subscribed to there
 public record BridgeRecord(String clientId, List<String> filters) {
-  static final String COLLECTION = "bridges";
+  public static final String COLLECTION = "bridges";
 
   /// Creates the record if there is none.
   public static BridgeRecord of(String name, Administration broker)

@@ -5,9 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.Predicate;
 
 /// Decodes a text file as editors and spreadsheets save it: UTF-8 or UTF-16, with or without a byte
@@ -80,5 +84,22 @@ public final class SavedText {
       return UTF_16LE;
     }
     return first == 0xFE && second == 0xFF || first == 0 && second != 0 ? UTF_16BE : UTF_8;
+  }
+
+  /// The text of a file with one secret, without the end of its line.
+  public static String secretIn(Path file) throws IOException {
+    int bytesMax = 64 * 1024;
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(bytesMax + 1);
+      String text = bytes.length > bytesMax ? "" : strict(bytes).replaceFirst("[\r\n]+$", "");
+      if (text.isEmpty()) {
+        throw new IOException(file + " is empty, or larger than 64 KiB");
+      }
+      return text;
+    } catch (Undecodable e) {
+      throw new IOException(file + " " + e.getMessage(), e);
+    } catch (FileSystemException e) {
+      throw new IOException(file + " does not exist, or this user may not read it", e);
+    }
   }
 }

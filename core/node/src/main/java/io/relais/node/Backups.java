@@ -1,8 +1,12 @@
 package io.relais.node;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.api.Json;
 import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentCollection;
 import io.relais.cluster.Store;
+import io.relais.node.feature.Meters;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
 import java.io.IOException;
@@ -16,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread that may wait. Limits: one at a time.
 public final class Backups {
+  private static final String LAST = "last";
+
   private final Node node;
   private final Semaphore one = new Semaphore(1);
 
@@ -50,8 +56,20 @@ public final class Backups {
           history,
           () -> Json.MAPPER.writeValueAsBytes(node.secrets().forBackup(passphrase)),
           to);
+      times().putLater(LAST, node.clock().instant().getEpochSecond());
     } finally {
       one.release();
     }
+  }
+
+  private DocumentCollection<Long> times() {
+    return new DocumentCollection<>(node.broker().administration(), "backups", Long.class);
+  }
+
+  void measure(Meters meters) {
+    meters.gauge(
+        "backup.last.timestamp.seconds",
+        "When any node last sent a whole backup; 0: never",
+        requireNonNullElse(times().get(LAST), 0L));
   }
 }

@@ -15,6 +15,7 @@ import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
 import io.relais.broker.control.Revisions;
 import io.relais.broker.control.SecretFields;
+import io.relais.node.declared.Declarable;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.Caller;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -49,9 +51,11 @@ public final class ConfigurationCalls {
   private final Revisions revisions;
   private final SettingSecrets secrets;
   private final AuditLog audit;
+  private final Supplier<Reloads> reloads;
 
   ConfigurationCalls(Node node, AuditLog audit) {
     this.running = node.running();
+    this.reloads = node::reloads;
     this.broker = node.broker().administration();
     this.secrets = new SettingSecrets(node.schema());
     this.revisions =
@@ -302,6 +306,23 @@ public final class ConfigurationCalls {
             one ->
                 !one.getValue().equals(inForce.get(one.getKey()))
                     && running.problemWithSetting(one.getKey(), one.getValue()) != null);
+    Prepared next = prepare(values, call.caller(), call.address(), reverted);
+    ConfigurationRevision made = next.revision;
+    List<ConfigurationChange> changes = made.changes();
+    long last = made.number() - 1;
+    if (call.flag(DRY_RUN) || values.equals(inForce)) {
+      return told(values.equals(inForce) && last > 0 ? (Long) last : null, changes);
+    }
+    applyAndStore(next, () -> revisions.add(made));
+    audit.note(call, side(changes, true), side(changes, false));
+    return told(made.number(), changes);
+  }
+
+  /// A valid change that is neither applied nor stored.
+  record Prepared(RunningConfiguration.Plan plan, ConfigurationRevision revision) {}
+
+  Prepared prepare(
+      Map<String, JsonNode> values, Caller by, String address, @Nullable Long reverted) {
     int bytes = Json.MAPPER.writeValueAsBytes(values).length;
     if (bytes > Revisions.VALUES_BYTES_MAX) {
       throw ApiException.invalid(
@@ -309,27 +330,28 @@ public final class ConfigurationCalls {
           "all values that are set through the API would take %d bytes, but the limit is %d"
               .formatted(bytes, Revisions.VALUES_BYTES_MAX));
     }
-    Map<String, JsonNode> before = revisions.values();
     ConfigurationRevision newest = revisions.newest();
-    long last = newest == null ? 0 : newest.number();
-    RunningConfiguration.Plan plan = fit(() -> running.plan(last + 1, values));
+    long number = newest == null ? 1 : newest.number() + 1;
+    RunningConfiguration.Plan plan = fit(() -> running.plan(number, values));
     List<ConfigurationChange> changes =
-        Stream.concat(plan.changes().stream(), secrets.changes(before, values).stream()).toList();
-    if (call.flag(DRY_RUN) || values.equals(before)) {
-      return told(values.equals(before) && last > 0 ? (Long) last : null, changes);
-    }
-    apply(plan);
-    var made =
+        Stream.concat(plan.changes().stream(), secrets.changes(revisions.values(), values).stream())
+            .toList();
+    return new Prepared(
+        plan,
         new ConfigurationRevision(
-            last + 1,
+            number,
             Instant.ofEpochMilli(broker.store().logTimeMillis()),
-            call.caller().name(),
-            call.address(),
+            by.name(),
+            address,
             reverted,
             changes,
-            values);
+            values));
+  }
+
+  synchronized void applyAndStore(Prepared next, Runnable storing) {
+    apply(next.plan);
     try {
-      revisions.add(made);
+      storing.run();
     } catch (ApiException notKept) {
       ConfigurationRevision holds = revisions.newest();
       apply(
@@ -340,21 +362,29 @@ public final class ConfigurationCalls {
                       : running.plan(holds.number(), Revisions.values(holds))));
       throw notKept;
     }
-    audit.note(call, side(changes, true), side(changes, false));
-    return told(made.number(), changes);
+  }
+
+  public Declarable declarable() {
+    return new DeclaredConfiguration(this, running, revisions, secrets);
   }
 
   private synchronized ConfigurationResult reload(Call call) {
-    RunningConfiguration.Plan plan = fit(running::reload);
-    if (!call.flag(DRY_RUN)) {
-      apply(plan);
-      audit.note(call, side(plan.changes(), true), side(plan.changes(), false));
+    if (call.flag(DRY_RUN)) {
+      return told(null, fit(running::reload).changes());
     }
+    RunningConfiguration.Plan plan;
+    try {
+      plan = fit(running::reload);
+      apply(plan);
+    } catch (ApiException e) {
+      reloads.get().onFailed(String.valueOf(e.getMessage()));
+      throw e;
+    }
+    audit.note(call, side(plan.changes(), true), side(plan.changes(), false));
     return told(null, plan.changes());
   }
 
-  private static ConfigurationResult told(
-      @Nullable Long revision, List<ConfigurationChange> changes) {
+  static ConfigurationResult told(@Nullable Long revision, List<ConfigurationChange> changes) {
     return new ConfigurationResult(
         revision,
         changes,

@@ -2,6 +2,7 @@ package io.relais.node;
 
 import io.relais.broker.Administration;
 import io.relais.broker.control.DocumentStore;
+import io.relais.node.declared.Declarable;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.AlarmSource;
 import io.relais.node.feature.LimitCount;
@@ -87,6 +88,11 @@ public final class FeatureContext {
   /// @param counts is asked every second, and must not wait
   public void limits(Supplier<List<LimitCount>> counts) {
     features.limits.add(counts);
+  }
+
+  /// Lets `relais ctl apply` manage the documents of a feature.
+  public void declares(Declarable section) {
+    features.declarable.add(section);
   }
 
   public void on(Stage stage, Runnable action) {

@@ -5,6 +5,7 @@ import static java.util.Comparator.comparing;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.node.FeatureContext.Stage;
+import io.relais.node.declared.Declarable;
 import io.relais.node.feature.AlarmSource;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Meters;
@@ -39,6 +40,7 @@ public final class Features {
   final List<Supplier<List<LimitCount>>> limits = new CopyOnWriteArrayList<>();
   final List<Consumer<Meters>> metrics = new CopyOnWriteArrayList<>();
 
+  final List<Declarable> declarable = new CopyOnWriteArrayList<>();
   private final List<Action> actions = new CopyOnWriteArrayList<>();
   private final List<Feature> running = new CopyOnWriteArrayList<>();
   private final Map<Class<?>, Feature> byFactory = new HashMap<>();
@@ -126,6 +128,10 @@ public final class Features {
 
   public List<LimitCount> limits() {
     return limits.stream().flatMap(one -> one.get().stream()).toList();
+  }
+
+  public List<Declarable> declarable() {
+    return List.copyOf(declarable);
   }
 
   public List<AlarmSource> alarmSources() {

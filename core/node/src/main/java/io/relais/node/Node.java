@@ -9,12 +9,14 @@ import io.relais.broker.access.Passwords;
 import io.relais.broker.access.Rehashing;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.Bans;
+import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.Explainer;
 import io.relais.broker.control.RewriteRules;
 import io.relais.broker.listener.ProxyTls;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.Store;
 import io.relais.node.FeatureContext.Stage;
+import io.relais.node.declared.Declarations;
 import io.relais.node.extension.NodeBroker;
 import io.relais.node.extension.Plugins;
 import io.relais.node.extension.RunningPlugins;
@@ -59,12 +61,14 @@ public final class Node implements AutoCloseable {
   private final Features features = new Features();
   private final Backups backups = new Backups(this);
   private final Clock clock = Clock.SYSTEM;
+  private final boolean isIsolated;
   private volatile boolean ready;
 
   // Set by open(). They stay null if it fails before.
   private @Nullable Controls controls;
   private @Nullable Secrets secrets;
   private @Nullable ApiParts api;
+  private @Nullable Reloads reloads;
   private @Nullable LiveConfiguration live;
   private @Nullable AdminListener admin;
   private volatile @Nullable NodeBroker handle;
@@ -141,6 +145,7 @@ public final class Node implements AutoCloseable {
     this.startup = startup;
     this.closedAfter = closedAfter;
     Configuration configuration = startup.loaded().configuration();
+    isIsolated = Isolation.holdsFor(configuration);
     AuthenticationSources sources = startup.sources();
     broker =
         new Broker(
@@ -152,7 +157,10 @@ public final class Node implements AutoCloseable {
             options.policy(),
             options.version());
     Administration administration = broker.administration();
-    var rehashing = new Rehashing(change -> storeHash(administration, change));
+    var rehashing =
+        new Rehashing(
+            change -> storeHash(administration, change),
+            name -> Declarations.isDeclared(DocumentStore.of(administration), "users", name));
     closedAfter.add(rehashing);
     sources.rehashBy(rehashing);
     sources.acceptScram(new MadeUpSalts(store.documents(), administration::submit));
@@ -181,6 +189,9 @@ public final class Node implements AutoCloseable {
 
     live = new LiveConfiguration(startup, keyring, this, listeners);
     api = ApiParts.of(this);
+    reloads = features.start(Reloads::new, context);
+    features.start(Isolation::new, context);
+    context.metrics(backups::measure);
     features.start(TenantsFeature::new, context);
     features.start(PermissionsFeature::new, context);
     for (FeatureFactory<?> factory : factories) {
@@ -302,19 +313,11 @@ public final class Node implements AutoCloseable {
   /// Reads the configuration again, and applies the changes that need no restart. If there are
   /// errors, it only logs them. Any thread that may wait.
   public void reload() {
-    try {
-      RunningConfiguration.Plan plan = running().reload();
-      plan.apply();
-      LOG.info("Read the configuration again: {} keys changed", plan.changes().size());
-    } catch (RunningConfiguration.Unfit e) {
-      e.errors()
-          .forEach(
-              error ->
-                  LOG.error(
-                      "The configuration did not change: {}: {}", error.field(), error.message()));
-    } catch (IOException e) {
-      LOG.error("The configuration did not change: {}", e.getMessage());
-    }
+    reloads().reload();
+  }
+
+  public Reloads reloads() {
+    return Objects.requireNonNull(reloads);
   }
 
   public NodeOptions options() {
@@ -376,8 +379,17 @@ public final class Node implements AutoCloseable {
     return running().configuration();
   }
 
+  @Nullable Path configurationFile() {
+    return startup.loaded().sources().file();
+  }
+
   public ConfigurationSchema schema() {
     return startup.loaded().schema();
+  }
+
+  /// See [Isolation].
+  public boolean isIsolated() {
+    return isIsolated;
   }
 
   public boolean isOnDisk() {

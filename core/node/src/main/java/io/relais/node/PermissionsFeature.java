@@ -90,7 +90,7 @@ final class PermissionsFeature implements Feature {
               clear();
               api.audit().note(call, null, null);
               List<String> missing = clearing.askOthers(true, NodeRpc.PATIENTLY).missing();
-              if (!missing.isEmpty()) {
+              if (missing != null) {
                 throw ApiException.unavailable(
                     "These nodes did not answer, and may keep their answers: "
                         + String.join(", ", missing));

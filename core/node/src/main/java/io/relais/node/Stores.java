@@ -20,6 +20,7 @@ import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -35,6 +36,8 @@ final class Stores {
   /// collector are shorter.
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+  private static final long START_BYTES = 8 << 20;
+
   private Stores() {}
 
   /// @param log a log that several nodes share, from a program that embeds the node
@@ -48,7 +51,7 @@ final class Stores {
       Consumer<Throwable> failed)
       throws IOException {
     Consensus consensus =
-        configuration.cluster() == null
+        configuration.cluster() == null || Isolation.holdsFor(configuration)
             ? null
             : plugins.require(
                 Consensus.class, "A cluster needs io.relais:relais-raft on the class path");
@@ -92,6 +95,9 @@ final class Stores {
       Consumer<Throwable> failed)
       throws IOException, InterruptedException {
     String node = configuration.node().id();
+    if (directory != null) {
+      requireSpace(directory.path(), configuration.limits().diskReserveBytes());
+    }
     if (directory != null && directory.notice() != null) {
       LOG.warn(directory.notice());
     }
@@ -122,6 +128,17 @@ final class Stores {
     } catch (RuntimeException e) {
       tables.close();
       throw e;
+    }
+  }
+
+  private static void requireSpace(Path data, long reserveBytes) throws IOException {
+    long needed = Math.min(START_BYTES, reserveBytes / 2);
+    long free = data.toFile().getUsableSpace();
+    if (free < needed && data.toFile().getTotalSpace() > 0) {
+      throw new IOException(
+          "The disk of %s has %d MiB free, but a start needs %d MiB; delete other files there, or enlarge it"
+              .formatted(
+                  data.toAbsolutePath().normalize(), free >> 20, Math.ceilDiv(needed, 1 << 20)));
     }
   }
 

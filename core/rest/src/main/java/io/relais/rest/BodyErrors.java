@@ -15,10 +15,10 @@ import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /// Explains what is wrong with the JSON body of a request.
-final class BodyErrors {
+public final class BodyErrors {
   private BodyErrors() {}
 
-  static ApiException of(DatabindException e) {
+  public static ApiException of(DatabindException e) {
     return ApiException.invalid(field(e), message(e));
   }
 

@@ -71,6 +71,9 @@ public final class OpenApi {
         .putObject("license")
         .put("name", "Apache-2.0")
         .put("identifier", "Apache-2.0");
+    root.putArray("servers")
+        .add(server("http://127.0.0.1:18083", "A node on this machine"))
+        .add(server("../..", "The node that serves this document"));
     ObjectNode paths = root.putObject("paths");
     for (Operation operation : operations) {
       ObjectNode path =
@@ -123,6 +126,9 @@ public final class OpenApi {
     for (Operation.Query query : operation.queries()) {
       ObjectNode one = parameters.addObject();
       one.put("name", query.name()).put("in", "query").put("description", query.description());
+      if (query.isRequired()) {
+        one.put("required", true);
+      }
       one.set("schema", schema(query.type()));
     }
     if (operation.body() != null) {
@@ -130,8 +136,7 @@ public final class OpenApi {
       switch (operation.body()) {
         case Operation.Body.Json(Class<?> type) ->
             content.putObject(JSON).set("schema", schema(type));
-        case Operation.Body.File() ->
-            content.putObject("application/octet-stream").putObject("schema").put("type", "string");
+        case Operation.Body.File() -> addFile("application/octet-stream", content);
         case Operation.Body.Text(Class<?> json, List<String> types) -> {
           content.putObject(JSON).set("schema", schema(json));
           types.forEach(type -> content.putObject(type).putObject("schema").put("type", "string"));
@@ -179,8 +184,7 @@ public final class OpenApi {
         properties.putObject("missing").put("type", "array").set("items", schema(String.class));
         schema.putArray("required").add("items").add("next");
       }
-      case Result.Other(String type) ->
-          to.putObject("content").putObject(type).putObject("schema").put("type", "string");
+      case Result.Other(String type) -> addFile(type, to.putObject("content"));
     }
   }
 
@@ -287,6 +291,21 @@ public final class OpenApi {
       return given == null ? component.getName() : given.value();
     } catch (NoSuchFieldException e) {
       throw new IllegalStateException("a record has a field for each component", e);
+    }
+  }
+
+  private static ObjectNode server(String url, String description) {
+    return Json.MAPPER.createObjectNode().put("url", url).put("description", description);
+  }
+
+  private static void addFile(String type, ObjectNode content) {
+    ObjectNode schema =
+        content
+            .putObject(type)
+            .putObject("schema")
+            .put("type", type.equals(JSON) ? "object" : "string");
+    if (!type.equals(JSON) && !type.startsWith("text/")) {
+      schema.put("format", "binary");
     }
   }
 }

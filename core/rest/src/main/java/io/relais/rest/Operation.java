@@ -61,7 +61,11 @@ public record Operation(
   }
 
   /// @param description for the OpenAPI document
-  record Query(String name, Class<?> type, String description) {}
+  record Query(String name, Class<?> type, String description, boolean isRequired) {
+    Query(String name, Class<?> type, String description) {
+      this(name, type, description, false);
+    }
+  }
 
   /// The type of an answer.
   sealed interface Result {

@@ -54,6 +54,14 @@ public final class Operations {
       return this;
     }
 
+    /// Tells the OpenAPI document that the call fails without a query parameter.
+    public Draft requires(String name) {
+      queries.replaceAll(
+          one ->
+              one.name().equals(name) ? new Query(name, one.type(), one.description(), true) : one);
+      return this;
+    }
+
     public Draft takes(Class<?> type) {
       body = new Body.Json(type);
       return this;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.relais.storage.table.StoreFailure;
 import io.relais.storage.table.TableEngine;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,6 +29,8 @@ import java.util.zip.ZipOutputStream;
 /// with what a restore must know about them, the files of the history below `history/`, those of
 /// the tables below `state/`, and `end`.
 public final class Backup {
+  public static final String INCOMPLETE = "The backup is incomplete: its end is missing";
+
   private static final String HEAD = "relais-backup";
   private static final String HEAD_TEXT = StoreFormat.line(DataDirectory.FORMAT);
   private static final String STATE = "state/";
@@ -110,6 +113,9 @@ public final class Backup {
     try (DataDirectory directory = DataDirectory.openToFill(into, engine)) {
       try {
         directory.complete(extract(from, directory.importing(), secrets));
+      } catch (EOFException e) {
+        directory.deleteImport();
+        throw new IOException(INCOMPLETE, e);
       } catch (ZipException e) {
         directory.deleteImport();
         throw new IOException("The backup is damaged: " + e.getMessage(), e);
@@ -164,8 +170,9 @@ public final class Backup {
           zip.transferTo(Channels.newOutputStream(out));
         }
       }
+      from.transferTo(OutputStream.nullOutputStream()); // or the writer of a pipe would fail
       if (!whole) {
-        throw new IOException("The backup is incomplete: its end is missing");
+        throw new IOException(INCOMPLETE);
       }
     }
     if (Files.exists(history)) {

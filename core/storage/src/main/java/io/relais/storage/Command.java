@@ -280,6 +280,13 @@ public sealed interface Command {
   record ReplaceDocument(String collection, String id, String expected, String content)
       implements Command {}
 
+  /// Changes users and documents in one write: all of them, or none. It is refused if there is no
+  /// room, and comes to `Found(false)` if a document is not new, or not as expected.
+  ///
+  /// @param changes [PutUser], [DropUser], [PutDocument], [ReplaceDocument] and [DropDocument], at
+  ///   most one for each user or document
+  record Together(List<Command> changes) implements Command {}
+
   record DropDocument(String collection, String id) implements Command {}
 
   /// Replaces the streams that a node wants. A stream exists, and has a follower, as long as any

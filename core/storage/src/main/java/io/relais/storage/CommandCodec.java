@@ -64,6 +64,7 @@ public final class CommandCodec {
   private static final int CLAIM_SEPARATE_COPIES = 43;
   private static final int REPLACE_DOCUMENT = 44;
   private static final int QUEUE_FOR = 45;
+  private static final int TOGETHER = 46;
 
   // The flags of an APPEND. Most messages have a publisher and nothing else.
   private static final int BY_PUBLISHER = 1; // its client is the publisher of the message
@@ -214,6 +215,7 @@ public final class CommandCodec {
               to.u1(TRIM_REPLAY_STREAMS).variable(c.bytesMax()),
               c.cutoffs(),
               (out, one) -> out.u8(one.stream()).variable(one.oldestMillis()));
+      case Command.Together c -> list(to.u1(TOGETHER), c.changes(), CommandCodec::write);
       case Command.QueueFor c ->
           Records.writeMessage(to.u1(QUEUE_FOR).sized(c.clientId()), c.message());
       case Command.AdvanceReplay c -> {
@@ -304,6 +306,7 @@ public final class CommandCodec {
               filterOf(Kind.REPLAY, from),
               list(from, one -> new Command.Replayed(one.variable(), Records.readMessage(one))),
               new ReplayPosition(from.u8(), from.variable(), from.variable()));
+      case TOGETHER -> new Command.Together(list(from, CommandCodec::read));
       case QUEUE_FOR -> new Command.QueueFor(from.string(), Records.readMessage(from));
       case DROP_DELAYED -> new Command.DropDelayed(from.variable());
       case PUBREL_RECEIVED ->

@@ -53,6 +53,9 @@ public final class DataDirectory implements AutoCloseable {
   /// The keys that encrypt stored secrets.
   public static final String SECRET_KEY = "secret.key";
 
+  /// Marks a copy that must not reach other systems.
+  public static final String ISOLATED = "isolated";
+
   private static final Set<String> OURS =
       Set.of(
           LOCK,
@@ -67,6 +70,7 @@ public final class DataDirectory implements AutoCloseable {
           "admin-password",
           ACME,
           SECRET_KEY,
+          ISOLATED,
           "log",
           "checkpoints",
           "checkpoints.sent",

@@ -89,8 +89,7 @@ public final class Users {
 
   private Outcome put(String username, Kept user) {
     Kept before = kept.get(username);
-    long more = user.bytes(username) - (before == null ? 0 : before.bytes(username));
-    if (more > 0 && bytes + more > usage.limits().userBytes()) {
+    if (!hasRoomFor(growth(username, user))) {
       return Usage.noMemoryFor("users");
     }
     keep(username, user);
@@ -101,6 +100,15 @@ public final class Users {
       effects.userChanged(username);
     }
     return new Outcome.Found(before != null);
+  }
+
+  long growth(String username, Kept user) {
+    Kept before = kept.get(username);
+    return Math.max(0, user.bytes(username) - (before == null ? 0 : before.bytes(username)));
+  }
+
+  boolean hasRoomFor(long more) {
+    return more == 0 || bytes + more <= usage.limits().userBytes();
   }
 
   private void keep(String username, Kept user) {

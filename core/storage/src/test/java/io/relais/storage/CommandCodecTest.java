@@ -89,6 +89,8 @@ class CommandCodecTest {
         new Command.KeepBirth("spBv1.0/g/NBIRTH/e", "metrics", MESSAGE),
         new Command.Renumber("c", 9, 70_000, 65_535),
         new Command.Claim("c", "n1", 3, false, true, 0, 1, null, true),
+        new Command.Together(
+            List.of(new Command.DropUser("u"), new Command.DropDocument("a", "b"))),
         new Command.QueueFor("c", MESSAGE));
   }
 

@@ -126,6 +126,11 @@ public final class Relais implements AutoCloseable {
     node.reload();
   }
 
+  /// Why the last reload has failed, or null.
+  public @Nullable String reloadProblem() {
+    return node.reloads().problem();
+  }
+
   /// Whether new clients should come to this node, as `/health/ready` tells it.
   public boolean isReady() {
     return admin.isReady();

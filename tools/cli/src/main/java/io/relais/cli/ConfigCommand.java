@@ -1,8 +1,11 @@
 package io.relais.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.relais.cli.mosquitto.Imported;
 import io.relais.cli.mosquitto.MosquittoImport;
+import io.relais.cli.text.FileArguments;
 import io.relais.node.FileCheck;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.ConfigurationLoader.Sources;
@@ -48,11 +51,23 @@ final class ConfigCommand implements Runnable {
       mixinStandardHelpOptions = true,
       description =
           "Checks the configuration and the files that it names. Prints OK or every mistake (exit code 2).")
-  void check(@Mixin ConfigurationOptions options) {
+  void check(
+      @Mixin ConfigurationOptions options,
+      @Option(
+              names = "--without-files",
+              description =
+                  "Check only the keys, as in CI, where certificates and password files are missing.")
+          boolean withoutFiles) {
     PrintWriter out = spec.commandLine().getOut();
-    FileCheck.of(options.load()).forEach(warning -> out.println("warning: " + warning));
+    List<String> warnings =
+        withoutFiles
+            ? ConfigurationLoader.loadWithoutFiles(options.sources()).warnings()
+            : FileCheck.of(options.load());
+    warnings.forEach(warning -> out.println("warning: " + warning));
     out.println(
-        options.isEmpty() ? "OK. This checked the defaults; use -c FILE to check a file" : "OK");
+        options.isEmpty()
+            ? "OK. This checked the defaults; use -c FILE to check a file"
+            : withoutFiles ? "OK. The files that it names were not checked" : "OK");
     out.flush();
   }
 
@@ -114,15 +129,19 @@ final class ConfigCommand implements Runnable {
       throw new CommandFailure(
           file + " is a directory; name the file in it, like " + file.resolve("mosquitto.conf"));
     }
-    if (output != null && Files.exists(output)) {
+    Path target = output == null || FileArguments.isStream(output) ? null : output;
+    if (target != null && Files.exists(target)) {
       throw new CommandFailure(output + " already exists; remove it, or name another file");
     }
-    Imported imported = MosquittoImport.of(file, output);
+    Imported imported = MosquittoImport.of(file, target);
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     int code = 0;
     if (output == null) {
       out.print(imported.yaml());
+      imported.leftOut().forEach(err::println);
+    } else if (target == null) {
+      FileArguments.write(output, to -> to.write(imported.yaml().getBytes(UTF_8)));
       imported.leftOut().forEach(err::println);
     } else {
       imported.write(output);

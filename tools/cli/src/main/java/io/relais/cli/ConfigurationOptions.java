@@ -40,6 +40,10 @@ final class ConfigurationOptions {
   }
 
   Loaded load() {
-    return ConfigurationLoader.load(new Sources(file, System.getenv(), listen, set, lan));
+    return ConfigurationLoader.load(sources());
+  }
+
+  Sources sources() {
+    return new Sources(file, System.getenv(), listen, set, lan);
   }
 }

@@ -1,5 +1,6 @@
 package io.relais.cli;
 
+import io.relais.cli.text.FileArguments;
 import io.relais.formats.SavedText;
 import io.relais.manager.PrivateFile;
 import io.relais.server.PasswordHash;
@@ -151,7 +152,10 @@ final class PasswdCommand implements Runnable {
         lines.set(at, line);
       }
     }
-    PrivateFile.replace(file, lines.isEmpty() ? "" : String.join("\n", lines) + "\n");
+    FileArguments.write(
+        file,
+        PrivateFile.bytesOf(
+            out -> out.write(lines.isEmpty() ? "" : String.join("\n", lines) + "\n")));
   }
 
   private String ask() throws IOException {

@@ -62,7 +62,11 @@ final class StartCommand implements Callable<Integer> {
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> end(node, failure.get(), err), "relais-end"));
 
-    HangUp.calls(node::reload);
+    HangUp.calls(
+        () -> {
+          node.reload();
+          Systemd.tellReloaded(node.reloadProblem());
+        });
 
     PrintWriter out = spec.commandLine().getOut();
     out.println(readyMessage(node.serving(), node.api(), node.isApiSecure()));

@@ -2,6 +2,7 @@ package io.relais.cli;
 
 import io.relais.cli.ctl.BackupCommand;
 import io.relais.cli.ctl.PassphraseOption;
+import io.relais.cli.text.FileArguments;
 import io.relais.cli.text.Printable;
 import io.relais.manager.PrivateFile;
 import io.relais.server.config.SecretsConfiguration;
@@ -13,7 +14,6 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +73,7 @@ final class StoreCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "Add a command: check, export, import, backup, restore or reset-password");
+        "Add a command: check, export, import, backup, verify, restore or reset-password");
   }
 
   // ---- check
@@ -168,7 +168,10 @@ final class StoreCommand implements Runnable {
       mixinStandardHelpOptions = true,
       description = "Restores a backup into an empty or new data directory, and checks it.")
   int restore(
-      @Parameters(index = "0", paramLabel = "FILE", description = "A file from 'store backup'.")
+      @Parameters(
+              index = "0",
+              paramLabel = "FILE",
+              description = "A file from 'store backup', or - for standard input.")
           Path file,
       @Parameters(index = "1", paramLabel = "DIRECTORY", description = "Data directory.") Path into,
       @Option(
@@ -176,12 +179,16 @@ final class StoreCommand implements Runnable {
               paramLabel = "FILE",
               description = "A copy of the node's secret.key, which decrypts the stored secrets.")
           @Nullable Path keyFile,
-      @Mixin PassphraseOption passphrase)
+      @Mixin PassphraseOption passphrase,
+      @Option(
+              names = "--isolated",
+              description =
+                  "Make a copy for trying out: it runs no bridge, source, sink, webhook, channel or ACME, and joins no cluster.")
+          boolean isIsolated)
       throws IOException {
     String given = passphrase.read();
     StoreFiles.Restored restored =
-        StoreFiles.restore(
-            file, into, keyFile == null ? List.of() : SecretsConfiguration.keysIn(keyFile), given);
+        StoreFiles.restore(FileArguments.read(file), into, keysIn(keyFile), given, isIsolated);
     StoreFiles.Checked checked = restored.checked();
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
@@ -197,6 +204,9 @@ final class StoreCommand implements Runnable {
               + (restored.missing().isEmpty() ? "." : ", and you must enter these again:"));
       restored.missing().forEach(name -> out.println("    " + Printable.line(name)));
     }
+    if (checked.isSound()) {
+      printOutgoing(into, isIsolated, out);
+    }
     print(checked, out);
     out.flush();
     if (!restored.hasAllKeys() && (keyFile != null || given != null)) {
@@ -206,6 +216,70 @@ final class StoreCommand implements Runnable {
               : keyFile + " lacks a key of this backup. All else is restored");
     }
     return checked.isSound() ? 0 : Failures.FAILED;
+  }
+
+  private static List<String> keysIn(@Nullable Path file) throws IOException {
+    return file == null ? List.of() : SecretsConfiguration.keysIn(file);
+  }
+
+  private static void printOutgoing(Path data, boolean isIsolated, PrintWriter out)
+      throws IOException {
+    List<String> outgoing = StoreFiles.outgoing(data);
+    out.printf(
+        "%-18s %s%n",
+        "reaches outside",
+        outgoing.isEmpty()
+            ? "nothing in this backup"
+            : Printable.line(String.join(", ", outgoing)));
+    out.println(
+        isIsolated
+            ? "  This copy is isolated. Only sources of users and permissions stay on, also in a configuration file."
+            : "  A configuration file can add more. If the real node still runs, restore with --isolated, or this copy takes its messages.");
+  }
+
+  @Command(
+      name = "verify",
+      mixinStandardHelpOptions = true,
+      description =
+          "Restores a backup into a temporary folder, and checks it. The exit code is 1 if it is damaged or incomplete.")
+  int verify(
+      @Parameters(
+              paramLabel = "FILE",
+              description = "A file from 'store backup', or - for standard input.")
+          Path file,
+      @Option(
+              names = "--temp-dir",
+              paramLabel = "DIR",
+              description =
+                  "Where there is room for the unpacked backup. Default: that of the system.")
+          @Nullable Path scratch,
+      @Option(
+              names = "--key-file",
+              paramLabel = "FILE",
+              description = "Also check that this copy of secret.key fits.")
+          @Nullable Path keyFile,
+      @Mixin PassphraseOption passphrase)
+      throws IOException {
+    String given = passphrase.read();
+    StoreFiles.Restored restored =
+        StoreFiles.verify(
+            FileArguments.read(file),
+            scratch == null ? Path.of(System.getProperty("java.io.tmpdir")) : scratch,
+            keysIn(keyFile),
+            given);
+    if (!restored.hasAllKeys() && (keyFile != null || given != null)) {
+      throw new IOException("This key or passphrase does not open all secrets of the backup");
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    out.printf(
+        "%-18s %s%n",
+        "secrets",
+        restored.hasAllKeys()
+            ? "complete"
+            : "not checked; a restore needs their key or passphrase");
+    print(restored.checked(), out);
+    out.flush();
+    return restored.checked().isSound() ? 0 : Failures.FAILED;
   }
 
   // ---- reset-password
@@ -253,8 +327,11 @@ final class StoreCommand implements Runnable {
     String version = Version.ofRelais();
     if (output == null) {
       StoreFiles.export(path, spec.commandLine().getOut(), version);
+      if (System.out.checkError()) {
+        throw new IOException("The export is incomplete, because standard output did not take it");
+      }
     } else {
-      PrivateFile.replace(output, to -> StoreFiles.export(path, to, version));
+      FileArguments.write(output, PrivateFile.bytesOf(to -> StoreFiles.export(path, to, version)));
     }
     if (StoreFiles.hasSecretKey(path)) {
       spec.commandLine()
@@ -282,10 +359,10 @@ final class StoreCommand implements Runnable {
     Path path = directory.path();
     String name = input == null ? "standard input" : input.toString();
     try (BufferedReader lines =
-        input == null
-            ? new BufferedReader(
-                new InputStreamReader(System.in, StandardCharsets.UTF_8.newDecoder()))
-            : Files.newBufferedReader(input)) {
+        new BufferedReader(
+            new InputStreamReader(
+                input == null ? System.in : FileArguments.read(input),
+                StandardCharsets.UTF_8.newDecoder()))) {
       StoreFiles.Contents held = StoreFiles.importLines(path, lines, name);
       PrintWriter out = spec.commandLine().getOut();
       out.printf(

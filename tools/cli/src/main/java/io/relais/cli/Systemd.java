@@ -3,9 +3,12 @@ package io.relais.cli;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.Socket;
+import io.relais.manager.PrivateFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Talks to the systemd that started this process as a service of `Type=notify`. It uses Netty,
@@ -24,6 +27,21 @@ final class Systemd {
     } catch (IOException | UnsatisfiedLinkError e) {
       LoggerFactory.getLogger(Systemd.class)
           .warn("cannot tell systemd at {} that the node is ready: {}", address, e.toString());
+    }
+  }
+
+  /// Writes the file for which `ExecReload` of the unit waits. It is empty after a success.
+  static synchronized void tellReloaded(@Nullable String problem) {
+    String folder = System.getenv("RUNTIME_DIRECTORY");
+    if (folder == null) {
+      return;
+    }
+    try {
+      PrivateFile.replace(
+          Path.of(folder.split(":", 2)[0], "reloaded"), problem == null ? "" : problem + "\n");
+    } catch (IOException e) {
+      LoggerFactory.getLogger(Systemd.class)
+          .warn("cannot tell systemd how the reload went: {}", e.toString());
     }
   }
 

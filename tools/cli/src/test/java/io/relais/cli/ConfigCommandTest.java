@@ -41,4 +41,21 @@ class ConfigCommandTest {
     assertThat(checked.err())
         .contains("authentication.password-file cannot be used", "users line 1");
   }
+
+  @Test
+  void a_check_without_files_still_finds_wrong_keys() throws IOException {
+    String yaml =
+        file(
+            "ci.yaml",
+            "listeners: [{ bind: '0.0.0.0:8883', transport: tls, tls: { certificate: /none/c, key: /none/k } }]\nauthentication: { password-file: /none/p }");
+
+    assertThat(Ran.relais("config", "check", "-c", yaml).code()).isEqualTo(2);
+    assertThat(Ran.relais("config", "check", "--without-files", "-c", yaml).out())
+        .contains("OK. The files");
+    assertThat(
+            Ran.relais(
+                    "config", "check", "--without-files", "-c", yaml, "--set", "limits.sesions=1")
+                .code())
+        .isEqualTo(2);
+  }
 }

@@ -2,6 +2,8 @@ package io.relais.manager;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -28,6 +30,23 @@ public final class PrivateFile {
   }
 
   public static void replace(Path file, Content content) throws IOException {
+    replaceBytes(file, bytesOf(content));
+  }
+
+  /// What is written into a file that is no text.
+  public interface Bytes {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  public static Bytes bytesOf(Content text) {
+    return to -> {
+      var out = new BufferedWriter(new OutputStreamWriter(to, StandardCharsets.UTF_8.newEncoder()));
+      text.writeTo(out);
+      out.flush();
+    };
+  }
+
+  public static void replaceBytes(Path file, Bytes content) throws IOException {
     // Through a symbolic link, so that the link stays and its target is replaced.
     Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     Path folder = target.getParent();
@@ -48,9 +67,7 @@ public final class PrivateFile {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     try {
       try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-        var out = new BufferedWriter(Channels.newWriter(channel, StandardCharsets.UTF_8));
-        content.writeTo(out);
-        out.flush();
+        content.writeTo(Channels.newOutputStream(channel));
         channel.force(true);
       }
       Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);

@@ -3,9 +3,11 @@ package io.relais.admin.account;
 import io.relais.broker.Administration;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.rest.Caller;
+import io.relais.storage.Command;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Who has created each API key. They are in a collection of their own, so that nodes of earlier
 /// versions can still read the keys.
@@ -27,6 +29,15 @@ public final class KeyCreators {
 
   /// Leaves out keys that are gone, so that a chain does not grow with each rotation.
   void note(String id, Caller by) {
+    chains.put(id, chainOf(by));
+  }
+
+  /// @param by null: the key is removed
+  Command change(String id, @Nullable Caller by) {
+    return chains.change(id, by == null ? null : chainOf(by));
+  }
+
+  private String[] chainOf(Caller by) {
     String keyId = by.keyId();
     Stream<String> chain =
         keyId == null
@@ -37,7 +48,7 @@ public final class KeyCreators {
                     .filter(
                         one ->
                             !one.startsWith(KEY) || keyExists.test(one.substring(KEY.length()))));
-    chains.put(id, chain.toArray(String[]::new));
+    return chain.toArray(String[]::new);
   }
 
   /// Its own creator first. Empty for a key from before version 1.1.

@@ -9,6 +9,7 @@ import io.relais.node.feature.SessionProvider;
 import io.relais.rest.BearerTokens;
 import io.relais.rest.Caller;
 import io.relais.rest.QuorumCheck;
+import io.relais.storage.Command;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -289,5 +290,12 @@ public final class Tokens {
     uses.keepOnly(keys.ids());
     creators.forget(id);
     return existed;
+  }
+
+  /// The commands that store a key whose hash is given.
+  ///
+  /// @param key null: removes it
+  public List<Command> keyChange(String id, @Nullable StoredKey key, Caller by) {
+    return List.of(keys.change(id, key), creators.change(id, key == null ? null : by));
   }
 }

@@ -84,6 +84,7 @@ public final class MessageCalls {
     operations
         .get("/api/v1/subscribe", Role.OPERATOR, "Receive messages as server-sent events")
         .query("filter", String.class, "Topic filter; required")
+        .requires("filter")
         .query("qos", int.class, "Highest QoS; default 2")
         .query("decode", boolean.class, "Whether binary payloads also come as JSON, in `decoded`")
         .givesOther("text/event-stream")

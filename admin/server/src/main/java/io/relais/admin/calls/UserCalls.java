@@ -91,6 +91,7 @@ public final class UserCalls {
     operations
         .post("/api/v1/users/import", Role.ADMINISTRATOR, "Add users from a file")
         .query("format", String.class, "csv, json or mosquitto; required")
+        .requires("format")
         .query("replace", boolean.class, "Replace existing users")
         .query("dryRun", boolean.class, "Only report what would happen")
         .query("scram", boolean.class, "Store passwords that are not hashed yet as SCRAM verifiers")

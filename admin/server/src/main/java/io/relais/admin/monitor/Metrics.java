@@ -13,9 +13,12 @@ import io.relais.broker.view.HeldBytes;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.Replication;
 import io.relais.cluster.Store;
+import io.relais.cluster.TimeCounts;
 import io.relais.node.feature.Meters;
 import io.relais.rest.http.Refusals;
 import java.lang.management.ManagementFactory;
+import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -29,10 +32,12 @@ public final class Metrics {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final ReportedMeters reported;
+  private final List<TimeCounts> ackTimes;
 
   /// @param features reports their metrics
   public Metrics(Administration broker, Consumer<Meters> features, String version) {
     reported = new ReportedMeters(registry, features);
+    ackTimes = broker.measurements().ackTimes();
     for (Counter counter : Counter.values()) {
       count(registry, broker, counter);
     }
@@ -97,6 +102,15 @@ public final class Metrics {
       cluster(broker.store());
     }
     Runtime runtime = Runtime.getRuntime();
+    FunctionCounter.builder(
+            "relais.cpu.seconds",
+            ProcessHandle.current(),
+            own ->
+                own.info().totalCpuDuration().map(time -> time.toNanos() / 1e9).orElse(Double.NaN))
+        .description("CPU time of the process")
+        .register(registry);
+    gauge(
+        "cpu.cores", "Processors that the process can use", runtime, Runtime::availableProcessors);
     gauge("heap.used.bytes", "Heap in use", runtime, r -> r.totalMemory() - r.freeMemory());
     gauge("heap.max.bytes", "Limit of the heap", runtime, Runtime::maxMemory);
     gauge(
@@ -193,6 +207,34 @@ public final class Metrics {
   /// In Prometheus' text format.
   public String scrape() {
     reported.refresh();
-    return registry.scrape();
+    return registry.scrape() + ackHistogram();
+  }
+
+  /// Micrometer has no histogram for counts that somebody else keeps.
+  private String ackHistogram() {
+    long[] counts = new long[TimeCounts.COUNTS];
+    ackTimes.forEach(one -> one.addTo(counts));
+    var text =
+        new StringBuilder(
+            """
+     # HELP relais_ack_seconds Time from a PUBLISH to its acknowledgement, for a sample of those that wait for the store or other nodes
+     # TYPE relais_ack_seconds histogram
+     """);
+    for (long micros = 1 << 7; micros <= 1 << 24; micros *= 2) {
+      text.append("relais_ack_seconds_bucket{le=\"")
+          .append(BigDecimal.valueOf(micros, 6))
+          .append("\"} ")
+          .append(TimeCounts.countBelow(counts, micros))
+          .append('\n');
+    }
+    return text
+        + """
+     relais_ack_seconds_bucket{le="+Inf"} %1$s
+     relais_ack_seconds_count %1$s
+     relais_ack_seconds_sum %2$s
+     """
+            .formatted(
+                Arrays.stream(counts).sum(),
+                ackTimes.stream().mapToDouble(one -> one.sumNanos() / 1e9).sum());
   }
 }

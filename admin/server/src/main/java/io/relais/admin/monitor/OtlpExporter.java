@@ -9,18 +9,18 @@ import io.relais.formats.Urls;
 import io.relais.runtime.Clock;
 import io.relais.runtime.WebService;
 import io.relais.runtime.Worker;
+import io.relais.server.config.OtlpConfiguration;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ArrayNode;
@@ -43,6 +43,7 @@ public final class OtlpExporter implements AutoCloseable {
   private final Clock clock;
   private final HttpClient http = WebService.client(TIMEOUT, null).build();
   private final Worker worker = Worker.platform("otlp", this::post);
+  private boolean sendsJson;
   private boolean failing;
 
   public OtlpExporter(
@@ -51,34 +52,53 @@ public final class OtlpExporter implements AutoCloseable {
     this.source = source;
     this.clock = clock;
     start = clock.instant();
+    sendsJson = settings.encoding() == OtlpConfiguration.Encoding.JSON;
     this.node = node;
     this.version = version;
     worker.startAfter(settings.interval());
   }
 
   private Duration post() throws InterruptedException {
-    try {
-      HttpRequest.Builder request =
-          HttpRequest.newBuilder(Urls.forHttpClient(settings.url()))
-              .timeout(TIMEOUT)
-              .header("Content-Type", "application/json")
-              .POST(BodyPublishers.ofByteArray(Json.MAPPER.writeValueAsBytes(content())));
-      settings.headers().forEach(request::header);
-      HttpResponse<Void> answer = http.send(request.build(), BodyHandlers.discarding());
-      tell(answer.statusCode() / 100 == 2, () -> "it answered with status " + answer.statusCode());
-    } catch (IOException e) {
-      tell(false, () -> WebService.problem(e));
+    ObjectNode content = content();
+    OtlpConfiguration.Encoding encoding = settings.encoding();
+    String first = post(content, sendsJson);
+    if (first != null
+        && encoding == OtlpConfiguration.Encoding.AUTO
+        && post(content, !sendsJson) == null) {
+      sendsJson = !sendsJson;
+      tell(null);
+    } else {
+      tell(first);
     }
     return settings.interval();
   }
 
+  /// @return what went wrong, or null
+  private @Nullable String post(ObjectNode content, boolean asJson) throws InterruptedException {
+    try {
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(Urls.forHttpClient(settings.url()))
+              .timeout(TIMEOUT)
+              .header("Content-Type", asJson ? "application/json" : "application/x-protobuf")
+              .POST(
+                  BodyPublishers.ofByteArray(
+                      asJson
+                          ? Json.MAPPER.writeValueAsBytes(content)
+                          : OtlpProtobuf.encode(content)));
+      settings.headers().forEach(request::header);
+      int status = http.send(request.build(), BodyHandlers.discarding()).statusCode();
+      return status / 100 == 2 ? null : "it answered with status " + status;
+    } catch (IOException e) {
+      return WebService.problem(e);
+    }
+  }
+
   /// Logs one line when sending starts to fail, and one when it works again.
-  private void tell(boolean works, Supplier<String> why) {
+  private void tell(@Nullable String why) {
+    boolean works = why == null;
     if (!works && !failing) {
       LOG.warn(
-          "Cannot send metrics to {} (metrics.otlp): {}",
-          WebService.shown(settings.url()),
-          why.get());
+          "Cannot send metrics to {} (metrics.otlp): {}", WebService.shown(settings.url()), why);
     } else if (works && failing) {
       LOG.info("Sending metrics to {} works again", WebService.shown(settings.url()));
     }

@@ -10,7 +10,8 @@ import java.util.Map;
 /// Where metrics are sent.
 ///
 /// @param headers of each request
-public record OtlpSettings(URI url, Duration interval, Map<String, String> headers) {
+public record OtlpSettings(
+    URI url, Duration interval, Map<String, String> headers, OtlpConfiguration.Encoding encoding) {
   public OtlpSettings {
     headers = Map.copyOf(headers);
   }
@@ -27,6 +28,6 @@ public record OtlpSettings(URI url, Duration interval, Map<String, String> heade
       int colon = header.indexOf(':');
       headers.put(header.substring(0, colon), header.substring(colon + 1).strip());
     }
-    return new OtlpSettings(URI.create(otlp.url()), otlp.interval(), headers);
+    return new OtlpSettings(URI.create(otlp.url()), otlp.interval(), headers, otlp.encoding());
   }
 }

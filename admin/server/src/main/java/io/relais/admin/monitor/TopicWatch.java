@@ -6,6 +6,7 @@ import io.relais.broker.Administration;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.count.TopicMeter;
+import io.relais.node.feature.Meters;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.NavigableSet;
@@ -142,5 +143,42 @@ public final class TopicWatch implements MetricsSampler.Watcher {
     shelf.drop(filter);
     broker.measurements().stop(entry.meter);
     return entry.told();
+  }
+
+  public void measure(Meters meters) {
+    entries.forEach(
+        (filter, entry) -> {
+          TopicMeter.Counts counts = entry.meter.counts();
+          meters.counter(
+              "topic.messages.received",
+              "Messages that were published to a watched filter",
+              counts.messagesIn(),
+              "filter",
+              filter);
+          meters.counter(
+              "topic.messages.sent",
+              "Messages of a watched filter that were sent",
+              counts.messagesOut(),
+              "filter",
+              filter);
+          meters.counter(
+              "topic.messages.dropped",
+              "Messages of a watched filter that were dropped",
+              counts.dropped(),
+              "filter",
+              filter);
+          meters.counter(
+              "topic.received.bytes",
+              "Payloads that were published to a watched filter",
+              counts.bytesIn(),
+              "filter",
+              filter);
+          meters.counter(
+              "topic.sent.bytes",
+              "Payloads of a watched filter that were sent",
+              counts.bytesOut(),
+              "filter",
+              filter);
+        });
   }
 }

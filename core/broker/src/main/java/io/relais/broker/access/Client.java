@@ -40,6 +40,32 @@ public record Client(
     @Nullable Mount mount) {
   private static final int NETWORK_BYTES = 8;
 
+  /// A client without a tenant.
+  public Client(
+      String clientId,
+      @Nullable String username,
+      ProtocolVersion version,
+      SocketAddress address,
+      @Nullable X509Certificate certificate,
+      String listener,
+      boolean anonymousAllowed,
+      Grant grant,
+      boolean forwarded,
+      @Nullable Object attachment) {
+    this(
+        clientId,
+        username,
+        version,
+        address,
+        certificate,
+        listener,
+        anonymousAllowed,
+        grant,
+        forwarded,
+        attachment,
+        null);
+  }
+
   public Client(
       String clientId,
       @Nullable String username,

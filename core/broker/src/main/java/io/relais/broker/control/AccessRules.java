@@ -47,7 +47,7 @@ public final class AccessRules {
     return authorization;
   }
 
-  private synchronized void refresh() {
+  public synchronized void refresh() {
     if (origin == null) {
       change(inForce, null);
     }
@@ -81,13 +81,23 @@ public final class AccessRules {
   /// @throws Failure with the field that is wrong, or the place where the configuration contains
   ///   rules
   public synchronized void set(List<Rule> wanted) {
+    BrokerAnswers.found(broker.submit(setting(wanted)));
+    var rules = new Rules(parse(wanted));
+    inForce = rules;
+    broker.access().setRules(rules);
+  }
+
+  /// Checks rules for a caller that submits the command, and then calls [#refresh].
+  public synchronized Command setting(List<Rule> wanted) {
     if (origin != null) {
       throw ApiException.conflict("%s is set in %s; change the rules there".formatted(KEY, origin));
     }
-    var rules = new Rules(parse(wanted));
-    store(wanted);
-    inForce = rules;
-    broker.access().setRules(rules);
+    return storing(wanted);
+  }
+
+  /// Whether the configuration has the rules, so that those in the store do not count.
+  public synchronized boolean areConfigured() {
+    return origin != null;
   }
 
   /// Stores the rules of the configuration, so that they stay in force when they are deleted there.
@@ -105,6 +115,10 @@ public final class AccessRules {
   }
 
   private void store(List<Rule> all) {
+    BrokerAnswers.found(broker.submit(storing(all)));
+  }
+
+  private Command storing(List<Rule> all) {
     ClusterControl cluster = broker.store().control();
     boolean areNewKind = parse(all).stream().anyMatch(io.relais.broker.access.Rule::isNewKind);
     List<String> older = cluster != null && areNewKind ? cluster.olderNodes() : List.of();
@@ -113,9 +127,7 @@ public final class AccessRules {
           "A rule that names a listener, or has %u or %c within a level, needs this version on all nodes. First start or upgrade "
               + String.join(", ", older));
     }
-    BrokerAnswers.found(
-        broker.submit(
-            new Command.PutDocument(SETTINGS, KEY, false, Json.MAPPER.writeValueAsString(all))));
+    return new Command.PutDocument(SETTINGS, KEY, false, Json.MAPPER.writeValueAsString(all));
   }
 
   /// @throws Failure with the field that is wrong
@@ -194,7 +206,7 @@ public final class AccessRules {
         rule.listener());
   }
 
-  static Rule toApi(io.relais.broker.access.Rule rule) {
+  public static Rule toApi(io.relais.broker.access.Rule rule) {
     boolean isAboutMessages = rule.action() != io.relais.broker.access.Rule.Action.CONNECT;
     return new Rule(
         rule.effect().name().toLowerCase(java.util.Locale.ROOT),

@@ -145,4 +145,18 @@ public final class DocumentCollection<T> {
   public boolean drop(String id) {
     return BrokerAnswers.found(store.submit(new Command.DropDocument(collection, id)));
   }
+
+  /// A change that the caller submits, together with others.
+  ///
+  /// @param content null: drops the document
+  public Command change(String id, @Nullable T content) {
+    return content == null
+        ? new Command.DropDocument(collection, id)
+        : new Command.PutDocument(collection, id, false, write(content));
+  }
+
+  /// The same for a document that must not exist yet.
+  public Command creation(String id, T content) {
+    return new Command.PutDocument(collection, id, true, write(content));
+  }
 }

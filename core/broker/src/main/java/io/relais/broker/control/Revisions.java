@@ -2,6 +2,7 @@ package io.relais.broker.control;
 
 import io.relais.api.ConfigurationRevision;
 import io.relais.api.Json;
+import io.relais.storage.Command;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -76,6 +77,15 @@ public final class Revisions {
       throw ApiException.conflict(
           "The configuration was changed on another node at the same moment; try again");
     }
+    trim();
+  }
+
+  /// For a caller that submits it, and then calls [#trim].
+  public Command creation(ConfigurationRevision revision) {
+    return shelf.creation(id(revision.number()), revision);
+  }
+
+  public void trim() {
     shelf.dropOldest(KEPT_MAX);
   }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.security.KeyManagementException;
 import java.security.Provider;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;
@@ -41,6 +42,10 @@ public final class ServerTls implements AutoCloseable {
   /// The context stays the same object when the files change.
   public SSLContext context() {
     return context;
+  }
+
+  public X509Certificate certificate() {
+    return identity.chain().getFirst();
   }
 
   /// The parameters for one connection.

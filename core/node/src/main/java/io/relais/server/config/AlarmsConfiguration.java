@@ -15,7 +15,7 @@ public record AlarmsConfiguration(
     @Key(
             value =
                 "Free space on the disk of the data directory. The alarm also starts when the node"
-                    + " refuses messages because the disk is nearly full.",
+                    + " refuses messages because the disk is nearly full. On a volume below 4 GiB, the default is about a quarter of it.",
             defaultValue = "1GiB")
         long diskFreeBytes,
     @Key(value = "Mean time to write and sync data, over 10 s. Up to 1m.", defaultValue = "500ms")

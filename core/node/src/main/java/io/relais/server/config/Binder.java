@@ -31,11 +31,17 @@ final class Binder {
   private static final Collector<CharSequence, ?, String> LIST = Collectors.joining(", ", "[", "]");
 
   private final Schema.Section root;
+  private final boolean needsFiles;
   private final List<Problem> problems;
   private final Map<String, Origin> origins = new HashMap<>();
   private final Set<String> wrong = new HashSet<>();
 
   Binder(Schema.Section root, List<Problem> problems) {
+    this(root, problems, true);
+  }
+
+  Binder(Schema.Section root, List<Problem> problems, boolean needsFiles) {
+    this.needsFiles = needsFiles;
     this.root = root;
     this.problems = problems;
   }
@@ -252,6 +258,7 @@ final class Binder {
         }
         Object parsed = parse(one, text, key);
         if (parsed instanceof Path file
+            && needsFiles
             && described.mustExist()
             && (!Files.isReadable(file) || Files.isDirectory(file))) {
           String why = Files.exists(file) ? "may not be read by this user" : "does not exist";

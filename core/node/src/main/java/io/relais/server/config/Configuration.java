@@ -110,6 +110,11 @@ public record Configuration(
         @Applies(Effect.NOW)
         @NewKey(4)
         Map<String, TenantConfiguration> tenants,
+    @Key(
+            value = "Reads the configuration file again a few seconds after it has changed.",
+            defaultValue = "false",
+            setBy = SetBy.FILE)
+        boolean reloadOnChange,
     @Embedded Map<String, FeatureKeys> features) {
 
   static final int LISTENERS_MAX = 64;
@@ -119,6 +124,67 @@ public record Configuration(
   private static final int STREAMS_MAX = 100;
   private static final int CLUSTER_PAYLOAD_BYTES_MAX = 16 << 20;
   private static final int EXTERNAL_PAYLOAD_BYTES_MAX = 8 << 20;
+
+  /// Without tenants.
+  public Configuration(
+      NodeConfiguration node,
+      @Nullable ClusterConfiguration cluster,
+      Path data,
+      StoreKind store,
+      List<ListenerConfiguration> listeners,
+      AdminConfiguration admin,
+      LimitsConfiguration limits,
+      AuthenticationConfiguration authentication,
+      AuthorizationConfiguration authorization,
+      List<RewriteConfiguration> rewrite,
+      Map<String, Connector.Settings> bridges,
+      List<WebhookConfiguration> webhooks,
+      TelemetryConfiguration telemetry,
+      Map<String, QueueConfiguration> queues,
+      Map<String, StreamConfiguration> streams,
+      MqttConfiguration mqtt,
+      MetricsConfiguration metrics,
+      AlarmsConfiguration alarms,
+      TracesConfiguration traces,
+      ThreadsConfiguration threads,
+      LogConfiguration log,
+      @Nullable Path plugins,
+      InterceptorsConfiguration interceptors,
+      @Nullable AcmeConfiguration acme,
+      SecretsConfiguration secrets,
+      @Nullable ProxyConfiguration proxy,
+      Map<String, FeatureKeys> features) {
+    this(
+        node,
+        cluster,
+        data,
+        store,
+        listeners,
+        admin,
+        limits,
+        authentication,
+        authorization,
+        rewrite,
+        bridges,
+        webhooks,
+        telemetry,
+        queues,
+        streams,
+        mqtt,
+        metrics,
+        alarms,
+        traces,
+        threads,
+        log,
+        plugins,
+        interceptors,
+        acme,
+        secrets,
+        proxy,
+        Map.of(),
+        false,
+        features);
+  }
 
   /// Without ACME.
   public Configuration(
@@ -226,6 +292,7 @@ public record Configuration(
         SecretsConfiguration.DEFAULT,
         null,
         Map.of(),
+        false,
         Map.of());
   }
 

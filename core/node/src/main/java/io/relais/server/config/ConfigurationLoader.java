@@ -2,6 +2,7 @@ package io.relais.server.config;
 
 import io.relais.formats.SavedText;
 import io.relais.node.extension.Plugins;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -99,6 +100,20 @@ public final class ConfigurationLoader {
     return load(sources, Stored.NONE, written -> schema(sources, written, plugins));
   }
 
+  /// Does not look at the files that keys name.
+  public static Loaded loadWithoutFiles(Sources sources) {
+    return load(
+        sources,
+        Stored.NONE,
+        false,
+        written -> {
+          Value.Text folder = pluginFolder(sources, written);
+          return folder != null && new File(folder.text()).exists()
+              ? schema(sources, written, Plugins.onClassPath())
+              : new ConfigurationSchema(Plugins.onClassPath());
+        });
+  }
+
   /// The key `plugins` decides which other keys there are, so it is read first.
   private static ConfigurationSchema schema(Sources sources, Value.Table written, Plugins given) {
     Value.Text folder = pluginFolder(sources, written);
@@ -140,6 +155,14 @@ public final class ConfigurationLoader {
 
   static Loaded load(
       Sources sources, Stored stored, Function<Value.Table, ConfigurationSchema> schemaFor) {
+    return load(sources, stored, true, schemaFor);
+  }
+
+  private static Loaded load(
+      Sources sources,
+      Stored stored,
+      boolean needsFiles,
+      Function<Value.Table, ConfigurationSchema> schemaFor) {
     List<Problem> problems = new ArrayList<>();
     Value.Table written = written(sources, problems); // only once, because the file can be a pipe
     ConfigurationSchema schema = schemaFor.apply(written);
@@ -165,8 +188,9 @@ public final class ConfigurationLoader {
       overlay.setDefault("store", "memory");
     }
 
+    DiskDefaults.addTo(overlay);
     List<Setting> settings = new ArrayList<>();
-    Object configuration = new Binder(schema.root, problems).bind(table, settings);
+    Object configuration = new Binder(schema.root, problems, needsFiles).bind(table, settings);
     if (configuration == null || !problems.isEmpty()) {
       problems.sort(Comparator.comparing(Problem::origin, ConfigurationLoader::compare));
       throw new InvalidConfiguration(problems);

@@ -136,7 +136,7 @@ public record LimitsConfiguration(
                 "Disk space that stays free, in addition to what the store needs to merge its"
                     + " files. If less is free, Relais refuses messages that it has to store (0x97,"
                     + " and 3.x clients are disconnected). It accepts them again when a quarter"
-                    + " more than this is free.",
+                    + " more than this is free. On a volume below 4 GiB, the default is about an eighth of it.",
             defaultValue = "512MiB",
             setBy = SetBy.SCOPE)
         long diskReserveBytes,

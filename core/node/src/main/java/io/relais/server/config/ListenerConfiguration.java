@@ -239,6 +239,61 @@ public record ListenerConfiguration(
     violations.throwIfAny();
   }
 
+  /// For all clients, under the IDs that they choose.
+  public ListenerConfiguration(
+      String bind,
+      Transport transport,
+      boolean allowAnonymous,
+      boolean allowLocalAnonymous,
+      String path,
+      int maxConnections,
+      int connectionRate,
+      int payloadBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsConfiguration tls,
+      @Nullable Acknowledge acknowledge,
+      @Nullable String name,
+      boolean anyPath,
+      SocketDomain socketDomain,
+      @Nullable String bindInterface,
+      List<String> userSources,
+      @Nullable Path passwordFile,
+      boolean allowRemoteAnonymous,
+      Duration handshakeTimeout,
+      ProxyTls proxyTls,
+      boolean onlyWhenReady) {
+    this(
+        bind,
+        transport,
+        allowAnonymous,
+        allowLocalAnonymous,
+        path,
+        maxConnections,
+        connectionRate,
+        payloadBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        acknowledge,
+        name,
+        anyPath,
+        socketDomain,
+        bindInterface,
+        userSources,
+        passwordFile,
+        allowRemoteAnonymous,
+        handshakeTimeout,
+        proxyTls,
+        onlyWhenReady,
+        false,
+        false);
+  }
+
   /// As in release 1.0.0.
   public ListenerConfiguration(
       String bind,

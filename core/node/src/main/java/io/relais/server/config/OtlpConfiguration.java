@@ -7,12 +7,23 @@ import java.util.List;
 
 /// Where metrics are sent by OpenTelemetry's protocol.
 public record OtlpConfiguration(
-    @Key("URL for metrics as JSON, like `http://127.0.0.1:4318/v1/metrics`.") String url,
+    @Key("URL for metrics, like `http://127.0.0.1:4318/v1/metrics`.") String url,
     @Key(value = "How often to send metrics, 1s to 1h.", defaultValue = "60s") Duration interval,
     @Key(
             value = "Headers of each request, like `Authorization: Bearer TOKEN`. At most 20.",
             secret = true)
-        List<String> headers) {
+        List<String> headers,
+    @Key(
+            value = "`auto` begins with Protobuf, and tries the other encoding after a failure.",
+            defaultValue = "auto")
+        @NewKey(4)
+        Encoding encoding) {
+  public enum Encoding {
+    AUTO,
+    PROTOBUF,
+    JSON
+  }
+
   private static final int HEADERS_MAX = 20;
 
   public OtlpConfiguration {
@@ -32,5 +43,10 @@ public record OtlpConfiguration(
           "is not a header; write it like 'Authorization: Bearer TOKEN'");
     }
     violations.throwIfAny();
+  }
+
+  /// As in release 1.0.0.
+  public OtlpConfiguration(String url, Duration interval, List<String> headers) {
+    this(url, interval, headers, Encoding.JSON);
   }
 }

@@ -1,5 +1,8 @@
 package io.relais.server.config;
 
+import io.relais.formats.SavedText;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -155,7 +158,9 @@ final class Overlay {
     List<String> names =
         environment.keySet().stream()
             .filter(name -> name.startsWith("RELAIS_"))
-            .filter(name -> !NOT_KEYS.contains(name) && !OF_KUBERNETES.matcher(name).matches())
+            .filter(
+                name ->
+                    !NOT_KEYS.contains(withoutFile(name)) && !OF_KUBERNETES.matcher(name).matches())
             .sorted(Comparator.comparing(Overlay::withPaddedNumbers))
             .toList();
     for (String name : names) {
@@ -164,6 +169,8 @@ final class Overlay {
       Optional<List<String>> path = path(root, table, rest);
       if (path.isPresent()) {
         put(path.get(), environment.getOrDefault(name, ""), origin);
+      } else if (path(root, table, withoutFile(rest)).orElse(null) instanceof List<String> inFile) {
+        putFromFile(inFile, name, environment);
       } else if (belongsToALaterPart(rest)) {
         problems.add(
             new Problem(
@@ -427,5 +434,36 @@ final class Overlay {
         .matcher(name)
         .replaceAll(
             number -> "0".repeat(Math.max(0, 9 - number.group().length())) + number.group());
+  }
+
+  private static String withoutFile(String variable) {
+    return variable.replaceFirst("_FILE$", "");
+  }
+
+  private void putFromFile(List<String> path, String variable, Map<String, String> environment) {
+    Origin origin = new Origin.Environment(variable);
+    if (environment.containsKey(withoutFile(variable))) {
+      problems.add(
+          new Problem(
+              origin, "is set together with " + withoutFile(variable) + "; unset one of them"));
+      return;
+    }
+    try {
+      put(path, SavedText.secretIn(Path.of(environment.getOrDefault(variable, ""))), origin);
+    } catch (IOException e) {
+      problems.add(new Problem(origin, "cannot be read: " + e.getMessage()));
+    }
+  }
+
+  /// What has been written for a key so far, or for a section around it that is no table.
+  @Nullable Value written(String key) {
+    Value found = table;
+    for (String step : ConfigurationSchema.path(key)) {
+      found =
+          found instanceof Value.Table || found instanceof Value.Nothing
+              ? child(found, step)
+              : found;
+    }
+    return found;
   }
 }

@@ -5,7 +5,7 @@ package io.relais.server.config;
 /// @param value as text, secrets masked and URLs of services shortened
 /// @param written the same with whole URLs, for who may change them
 public record Setting(String key, String value, String written, Origin origin) {
-  static final String SECRET = "********";
+  public static final String SECRET = "********";
 
   public Setting(String key, String value, Origin origin) {
     this(key, value, value, origin);

@@ -17,7 +17,7 @@ import tools.jackson.dataformat.yaml.YAMLParser;
 /// part of Jackson is used, which knows the places and starts fast.
 ///
 /// Owner: the thread that reads. Nesting is bounded by Jackson's limit (500).
-final class YamlReader {
+public final class YamlReader {
   private static final Pattern PLACE =
       Pattern.compile(" in reader, line (\\d{1,9}), column (\\d{1,9}):");
 
@@ -44,7 +44,7 @@ final class YamlReader {
 
   /// The parser first says what it was doing, then what it found; behind each stands the place, and
   /// a quotation of the file, indented.
-  private static Problem notYaml(String file, String message) {
+  public static Problem notYaml(String file, String message) {
     Origin at = new Origin.InFile(file, 1, 1);
     String found = "no reason given";
     for (String line : message.lines().toList()) {

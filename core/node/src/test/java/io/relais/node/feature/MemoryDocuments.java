@@ -108,6 +108,10 @@ public final class MemoryDocuments implements DocumentStore {
                   texts(put.collection()).putIfAbsent(put.id(), put.content()) != null);
           case Command.PutDocument put ->
               new Outcome.Found(texts(put.collection()).put(put.id(), put.content()) != null);
+          case Command.Together all -> {
+            all.changes().forEach(one -> submit(one).join());
+            yield new Outcome.Found(true);
+          }
           case Command.ReplaceDocument swap ->
               new Outcome.Found(
                   texts(swap.collection()).replace(swap.id(), swap.expected(), swap.content()));

@@ -2,12 +2,14 @@ package io.relais.server.store;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.node.Isolation;
 import io.relais.node.secrets.BackupSecrets;
 import io.relais.node.secrets.Keyring;
 import io.relais.plugins.rocksdb.RocksEngine;
 import io.relais.server.config.SecretsConfiguration;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
+import io.relais.storage.Documents;
 import io.relais.storage.table.HeapTables;
 import io.relais.storage.table.StoreFailure;
 import io.relais.storage.table.TableEngine;
@@ -20,6 +22,7 @@ import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.CharacterCodingException;
@@ -112,9 +115,43 @@ public final class StoreFiles {
   /// Also gives the directory the keys for its secrets: these, and those under the passphrase.
   public static Restored restore(
       Path file, Path into, List<String> given, @Nullable String passphrase) throws IOException {
+    return restore(Files.newInputStream(file), into, given, passphrase, false);
+  }
+
+  /// Restores a backup into a new folder within `scratch`, checks it, and deletes that folder.
+  public static Restored verify(
+      InputStream backup, Path scratch, List<String> given, @Nullable String passphrase)
+      throws IOException {
+    Path into = Files.createTempDirectory(scratch, "relais-verify");
+    try (backup) {
+      var ending = new BackupEnding(OutputStream.nullOutputStream());
+      Restored restored = restore(ending.reading(backup), into, given, passphrase, true);
+      ending.require();
+      return restored;
+    } finally {
+      DataDirectory.delete(into);
+    }
+  }
+
+  /// See [Isolation#outgoingIn].
+  public static List<String> outgoing(Path path) throws IOException {
+    try (var held = DataDirectory.openExisting(path, new RocksEngine());
+        Tables tables = held.openTablesToRead(CACHE_BYTES)) {
+      return Isolation.outgoingIn(collection -> Documents.kept(tables, collection));
+    }
+  }
+
+  /// @param isIsolated see [Isolation]
+  public static Restored restore(
+      InputStream backup,
+      Path into,
+      List<String> given,
+      @Nullable String passphrase,
+      boolean isIsolated)
+      throws IOException {
     List<String> keys = new ArrayList<>(given);
     var found = new AtomicReference<>(BackupSecrets.NONE);
-    try (InputStream from = new BufferedInputStream(Files.newInputStream(file))) {
+    try (InputStream from = new BufferedInputStream(backup)) {
       Backup.restore(
           from,
           into,
@@ -124,6 +161,9 @@ public final class StoreFiles {
             keys.addAll(passphrase == null ? List.of() : read.decryptKeys(passphrase));
             found.set(read);
           });
+    }
+    if (isIsolated) {
+      Isolation.mark(into);
     }
     Keyring.open(SecretsConfiguration.DEFAULT, into).add(keys);
     BackupSecrets secrets = requireNonNull(found.get());

@@ -83,6 +83,9 @@ public final class AcmeFeature implements Feature, EntryTester {
             solver,
             api.questions()::others,
             context.clock());
+    if (context.node().isIsolated()) {
+      return opened; // it serves the certificate that it has
+    }
     Worker renewal = Worker.virtual("acme", opened);
     closers.add(() -> renewal.closeAndWait(CLOSE_MAX));
     context.on(Stage.OPENING, renewal::start);

@@ -95,11 +95,14 @@ public final class AlarmsFeature implements Feature {
                     context.broker().access().unwatchedForFlapping(),
                     "more than 100,000 client IDs connect within its window, so some are forgotten; shorten the window")));
     context.metrics(this::measure);
+    context.declares(channels.declarable());
     context.on(
         Stage.OPENING,
         () -> {
           checks.startAfter(PERIOD);
-          notifications.startAfter(Worker.UNTIL_WOKEN);
+          if (!node.isIsolated()) {
+            notifications.startAfter(Worker.UNTIL_WOKEN);
+          }
         });
   }
 

@@ -12,6 +12,7 @@ import io.relais.broker.control.SecretFields;
 import io.relais.cluster.Store;
 import io.relais.formats.Urls;
 import io.relais.formats.tls.ClientTls;
+import io.relais.node.declared.Declarable;
 import io.relais.node.secrets.Secrets;
 import io.relais.protocol.Topics;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class Channels {
   static final String LACKS_SECRET =
       "The node lacks the key for the secret of this channel; enter it again";
 
-  private static final int CHANNELS_MAX = 20;
+  static final int CHANNELS_MAX = 20;
   private static final int TEXT_MAX = 2_000;
 
   private final DocumentStore store;
@@ -70,7 +71,7 @@ final class Channels {
         lacksSecret(of) ? LACKS_SECRET : problem);
   }
 
-  private static Channel with(
+  static Channel with(
       Channel of, @Nullable String url, @Nullable String secret, @Nullable String problem) {
     return new Channel(
         of.name(),
@@ -289,5 +290,9 @@ final class Channels {
 
   static String withLink(Channel of, String text) {
     return link(of).map(link -> text + "\n" + link).orElse(text);
+  }
+
+  Declarable declarable() {
+    return new DeclaredChannels(this, documents);
   }
 }

@@ -62,6 +62,9 @@ public final class ConnectorsFeature implements Feature, EntryTester {
 
   @Override
   public Runnable reconfigure(Configuration next) {
+    if (node.isIsolated()) {
+      return () -> {};
+    }
     return () -> connectors.change(connectors(next, node.plugins()), next.limits().payloadBytes());
   }
 

@@ -117,6 +117,7 @@ final class DiscoveryCalls {
     operations
         .delete(DEVICES, Role.OPERATOR, "Delete the discovery messages of many devices")
         .query("strangers", String.class, STRANGERS + ". Required")
+        .requires("strangers")
         .query("ghosts", boolean.class, "Only those that have long been silent")
         .gives(DiscoverySettings.Removed.class)
         .by(this::removeMany);

@@ -59,7 +59,7 @@ public final class HomeAssistantFeature implements Feature {
             .collection(
                 "home-assistant-users", String.class, (password, each) -> each.of(null, password));
     if (context.configuration().features().get(AppKeys.SECTION) instanceof AppKeys keys) {
-      if (keys.token() != null) {
+      if (keys.token() != null && !context.node().isIsolated()) {
         workers.add(
             Worker.virtual(
                 "supervisor",

@@ -70,7 +70,9 @@ public final class SignOnFeature implements Feature, SessionProvider {
   private final Set<String> logged = new HashSet<>(); // in this minute
 
   private SignOnFeature(FeatureContext context) throws IOException {
-    OidcConfiguration keys = context.configuration().admin().oidc();
+    // A copy would use up the refresh tokens of the real node.
+    OidcConfiguration keys =
+        context.node().isIsolated() ? null : context.configuration().admin().oidc();
     Clock clock = context.clock();
     if (keys == null) {
       configured = null;

@@ -12,6 +12,7 @@ import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
 import io.relais.cluster.Store;
+import io.relais.node.declared.Declarable;
 import io.relais.rest.ApiRouter;
 import io.relais.rest.AuditLog;
 import io.relais.rest.BearerTokens;
@@ -40,11 +41,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Limits: [#BOARDS_MAX], each with [#TILES_MAX].
 final class BoardCalls {
-  private static final int BOARDS_MAX = 50;
+  static final int BOARDS_MAX = 50;
   private static final int TILES_MAX = 200;
   private static final int LIST_MAX = 16;
   private static final String BOARD = "/api/v1/boards/{name}";
-  private static final String START = "start";
+  static final String START = "start";
 
   private final DocumentCollection<Board> boards;
   private final DocumentCollection<String> linkHashes; // by board
@@ -128,6 +129,18 @@ final class BoardCalls {
   private synchronized void put(Call call) {
     String name = call.path("name");
     Board given = call.body(Board.class);
+    check(name, given);
+    if (find(name) == null && boards.size() >= BOARDS_MAX) {
+      throw ApiException.conflict("There are already " + BOARDS_MAX + " boards; delete one");
+    }
+    boards.put(name, new Board(null, given.tiles(), null, null));
+    if (given.start() != null) {
+      setStart(name, given.start());
+    }
+    audit.note(call, null, Map.of("name", name, "tiles", given.tiles().size()));
+  }
+
+  private void check(String name, Board given) {
     var check = new FieldCheck();
     text(check, "name", name);
     check
@@ -142,14 +155,10 @@ final class BoardCalls {
       check(given.tiles().get(i), "tiles[" + i + "].", check);
     }
     check.throwIfAny();
-    if (find(name) == null && boards.size() >= BOARDS_MAX) {
-      throw ApiException.conflict("There are already " + BOARDS_MAX + " boards; delete one");
-    }
-    boards.put(name, new Board(null, given.tiles(), null, null));
-    if (given.start() != null) {
-      setStart(name, given.start());
-    }
-    audit.note(call, null, Map.of("name", name, "tiles", given.tiles().size()));
+  }
+
+  Declarable declarable() {
+    return new DeclaredBoards(boards, linkHashes, choices, this::check);
   }
 
   private void check(Board.Tile tile, String at, FieldCheck check) {

@@ -100,6 +100,7 @@ final class HistoryCalls {
     ofRange(
             operations.get(
                 "/api/v1/history/query", Role.VIEWER, "Get the values of a field over time"))
+        .requires("field")
         .gives(Curves.class)
         .by(this::curves);
     ofRange(
@@ -146,6 +147,7 @@ final class HistoryCalls {
 
   private static Operations.Draft ofRange(Operations.Draft call) {
     return call.query("measurement", String.class, "The name of the rule")
+        .requires("measurement")
         .query("field", String.class, "The name of the field")
         .query("tag", String[].class, TAG_IS)
         .query(

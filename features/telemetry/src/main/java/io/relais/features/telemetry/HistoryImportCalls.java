@@ -36,6 +36,7 @@ final class HistoryImportCalls {
             Role.ADMINISTRATOR,
             "Add a file of CSV, Parquet, JSON or line protocol to the history of a rule")
         .query("measurement", String.class, "The name of the rule")
+        .requires("measurement")
         .query(
             "tag",
             String[].class,

@@ -65,6 +65,9 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
             node.options().memoryBytes(),
             settings,
             context.clock());
+    if (node.isIsolated()) {
+      telemetry.holdSinks();
+    }
     // Without the settings of the API, it would delete their backlogs and use the wrong retention.
     if (node.running().unfit() == null) {
       try {
@@ -88,6 +91,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     context.limits(telemetry::limits);
     alarms.add(new RuleConditions(this::rules, telemetry::isNormal));
     context.routes(this::addTo);
+    context.declares(boards.declarable());
     context.alarms(TelemetryHealth.ALARMS, telemetry::troubles);
     context.metrics(
         meters -> TelemetryHealth.measure(telemetry.rules(), telemetry.sinks(), meters));

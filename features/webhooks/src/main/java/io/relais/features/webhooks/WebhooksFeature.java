@@ -35,10 +35,12 @@ public final class WebhooksFeature implements Feature, EntryTester {
   }
 
   private final Clock clock;
+  private final boolean isIsolated;
   private final Webhooks webhooks;
 
   private WebhooksFeature(FeatureContext context) throws IOException {
     clock = context.clock();
+    isIsolated = context.node().isIsolated();
     webhooks = new Webhooks(context.taps());
     reconfigure(context.configuration()).run();
     context.on(Stage.STOPPED, webhooks::close);
@@ -51,7 +53,7 @@ public final class WebhooksFeature implements Feature, EntryTester {
 
   @Override
   public Runnable reconfigure(Configuration next) throws IOException {
-    List<Webhook> wanted = Webhooks.make(next.webhooks(), clock);
+    List<Webhook> wanted = isIsolated ? List.of() : Webhooks.make(next.webhooks(), clock);
     return () -> webhooks.change(wanted);
   }
 

@@ -110,6 +110,8 @@ public final class RocksTables implements Tables {
     Options options =
         options(cache, bloom, writeBufferBytes)
             .setSstFileManager(files)
+            // The log would take the room of a write buffer in advance.
+            .setAllowFAllocate(folder.toFile().getUsableSpace() > 4 * writeBufferBytes)
             .setCreateIfMissing(!toRead);
     try {
       RocksDB db =
@@ -224,7 +226,8 @@ public final class RocksTables implements Tables {
     long stored = files.getTotalSize();
     long toFlush = number("rocksdb.cur-size-all-mem-tables");
     // Leave room for the log while a write buffer is being written.
-    files.setMaxAllowedSpaceUsage(Math.max(1, stored + free - 2 * writeBufferBytes));
+    // A limit below what is stored would fail the next flush, and all writes after it.
+    files.setMaxAllowedSpaceUsage(stored + Math.max(free / 2 + 1, free - 2 * writeBufferBytes));
     return free - toFlush - toMerge(stored);
   }
 
@@ -245,7 +248,9 @@ public final class RocksTables implements Tables {
     boolean isStuck =
         number("rocksdb.num-files-at-level0") > NEW_FILES_MAX
             && folder.toFile().getUsableSpace() < toMerge(files.getTotalSize());
-    if (isStuck || !reclaiming.compareAndSet(false, true)) {
+    boolean canFlush =
+        number("rocksdb.cur-size-all-mem-tables") < folder.toFile().getUsableSpace() / 2;
+    if (isStuck || !canFlush || !reclaiming.compareAndSet(false, true)) {
       return;
     }
     reclaimer =
@@ -261,7 +266,9 @@ public final class RocksTables implements Tables {
                   } catch (RocksDBException e) {
                     // The next write will have the same error, and end the process.
                     System.getLogger(RocksTables.class.getName())
-                        .log(System.Logger.Level.WARNING, "Space was not reclaimed", e);
+                        .log(
+                            System.Logger.Level.WARNING,
+                            "Space was not reclaimed: " + e.getMessage());
                   } finally {
                     reclaiming.set(false);
                   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.clients.Certificates;
 import io.relais.systemtests.plugins.PluginJar;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
@@ -34,7 +35,7 @@ class MetricsPageTest {
       and [guarantees.md](guarantees.md#when-a-message-is-dropped) explains the reasons of dropped messages.
 
       Each node reports only itself. Most counters begin at 0 when it starts; those of data rules and sinks go on. `relais_cluster_*` exist only in a cluster. \
-      Each bridge, data rule, sink, source, webhook and plugin has its own series.
+      Each bridge, data rule, sink, source, webhook, plugin, tenant and queue has its own series.
 
       This page is generated. To change it, see [CONTRIBUTING.md](../CONTRIBUTING.md#docs).
 
@@ -54,6 +55,7 @@ class MetricsPageTest {
   }
 
   private static String scrape(Path data) throws IOException {
+    Certificates certificates = Certificates.make(Files.createDirectory(data.resolve("tls")));
     String dead = "127.0.0.1:" + ServerProcess.freePort();
     try (var relais =
             EmbeddedRelais.start(
@@ -61,6 +63,13 @@ class MetricsPageTest {
                 "plugins=" + PluginJar.odd("1.0"),
                 "data=" + data,
                 "node.id=a",
+                "tenants.NAME.users=a",
+                "queues.a.filter=q",
+                "authorization.sources.0.type=http",
+                "authorization.sources.0.url=http://" + dead,
+                "listeners.1.transport=tls",
+                "listeners.1.tls.certificate=" + certificates.certificate(),
+                "listeners.1.tls.key=" + certificates.key(),
                 "cluster.members=a=127.0.0.1:" + ServerProcess.freePort(),
                 "webhooks.0.name=a",
                 "webhooks.0.url=http://" + dead,
@@ -72,7 +81,8 @@ class MetricsPageTest {
                 "telemetry.sources.a.url=redis://" + dead,
                 "telemetry.sources.a.stream=a",
                 "telemetry.sources.a.to=b");
-        var api = new Api(relais.api())) {
+        var api = Api.ready(relais)) {
+      api.post("/api/v1/topic-metrics", Api.json("{'filter': 'a'}")).is(201);
       // These appear some seconds after the start.
       Set<String> late =
           Set.of("bridge_backlog", "rule_backlog", "sink_backlog", "source_messages_rejected");

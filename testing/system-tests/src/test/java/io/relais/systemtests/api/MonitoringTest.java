@@ -2,8 +2,10 @@ package io.relais.systemtests.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.api.Json;
+import io.relais.protocol.ProtocolVersion;
 import io.relais.systemtests.EmbeddedRelais;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +62,7 @@ class MonitoringTest {
 
     assertThat(promtool(scraped, "check", "metrics")).isEmpty();
     Path rules = MONITORING.resolve("prometheus-alerts.yml");
-    assertThat(promtool(rules, "check", "rules", rules.toString())).contains("9 rules found");
+    assertThat(promtool(rules, "check", "rules", rules.toString())).contains("12 rules found");
   }
 
   @Test
@@ -132,6 +134,34 @@ class MonitoringTest {
     Matcher found = METRIC.matcher(text);
     while (found.find()) {
       to.add(found.group());
+    }
+  }
+
+  @Test
+  void queues_watched_topics_and_acknowledgements_have_their_values() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start("queues.jobs.filter=a/#");
+        Api api = Api.ready(relais)) {
+      api.post("/api/v1/topic-metrics", Api.json("{'filter': 'a/+'}")).is(201);
+      relais
+          .clients()
+          .connected(ProtocolVersion.MQTT_5)
+          .publish("a/b", "1", 1)
+          .publish("a/b", "2", 1)
+          .publish("a/b", "3", 1);
+      String labels = "{filter=\"a/#\",kind=\"queue\",queue=\"jobs\"} ";
+
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(api.get("/metrics").body())
+                      .contains(
+                          "relais_queue_messages" + labels + "3",
+                          "relais_topic_messages_received_total{filter=\"a/+\"} 3")
+                      .containsPattern(
+                          Pattern.quote("relais_queue_oldest_age_seconds" + labels) + "[1-9]"));
+      relais.clients().connected(ProtocolVersion.MQTT_5).publish("a/b", "4", 1);
+      assertThat(api.get("/metrics").body())
+          .containsPattern("le=\"16.777216\"} ([1-4])\n.*\nrelais_ack_seconds_count \\1");
     }
   }
 }

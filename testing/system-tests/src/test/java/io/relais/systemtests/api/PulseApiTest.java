@@ -210,6 +210,10 @@ class PulseApiTest {
     collector.createContext(
         "/v1/metrics",
         exchange -> {
+          if (!"application/json".equals(exchange.getRequestHeaders().getFirst("Content-Type"))) {
+            exchange.sendResponseHeaders(415, -1); // as a receiver that was made for 1.0.0
+            return;
+          }
           posts.add(
               new Post(
                   String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")),

@@ -104,6 +104,16 @@ class InstallTest {
           "relais pub -t plant -m 21.5; RELAIS_PASSWORD=secret-of-the-test relais ctl history latest",
           "21.5");
 
+      assertThat(
+              host.run(
+                  """
+          echo 'authorization: { rules: [{ effect: perhaps }] }' >>/etc/relais/relais.yaml
+          systemctl reload relais || echo has failed
+          sed -i '$d' /etc/relais/relais.yaml
+          systemctl reload relais
+          """))
+          .contains("has failed");
+
       host.run(
           "sed -i 's/:8083/:80/; s/:18083/:443/' /etc/relais/relais.yaml; systemctl restart relais");
       assertThat(host.run("ss -ltn")).contains(":80 ", ":443 ");

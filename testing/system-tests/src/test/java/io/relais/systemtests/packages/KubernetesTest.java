@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationLoader;
+import io.relais.testkit.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -256,5 +257,59 @@ class KubernetesTest {
 
   private static String configuration(JsonNode all) {
     return all.requiredAt("/ConfigMap relais/data/relais.yaml").asString();
+  }
+
+  @Test
+  void the_alerts_fire_with_the_labels_that_the_operator_gives() throws IOException {
+    JsonNode all = render("{}");
+    String labels =
+        "job=\"mqtt-admin\",namespace=\"iot\",container=\"%s\""
+            .formatted(all.findValue("containers").get(0).get("name").asString());
+    Path test =
+        Files.writeString(
+            folder.resolve("alerts.yaml"),
+            """
+      rule_files: ['%s']
+      tests:
+        - interval: 1m
+          input_series:
+            - { series: 'up{%s,instance="a"}', values: 0 0 0 0 stale }
+            - { series: 'up{job="relais",instance="b"}', values: 0 0 0 0 stale }
+            - { series: 'up{job="other",instance="c"}', values: 0 0 0 0 stale }
+            - { series: 'relais_build{%2$s}', values: 1 stale }
+            - { series: 'relais_alarm_active{%2$s,name="no-quorum"}', values: 1 1 1 1 stale }
+          promql_expr_test:
+            - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+              eval_time: 3m
+              exp_samples:
+                - { labels: '{alertname="RelaisDown",severity="critical"}', value: 2 }
+                - { labels: '{alertname="RelaisAlarm",severity="critical"}', value: 1 }
+            - expr: count by (alertname) (ALERTS{alertstate="firing"})
+              eval_time: 10m
+              exp_samples: [{ labels: '{alertname="RelaisGone"}', value: 1 }]
+      """
+                .formatted(
+                    Commands.inRepository("dist/monitoring/prometheus-alerts.yml").toAbsolutePath(),
+                    labels));
+
+    assertThat(Commands.run("promtool", "test", "rules", test.toString())).contains("SUCCESS");
+  }
+
+  @Test
+  void access_rules_and_tenants_restart_no_pod_and_a_pod_takes_variables_and_sidecars()
+      throws IOException {
+    JsonNode changed =
+        render(
+            """
+      config: { authorization: { rules: [{ effect: allow, filter: a }] }, tenants: { a: { users: [a] } } }
+      env: { TZ: UTC, COUNT: 3 }
+      jvmOptions: -Da=b
+      sidecars: [{ name: restic, image: restic/restic }]
+      """);
+
+    assertThat(changed.findValue("checksum/config"))
+        .isEqualTo(render("{}").findValue("checksum/config"));
+    assertThat(changed.findValue("containers").toString())
+        .contains("RELAIS_RELOAD_ON_CHANGE", "m -Da=b", "\"value\":\"3\"", "restic/restic");
   }
 }

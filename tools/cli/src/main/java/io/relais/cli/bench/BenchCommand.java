@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.relais.cli.text.FileArguments;
 import io.relais.formats.tls.ClientTls;
 import io.relais.formats.tls.Trust;
 import io.relais.protocol.ProtocolVersion;
@@ -286,7 +287,7 @@ public final class BenchCommand implements Callable<Integer> {
     if (json != null) {
       ObjectWriter writer = JsonMapper.builder().build().writerWithDefaultPrettyPrinter();
       String text = writer.writeValueAsString(report);
-      if (json.equals("-")) {
+      if (FileArguments.isStandardOutput(Path.of(json))) {
         out.println(text);
         out.flush();
         return;

@@ -3,7 +3,9 @@ package io.relais.cli.ctl;
 import io.relais.api.ApiClient;
 import io.relais.api.Json;
 import io.relais.api.Session;
+import io.relais.cli.text.FileArguments;
 import io.relais.cli.text.Printable;
+import io.relais.formats.SavedText;
 import io.relais.formats.Urls;
 import io.relais.formats.tls.ClientTls;
 import java.io.BufferedReader;
@@ -14,6 +16,7 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +93,7 @@ final class ApiOptions {
   /// @param mayStopNode whether the work can stop the node, which then cannot end the session
   int run(Work work, boolean mayStopNode) throws IOException {
 
-    String key = System.getenv("RELAIS_KEY");
+    String key = secret("RELAIS_KEY");
     try (var api = client()) {
       if (key != null && user == null) {
         run(work, api.withToken(key));
@@ -258,7 +261,7 @@ final class ApiOptions {
     if (given.isEmpty()) {
       throw new IOException("No new password. Set RELAIS_NEW_PASSWORD");
     }
-    boolean wasTyped = System.getenv("RELAIS_NEW_PASSWORD") == null && terminal().isPresent();
+    boolean wasTyped = secret("RELAIS_NEW_PASSWORD") == null && terminal().isPresent();
     if (wasTyped && !given.equals(ask("Again: "))) {
       throw new IOException("The passwords differ, so nothing was changed");
     }
@@ -267,7 +270,7 @@ final class ApiOptions {
 
   /// @param variable of the environment that may have it
   private static String password(String prompt, String variable) throws IOException {
-    String given = System.getenv(variable);
+    String given = secret(variable);
     return given != null ? given : ask(prompt);
   }
 
@@ -373,5 +376,20 @@ final class ApiOptions {
     PrintWriter err = command.commandLine().getErr();
     err.println("relais: " + Printable.escaped(text));
     err.flush();
+  }
+
+  /// Says nothing if the file is a stream, where that could end up among its bytes.
+  void tellSize(Path file) throws IOException {
+    if (!FileArguments.isStream(file)) {
+      say("%s: %,d bytes".formatted(file, Files.size(file)));
+    }
+  }
+
+  /// The value of a variable, or the text of the file that `VARIABLE_FILE` names.
+  static @Nullable String secret(String variable) throws IOException {
+    String file = System.getenv(variable + "_FILE");
+    return file == null || System.getenv(variable) != null
+        ? System.getenv(variable)
+        : SavedText.secretIn(Path.of(file));
   }
 }

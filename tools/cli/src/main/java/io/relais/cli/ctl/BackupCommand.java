@@ -3,8 +3,9 @@ package io.relais.cli.ctl;
 import io.relais.api.ApiClient;
 import io.relais.api.BackupRequest;
 import io.relais.api.StoredSecrets;
+import io.relais.cli.text.FileArguments;
+import io.relais.server.store.BackupEnding;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -20,7 +21,9 @@ import picocli.CommandLine.Parameters;
 public final class BackupCommand implements Callable<Integer> {
   @Mixin ApiOptions options = new ApiOptions();
 
-  @Parameters(paramLabel = "FILE", description = "Output file. Overwrites an existing one.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "Output file, or - for standard output. Overwrites an existing one.")
   Path file = Path.of("relais-backup.zip");
 
   @Option(
@@ -36,12 +39,18 @@ public final class BackupCommand implements Callable<Integer> {
     return options.run(
         api -> {
           warnAboutSecrets(api, given != null);
-          api.download(
-              given == null ? "GET" : "POST",
-              "/api/v1/store/backup" + (withoutHistory ? "?withoutHistory=true" : ""),
-              given == null ? null : new BackupRequest(given),
-              file);
-          options.say("%s: %,d bytes".formatted(file, Files.size(file)));
+          FileArguments.write(
+              file,
+              out -> {
+                var ending = new BackupEnding(out);
+                api.downloadTo(
+                    given == null ? "GET" : "POST",
+                    "/api/v1/store/backup" + (withoutHistory ? "?withoutHistory=true" : ""),
+                    given == null ? null : new BackupRequest(given),
+                    ending);
+                ending.require();
+              });
+          options.tellSize(file);
         });
   }
 

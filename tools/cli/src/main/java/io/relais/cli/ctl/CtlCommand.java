@@ -37,6 +37,8 @@ public final class CtlCommand implements Callable<Integer> {
           MessageCommands.RetainedMessages.class,
           QueueCommands.Queues.class,
           TenantsCommand.class,
+          DeclarationCommands.Apply.class,
+          DeclarationCommands.Export.class,
           QueueCommands.Streams.class,
           AccessCommands.Authentication.class,
           AccessCommands.Users.class,

@@ -6,6 +6,7 @@ import io.relais.api.ApiClient;
 import io.relais.api.ApiFailure;
 import io.relais.api.Json;
 import io.relais.api.SqlQuery;
+import io.relais.cli.text.FileArguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -233,11 +234,13 @@ final class HistoryCommands implements Callable<Integer> {
               names = "--raw",
               description = "In CSV, put no ' before a text that begins like a formula.")
           boolean raw,
+      @Option(names = "--parquet", description = "Write Parquet, whatever the name of the output.")
+          boolean parquet,
       @Parameters(paramLabel = "SQL", description = "For example 'select count(*) from plant'.")
           String sql)
       throws IOException {
     if (output != null) {
-      return download(asked, PATH + "sql/export", new SqlQuery(sql), output, raw);
+      return download(asked, PATH + "sql/export", new SqlQuery(sql), output, raw, parquet);
     }
     return asked.run(
         api -> {
@@ -264,13 +267,15 @@ final class HistoryCommands implements Callable<Integer> {
       @Option(
               names = {"-o", "--output"},
               paramLabel = "FILE",
-              description = "Its name ends in .csv or .parquet.",
+              description = "Its name ends in .csv or .parquet. Or -, for standard output.",
               required = true)
           Path output,
       @Option(
               names = "--raw",
               description = "In CSV, put no ' before a text that begins like a formula.")
           boolean raw,
+      @Option(names = "--parquet", description = "Write Parquet, whatever the name of the output.")
+          boolean parquet,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
       @Parameters(
               paramLabel = "FIELD",
@@ -283,22 +288,37 @@ final class HistoryCommands implements Callable<Integer> {
         tags.addTo(ApiClient.path(PATH + "export", range.query(measurement, field))),
         null,
         output,
-        raw);
+        raw,
+        parquet);
   }
 
   private static int download(
-      ApiOptions asked, String path, @Nullable SqlQuery body, Path output, boolean raw)
+      ApiOptions asked,
+      String path,
+      @Nullable SqlQuery body,
+      Path output,
+      boolean raw,
+      boolean parquet)
       throws IOException {
     String name = output.toString().toLowerCase(Locale.ROOT);
-    if (!name.endsWith(".csv") && !name.endsWith(".parquet")) {
+    if (!parquet
+        && !FileArguments.isStream(output)
+        && !name.endsWith(".csv")
+        && !name.endsWith(".parquet")) {
       throw asked.wrong("--output is '" + output + "'; the name must end in .csv or .parquet");
     }
-    String ending = name.substring(name.lastIndexOf('.') + 1);
+    String ending = parquet || name.endsWith(".parquet") ? "parquet" : "csv";
     var format = raw ? Map.of("format", ending, "raw", "true") : Map.of("format", ending);
     return asked.run(
         api -> {
-          api.download(body == null ? "GET" : "POST", ApiClient.path(path, format), body, output);
-          asked.say("Wrote " + output);
+          FileArguments.write(
+              output,
+              out ->
+                  api.downloadTo(
+                      body == null ? "GET" : "POST", ApiClient.path(path, format), body, out));
+          if (!FileArguments.isStream(output)) {
+            asked.say("Wrote " + output);
+          }
         });
   }
 

@@ -22,7 +22,7 @@ public final class PassphraseOption {
   /// @return null if there is none
   public @Nullable String read() throws IOException {
     if (file == null) {
-      return System.getenv("RELAIS_PASSPHRASE");
+      return ApiOptions.secret("RELAIS_PASSPHRASE");
     }
     try (InputStream in = Files.newInputStream(file)) {
       return SavedText.strict(in.readNBytes(BYTES_MAX));

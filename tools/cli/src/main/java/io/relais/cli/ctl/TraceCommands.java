@@ -2,8 +2,8 @@ package io.relais.cli.ctl;
 
 import io.relais.api.ApiClient;
 import io.relais.api.TraceRequest;
+import io.relais.cli.text.FileArguments;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -115,8 +115,11 @@ final class TraceCommands implements Callable<Integer> {
     return asked.run(
         api -> {
           Map<String, String> query = Map.of("format", text ? "text" : "json");
-          api.download(ApiClient.path(ONE + "/download", query, name), to);
-          asked.say("%s: %,d bytes".formatted(to, Files.size(to)));
+          FileArguments.write(
+              to,
+              out ->
+                  api.downloadTo("GET", ApiClient.path(ONE + "/download", query, name), null, out));
+          asked.tellSize(to);
         });
   }
 

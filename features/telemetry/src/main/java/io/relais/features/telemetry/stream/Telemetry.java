@@ -46,6 +46,7 @@ public final class Telemetry implements AutoCloseable {
   private final Clock clock;
   private final Store store;
   private final StreamKeeper keeper;
+  private volatile boolean holdsSinks;
   private final History history;
   private final String historyAddress;
   private final Follower historyFollower;
@@ -177,7 +178,7 @@ public final class Telemetry implements AutoCloseable {
         sinks.remove(running.settings.name());
       }
     }
-    for (NamedSink sink : settings.sinks()) {
+    for (NamedSink sink : holdsSinks ? List.<NamedSink>of() : settings.sinks()) {
       var task =
           new Follower.Task(
               sink.name(), sink.name(), sink.batchPoints(), sink.batchTime(), store::leads);
@@ -381,5 +382,10 @@ public final class Telemetry implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// No sink starts from now on. Their backlogs stay.
+  public void holdSinks() {
+    holdsSinks = true;
   }
 }

@@ -1,0 +1,104 @@
+package io.relais.admin.monitor;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.Overview;
+import io.relais.broker.Administration;
+import io.relais.node.feature.Meters;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.runtime.Clock;
+import io.relais.storage.KeptState;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// The metrics of named queues and of the queues of shared groups.
+///
+/// Owner: any thread. Limits: [#QUEUES_MAX], because clients choose these names.
+public final class QueueWatch implements MetricsSampler.Watcher {
+  private static final int QUEUES_MAX = 1_000;
+  private static final int LABEL_MAX = 512;
+
+  private final Administration broker;
+  private final Clock clock;
+  private final QueueAges ages = new QueueAges();
+  private CompletableFuture<List<KeptState.Depth>> reading =
+      CompletableFuture.completedFuture(List.of());
+
+  public QueueWatch(Administration broker, Clock clock) {
+    this.broker = broker;
+    this.clock = clock;
+  }
+
+  private long seconds() {
+    return TimeUnit.NANOSECONDS.toSeconds(clock.nanos());
+  }
+
+  private synchronized CompletableFuture<List<KeptState.Depth>> read() {
+    if (reading.isDone()) {
+      reading =
+          broker
+              .queues()
+              .depths(QUEUES_MAX + 1)
+              .thenApply(
+                  all -> {
+                    ages.see(all, seconds());
+                    return all;
+                  });
+    }
+    return reading;
+  }
+
+  @Override
+  public void look(Overview now) {
+    if (broker.store().sizes().queuedMessages() > 0) {
+      var unused = read();
+    }
+  }
+
+  /// A store that hangs must not hold up the other metrics.
+  public void measure(Meters meters) {
+    Optional<List<KeptState.Depth>> found =
+        read()
+            .thenApply(Optional::of)
+            .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS)
+            .join();
+    List<KeptState.Depth> shown =
+        found.orElse(List.of()).stream()
+            .filter(one -> one.filter().text().length() <= LABEL_MAX)
+            .limit(QUEUES_MAX)
+            .toList();
+    meters.gauge(
+        "queues.incomplete",
+        "1 while queues lack their series: beyond 1000, or because the store does not answer",
+        found.equals(Optional.of(shown)) ? 0 : 1);
+    for (KeptState.Depth one : shown) {
+      SubscriptionFilter filter = one.filter();
+      String[] tags = {
+        "queue",
+        requireNonNull(filter.group()),
+        "filter",
+        filter.filter(),
+        "kind",
+        filter.kind() == SubscriptionFilter.Kind.QUEUE ? "queue" : "share"
+      };
+      meters.gauge(
+          "queue.messages",
+          "Messages that no consumer of a queue has got yet, on all nodes",
+          one.messages(),
+          tags);
+      meters.gauge("queue.bytes", "Size of the messages in a queue", one.bytes(), tags);
+      meters.gauge(
+          "queue.consumers",
+          "Consumers of a queue, on all nodes",
+          broker.queues().consumers(filter),
+          tags);
+      meters.gauge(
+          "queue.oldest.age.seconds",
+          "How long the first message of a queue has waited, at most since this node started",
+          ages.age(one.id(), seconds()),
+          tags);
+    }
+  }
+}

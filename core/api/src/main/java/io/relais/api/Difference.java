@@ -1,0 +1,16 @@
+package io.relais.api;
+
+import java.util.List;
+
+/// What it takes to make a node or cluster match a declaration.
+///
+/// @param adopted how many entries exist already, and count as declared from now on
+/// @param restart keys of the configuration that take effect after a restart
+/// @param fingerprint is the same for the same changes
+public record Difference(
+    List<Change> changes, int adopted, List<String> restart, String fingerprint) {
+  /// @param action `add`, `change` or `remove`
+  /// @param section like `users`
+  /// @param details lines that begin with `-` or `+`, without secrets
+  public record Change(String action, String section, String name, List<String> details) {}
+}

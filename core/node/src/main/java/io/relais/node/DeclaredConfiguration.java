@@ -1,0 +1,133 @@
+package io.relais.node;
+
+import io.relais.api.Json;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.FieldCheck;
+import io.relais.broker.control.Revisions;
+import io.relais.node.declared.ChangeSet;
+import io.relais.node.declared.Declarable;
+import io.relais.server.config.SettingSecrets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The section `configuration`: what the API can set, nested as in relais.yaml.
+record DeclaredConfiguration(
+    ConfigurationCalls calls,
+    RunningConfiguration running,
+    Revisions revisions,
+    SettingSecrets secrets)
+    implements Declarable {
+  @Override
+  public String section() {
+    return "configuration";
+  }
+
+  @Override
+  public Object export() {
+    ObjectNode root = Json.MAPPER.createObjectNode();
+    calls
+        .maskedValues()
+        .forEach(
+            (key, value) -> {
+              if (running.problemWithSetting(key, value) == null
+                  && running.setElsewhere(key) == null) {
+                List<String> path = List.of(key.split("\\.", -1));
+                ObjectNode within = root;
+                for (String step : path.subList(0, path.size() - 1)) {
+                  within = within.withObjectProperty(step);
+                }
+                within.set(path.getLast(), value);
+              }
+            });
+    return root;
+  }
+
+  @Override
+  public Map<String, JsonNode> entries(JsonNode section) {
+    Map<String, JsonNode> all = new TreeMap<>();
+    Declarable.super.entries(section).forEach((key, value) -> flatten(key, value, all));
+    return all;
+  }
+
+  private void flatten(String key, JsonNode value, Map<String, JsonNode> all) {
+    if (value.isObject()
+        && !value.isEmpty()
+        && running.problemWithSetting(key, Json.MAPPER.createObjectNode()) != null) {
+      value.forEachEntry((name, inner) -> flatten(key + "." + name, inner, all));
+    } else if (all.put(key, value) != null) {
+      throw ApiException.invalid(key, "is declared twice");
+    }
+  }
+
+  @Override
+  public void plan(Map<String, JsonNode> wanted, Set<String> removed, ChangeSet changes) {
+    synchronized (calls) {
+      Map<String, JsonNode> before = revisions.values();
+      Map<String, JsonNode> values = new TreeMap<>(before);
+      values.keySet().removeAll(removed);
+      changes.each(
+          wanted, JsonNode.class, (key, value) -> values.putAll(checked(key, value, before)));
+      if (!values.equals(before)) {
+        ConfigurationCalls.Prepared next =
+            calls.prepare(values, changes.caller(), changes.address(), null);
+        describe(before, values, changes);
+        changes.needsRestart(ConfigurationCalls.told(null, next.revision().changes()).restart());
+        changes.add(() -> revisions.creation(next.revision()));
+        changes.around(
+            commit -> {
+              calls.applyAndStore(next, commit);
+              revisions.trim();
+            });
+      }
+    }
+  }
+
+  private Map<String, JsonNode> checked(String key, JsonNode value, Map<String, JsonNode> before) {
+    String elsewhere = running.setElsewhere(key);
+    new FieldCheck()
+        .none(
+            "",
+            key.equals("authorization.rules")
+                ? "has its own section, access-rules"
+                : running.problemWithSetting(key, value))
+        .require(elsewhere == null, "", "is set in " + elsewhere + "; remove it there or here")
+        .throwIfAny();
+    Map<String, JsonNode> given = Map.of(key, value);
+    Map<String, JsonNode> whole =
+        secrets.unmasked(given, before.containsKey(key) ? Map.of(key, before.get(key)) : Map.of());
+    if (!secrets.masked(whole).equals(secrets.masked(given))) {
+      throw ApiException.invalid(
+          "",
+          "has "
+              + KEPT
+              + ", but no secret is stored for this address; give it with from-file or from-env");
+    }
+    return whole;
+  }
+
+  private void describe(
+      Map<String, JsonNode> before, Map<String, JsonNode> after, ChangeSet changes) {
+    Set<String> keys = new TreeSet<>(before.keySet());
+    keys.addAll(after.keySet());
+    for (String key : keys) {
+      if (!Objects.equals(before.get(key), after.get(key))
+          && !changes.differs(key, shown(key, before), shown(key, after))) {
+        changes.note("change", key, List.of("+ another secret"));
+      }
+    }
+  }
+
+  private @Nullable Object shown(String key, Map<String, JsonNode> values) {
+    JsonNode value = values.get(key);
+    return value == null
+        ? null
+        : value.isContainer() ? running.shown(key, value) : List.of(running.shown(key, value));
+  }
+}

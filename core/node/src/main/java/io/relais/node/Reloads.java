@@ -1,0 +1,106 @@
+package io.relais.node;
+
+import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.Trouble;
+import io.relais.runtime.Worker;
+import io.relais.server.config.Configuration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads the configuration file again, and raises an alarm while the node does not run with it.
+///
+/// Owner: any thread that may wait.
+public final class Reloads implements Feature {
+  private static final Logger LOG = LoggerFactory.getLogger(Reloads.class);
+  private static final AlarmKind FAILED = AlarmKind.critical("reload-failed");
+  private static final Duration PERIOD = Duration.ofSeconds(2);
+
+  private final RunningConfiguration running;
+  private @Nullable Worker watch;
+  private byte[] seen = {}; // by the watch
+  private byte[] applied = {};
+  private volatile @Nullable String problem;
+
+  Reloads(FeatureContext context) {
+    running = context.node().running();
+    context.alarms(
+        List.of(FAILED),
+        () ->
+            problem instanceof String why
+                ? List.of(
+                    new Trouble(FAILED, null, "The node runs with its old configuration: " + why))
+                : List.of());
+    context.metrics(
+        meters ->
+            meters.gauge(
+                "config.last.reload.successful",
+                "0 while the last reload of the configuration has failed",
+                problem == null ? 1 : 0));
+    Path file = context.node().configurationFile();
+    if (file != null && context.configuration().reloadOnChange()) {
+      watch = Worker.platform("reload", () -> context.node().isReady() ? look(file) : PERIOD);
+      watch.startAfter(PERIOD);
+    }
+  }
+
+  /// Waits until the file is the same twice, because half of it could be valid and lack the rules.
+  private Duration look(Path file) {
+    try {
+      byte[] now = Files.readAllBytes(file);
+      if (now.length > 0 && Arrays.equals(now, seen) && !Arrays.equals(now, applied)) {
+        applied = now;
+        reload();
+      }
+      seen = now;
+    } catch (IOException e) {
+      applied = new byte[0];
+      onFailed(file + " cannot be read");
+    }
+    return PERIOD;
+  }
+
+  void reload() {
+    List<String> errors;
+    try {
+      RunningConfiguration.Plan plan = running.reload();
+      plan.apply();
+      LOG.info("Read the configuration again: {} keys changed", plan.changes().size());
+      return;
+    } catch (RunningConfiguration.Unfit e) {
+      errors = e.errors().stream().map(one -> one.field() + ": " + one.message()).toList();
+    } catch (IOException e) {
+      errors = List.of(String.valueOf(e.getMessage()));
+    }
+    errors.forEach(error -> LOG.error("The configuration did not change: {}", error));
+    onFailed(errors.getFirst());
+  }
+
+  void onFailed(String why) {
+    problem = why;
+  }
+
+  /// Why the last reload has failed, or null.
+  public @Nullable String problem() {
+    return problem;
+  }
+
+  /// Each change reads the file too.
+  @Override
+  public Runnable reconfigure(Configuration next) {
+    return () -> problem = null;
+  }
+
+  @Override
+  public void close() {
+    if (watch != null) {
+      watch.closeAndWait(PERIOD);
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.relais.node.declared;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.relais.api.Difference;
+import io.relais.api.Json;
+import io.relais.api.Problem.FieldError;
+import io.relais.broker.control.ApiException;
+import io.relais.rest.BodyErrors;
+import io.relais.rest.Caller;
+import io.relais.runtime.WebService;
+import io.relais.storage.Command;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Collects the mistakes of a declaration, its difference, and the commands that would apply it.
+///
+/// Owner: one request.
+public final class ChangeSet {
+  /// Files write `client-id`, as the configuration does.
+  static final JsonMapper FILES =
+      Json.MAPPER
+          .rebuild()
+          .propertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)
+          .changeDefaultPropertyInclusion(
+              all -> all.withValueInclusion(JsonInclude.Include.NON_NULL))
+          .build();
+
+  private static final int DETAILS_MAX = 40;
+  private static final Set<String> SECRETS = Set.of("password-hash", "hash", "secret");
+
+  final List<FieldError> errors = new ArrayList<>();
+  final List<Difference.Change> changes = new ArrayList<>();
+  final List<String> restart = new ArrayList<>();
+  final List<Supplier<Command>> commands = new ArrayList<>();
+  final List<Consumer<Runnable>> aroundCommit = new ArrayList<>();
+  private final Caller caller;
+  private final String address;
+  private String section = "";
+
+  ChangeSet(Caller caller, String address) {
+    this.caller = caller;
+    this.address = address;
+  }
+
+  public Caller caller() {
+    return caller;
+  }
+
+  public String address() {
+    return address;
+  }
+
+  void inSection(String name, Runnable planning) {
+    section = name;
+    collect(name, planning);
+  }
+
+  /// Goes on after a wrong entry, so that all mistakes are found.
+  public <T> void each(
+      Map<String, JsonNode> entries, Class<T> type, BiConsumer<String, T> planning) {
+    entries.forEach(
+        (name, json) ->
+            collect(join(section, name), () -> planning.accept(name, read(json, type))));
+  }
+
+  public static <T> T read(JsonNode json, Class<T> type) {
+    if (json.isNull()) {
+      throw ApiException.invalid("", "has no value");
+    }
+    try {
+      return FILES.treeToValue(json, type);
+    } catch (DatabindException e) {
+      throw BodyErrors.of(e);
+    }
+  }
+
+  private void collect(String place, Runnable planning) {
+    try {
+      planning.run();
+    } catch (ApiException e) {
+      List<FieldError> found = requireNonNullElse(e.problem().errors(), List.of());
+      found.forEach(one -> errors.add(new FieldError(join(place, one.field()), one.message())));
+      if (found.isEmpty()) {
+        errors.add(new FieldError(place, String.valueOf(e.getMessage())));
+      }
+    }
+  }
+
+  private static String join(String outer, String inner) {
+    return inner.isEmpty() || inner.startsWith("[") ? outer + inner : outer + "." + inner;
+  }
+
+  /// Notes how an entry changes. Null: it does not exist.
+  ///
+  /// @return whether it does
+  public boolean differs(String name, @Nullable Object before, @Nullable Object after) {
+    if (Objects.equals(before, after)) {
+      return false;
+    }
+    Map<String, String> old = lines(before);
+    Map<String, String> next = lines(after);
+    List<String> details =
+        after == null
+            ? only(old, next, "- ").filter(line -> line.startsWith("- name:")).toList()
+            : Stream.concat(only(old, next, "- "), only(next, old, "+ ")).toList();
+    note(
+        before == null ? "add" : after == null ? "remove" : "change",
+        name,
+        details.isEmpty() && before != null && after != null
+            ? List.of("+ another order")
+            : details);
+    return true;
+  }
+
+  public void note(String action, String name, List<String> details) {
+    List<String> shown = new ArrayList<>(details.subList(0, Math.min(DETAILS_MAX, details.size())));
+    if (details.size() > DETAILS_MAX) {
+      shown.add("+ and " + (details.size() - DETAILS_MAX) + " more lines");
+    }
+    changes.add(new Difference.Change(action, section, name, shown));
+  }
+
+  private static Stream<String> only(
+      Map<String, String> in, Map<String, String> notIn, String sign) {
+    return in.entrySet().stream()
+        .filter(one -> !notIn.containsKey(one.getKey()))
+        .map(one -> sign + one.getValue());
+  }
+
+  /// A line for each field and each item of a list, and how it may be shown.
+  private static Map<String, String> lines(@Nullable Object value) {
+    Map<String, String> lines = new LinkedHashMap<>();
+    JsonNode json = FILES.valueToTree(value);
+    if (json.isArray()) {
+      json.forEach(item -> lines.put(item.toString(), item.toString()));
+    }
+    json.forEachEntry(
+        (name, field) -> {
+          for (JsonNode one : field.isArray() ? field : List.of(field)) {
+            lines.put(
+                name + one,
+                name
+                    + ": "
+                    + (SECRETS.contains(name)
+                        ? Declarable.KEPT
+                        : one.isString() ? WebService.shown(one.stringValue()) : one));
+          }
+        });
+    return lines;
+  }
+
+  /// @param command is made only if the changes are applied
+  public void add(Supplier<Command> command) {
+    commands.add(command);
+  }
+
+  /// @param wrapper gets what stores all changes, and must run it once
+  public void around(Consumer<Runnable> wrapper) {
+    aroundCommit.add(wrapper);
+  }
+
+  public void needsRestart(List<String> keys) {
+    restart.addAll(keys);
+  }
+}

@@ -1,0 +1,148 @@
+package io.relais.node.declared;
+
+import io.relais.api.Difference;
+import io.relais.api.Json;
+import io.relais.api.Problem.FieldError;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.control.DocumentStore;
+import io.relais.cluster.Store;
+import io.relais.rest.BearerTokens;
+import io.relais.rest.Caller;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.Command;
+import io.relais.storage.CommandCodec;
+import io.relais.storage.table.ByteWriter;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Compares a declaration with what is stored, and applies the difference as one command. It
+/// remembers the names that were declared, because it removes no others.
+///
+/// Owner: any thread that may wait. Of two that apply at the same time, the store refuses one.
+public final class Declarations {
+  private static final String COLLECTION = "declared";
+  private static final String VERSION = "version";
+
+  private static final int COMMAND_BYTES_MAX = 8 << 20; // what an external log takes
+
+  private final DocumentStore store;
+  private final Map<String, Declarable> sections = new TreeMap<>();
+
+  public Declarations(DocumentStore store, List<Declarable> sections) {
+    this.store = store;
+    sections.forEach(one -> this.sections.put(one.section(), one));
+  }
+
+  public static boolean isDeclared(DocumentStore store, String section, String name) {
+    return store.texts(COLLECTION).containsKey(section + "/" + name);
+  }
+
+  public JsonNode export() {
+    ObjectNode all = Json.MAPPER.createObjectNode();
+    sections.forEach((name, one) -> all.set(name, ChangeSet.FILES.valueToTree(one.export())));
+    // Without its empty list, the access rules would be missing from the declaration.
+    return all.remove(
+        sections.keySet().stream()
+            .filter(name -> all.get(name).isEmpty() && !isDeclared(store, name, ""))
+            .toList());
+  }
+
+  /// A valid declaration that is not applied yet.
+  public record Plan(Difference difference, Runnable apply) {}
+
+  /// @throws ApiException with all mistakes
+  public Plan plan(ObjectNode declared, Caller caller, String address) {
+    if (!store.hasFormat(ClusterFormats.FOURTH)) {
+      throw ApiException.conflict("Nothing can be declared: " + Store.NOT_FINALIZED);
+    }
+    String version = store.texts(COLLECTION).get(VERSION);
+    var changes = new ChangeSet(caller, address);
+    for (String name : declared.propertyNames()) {
+      if (!sections.containsKey(name)) {
+        changes.errors.add(
+            new FieldError(
+                name,
+                "is no section; use "
+                    + String.join(", ", sections.keySet())
+                    + ". Keys of relais.yaml go below configuration"));
+      }
+    }
+    Set<String> fresh = new HashSet<>();
+    sections.forEach(
+        (name, one) ->
+            changes.inSection(name, () -> plan(one, declared.get(name), changes, fresh)));
+    if (!changes.errors.isEmpty()) {
+      throw ApiException.invalid(changes.errors);
+    }
+    changes.changes.stream()
+        .filter(one -> one.action().equals("add"))
+        .forEach(one -> fresh.remove(one.section() + "/" + one.name()));
+    var difference =
+        new Difference(
+            changes.changes,
+            fresh.size(),
+            changes.restart,
+            BearerTokens.hash(version + changes.changes));
+    return new Plan(difference, () -> apply(changes, version));
+  }
+
+  private void plan(
+      Declarable section, @Nullable JsonNode given, ChangeSet changes, Set<String> fresh) {
+    Map<String, JsonNode> wanted = given == null ? Map.of() : section.entries(given);
+    String prefix = section.section() + "/";
+    Set<String> removed = new TreeSet<>();
+    store.texts(COLLECTION).tailMap(prefix).keySet().stream()
+        .takeWhile(id -> id.startsWith(prefix))
+        .forEach(id -> removed.add(id.substring(prefix.length())));
+    for (String name : wanted.keySet()) {
+      if (!removed.remove(name)) {
+        fresh.add(prefix + name);
+        changes.add(() -> new Command.PutDocument(COLLECTION, prefix + name, false, "true"));
+      }
+    }
+    removed.forEach(name -> changes.add(() -> new Command.DropDocument(COLLECTION, prefix + name)));
+    section.plan(wanted, removed, changes);
+  }
+
+  private void apply(ChangeSet changes, @Nullable String version) {
+    if (changes.commands.isEmpty()) {
+      return;
+    }
+    List<Command> all = new ArrayList<>();
+    all.add(
+        version == null
+            ? new Command.PutDocument(COLLECTION, VERSION, true, "1")
+            : new Command.ReplaceDocument(
+                COLLECTION, VERSION, version, Long.toString(Long.parseLong(version) + 1)));
+    changes.commands.forEach(one -> all.add(one.get()));
+    var together = new Command.Together(all);
+    var encoded = new ByteWriter(1_024);
+    CommandCodec.write(encoded, together);
+    if (encoded.length() > COMMAND_BYTES_MAX) {
+      throw ApiException.conflict(
+          "Nothing was changed, because the difference has more than 8 MiB; apply it in steps");
+    }
+    Runnable commit =
+        () -> {
+          if (!BrokerAnswers.found(store.submit(together))) {
+            throw ApiException.conflict(
+                "Nothing was changed, because somebody else made a change at the same moment; try again");
+          }
+        };
+    for (Consumer<Runnable> wrapper : changes.aroundCommit) {
+      Runnable inner = commit;
+      commit = () -> wrapper.accept(inner);
+    }
+    commit.run();
+  }
+}

@@ -1,0 +1,71 @@
+package io.relais.storage;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Applies one [Command.Together]. Room that it frees does not count, so no change can fail after
+/// the check.
+///
+/// Owner: the applier.
+final class JointChange {
+  private final Users users;
+  private final Documents documents;
+  private final Map<String, Long> growthByCollection = new TreeMap<>();
+  private long growthOfUsers;
+  private boolean isAsExpected = true;
+
+  JointChange(Users users, Documents documents) {
+    this.users = users;
+    this.documents = documents;
+  }
+
+  Outcome apply(List<Command> changes) {
+    List<Runnable> steps = changes.stream().map(this::prepare).toList();
+    if (!isAsExpected) {
+      return new Outcome.Found(false);
+    }
+    if (!users.hasRoomFor(growthOfUsers)) {
+      return Usage.noMemoryFor("users");
+    }
+    for (Map.Entry<String, Long> one : growthByCollection.entrySet()) {
+      if (documents.bytes(one.getKey()) + one.getValue() > documents.collectionBytesMax()) {
+        return Usage.noMemoryFor("documents of '" + one.getKey() + "'");
+      }
+    }
+    steps.forEach(Runnable::run);
+    return new Outcome.Found(true);
+  }
+
+  private Runnable prepare(Command change) {
+    return switch (change) {
+      case Command.PutUser c -> {
+        growthOfUsers += users.growth(c.username(), new Users.Kept(c.passwordHash(), c.groups()));
+        yield () -> users.put(c);
+      }
+      case Command.PutDocument c -> {
+        isAsExpected &= replaced(c.collection(), c.id(), c.content()) == null || !c.isNew();
+        yield () -> documents.put(c);
+      }
+      case Command.ReplaceDocument c -> {
+        isAsExpected &= c.expected().equals(replaced(c.collection(), c.id(), c.content()));
+        yield () -> documents.replace(c);
+      }
+      case Command.DropUser c -> () -> users.drop(c);
+      case Command.DropDocument c -> () -> documents.drop(c);
+      default ->
+          throw new IllegalArgumentException(change.getClass() + " cannot be applied with others");
+    };
+  }
+
+  /// Counts the new content, and returns the old one.
+  private @Nullable String replaced(String collection, String id, String content) {
+    String before = documents.get(collection, id);
+    long more = Documents.bytes(id, content) - Documents.bytes(id, before);
+    if (more > 0) {
+      growthByCollection.merge(collection, more, Long::sum);
+    }
+    return before;
+  }
+}

@@ -1,0 +1,61 @@
+package io.relais.server.store;
+
+import io.relais.storage.Backup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Arrays;
+
+/// Passes a backup on, and tells whether it has come to its end.
+///
+/// Owner: the thread that writes.
+public final class BackupEnding extends OutputStream {
+  private static final byte[] SIGNATURE = {'P', 'K', 5, 6};
+
+  private final OutputStream to;
+  private final byte[] last = new byte[22]; // the last record of a zip file
+
+  public BackupEnding(OutputStream to) {
+    this.to = to;
+  }
+
+  @Override
+  public void write(int one) throws IOException {
+    write(new byte[] {(byte) one}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int from, int length) throws IOException {
+    to.write(bytes, from, length);
+    int fresh = Math.min(length, last.length);
+    System.arraycopy(last, fresh, last, 0, last.length - fresh);
+    System.arraycopy(bytes, from + length - fresh, last, last.length - fresh, fresh);
+  }
+
+  public void require() throws IOException {
+    if (!Arrays.equals(last, 0, SIGNATURE.length, SIGNATURE, 0, SIGNATURE.length)) {
+      throw new IOException(Backup.INCOMPLETE);
+    }
+  }
+
+  /// A stream that writes here what is read from it.
+  InputStream reading(InputStream from) {
+    return new InputStream() {
+      @Override
+      public int read() throws IOException {
+        int one = from.read();
+        if (one >= 0) {
+          write(one);
+        }
+        return one;
+      }
+
+      @Override
+      public int read(byte[] bytes, int at, int length) throws IOException {
+        int count = from.read(bytes, at, length);
+        write(bytes, at, Math.max(0, count));
+        return count;
+      }
+    };
+  }
+}

@@ -1,0 +1,72 @@
+package io.relais.features.alarms;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.api.Channel;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.broker.control.FieldCheck;
+import io.relais.node.declared.ChangeSet;
+import io.relais.node.declared.Declarable;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// The section `channels`.
+record DeclaredChannels(Channels channels, DocumentCollection<Channel> documents)
+    implements Declarable {
+  @Override
+  public String section() {
+    return "channels";
+  }
+
+  @Override
+  public Object export() {
+    Map<String, Channel> all = channels.all();
+    all.replaceAll(
+        (name, one) ->
+            Channels.with(
+                one,
+                one.type() == Channel.Kind.SLACK ? KEPT : one.url(),
+                hasSecret(one) ? KEPT : null,
+                null));
+    return all;
+  }
+
+  private static boolean hasSecret(Channel channel) {
+    return !requireNonNullElse(channel.secret(), "").isEmpty();
+  }
+
+  @Override
+  public void plan(Map<String, JsonNode> wanted, Set<String> removed, ChangeSet changes) {
+    changes.each(
+        wanted,
+        Channel.class,
+        (name, given) -> {
+          boolean keepsSecret = KEPT.equals(given.secret());
+          Channel whole =
+              channels.completed(
+                  name,
+                  Channels.with(
+                      given,
+                      KEPT.equals(given.url()) ? null : given.url(),
+                      keepsSecret ? null : requireNonNullElse(given.secret(), ""),
+                      null));
+          new FieldCheck()
+              .require(
+                  !keepsSecret || hasSecret(whole),
+                  "secret",
+                  "is not stored for this address; give it with from-file or from-env")
+              .throwIfAny();
+          put(name, whole, changes);
+        });
+    removed.forEach(name -> put(name, null, changes));
+    Declarable.requireAtMost(Channels.CHANNELS_MAX, documents.ids(), wanted.keySet(), removed);
+  }
+
+  private void put(String name, @Nullable Channel channel, ChangeSet changes) {
+    if (changes.differs(name, documents.get(name), channel)) {
+      changes.add(() -> documents.change(name, channel));
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.relais.systemtests.api;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.broker.count.Counter;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.testkit.Commands;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class BackupDrillTest {
+  @TempDir private Path folder;
+
+  private EmbeddedRelais start(String data, String... more) {
+    return EmbeddedRelais.start(
+        Stream.concat(Stream.of("store=disk", "data=" + folder.resolve(data)), Stream.of(more))
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void a_backup_goes_through_pipes_and_one_that_is_cut_short_says_so() throws IOException {
+    try (var node = start("real");
+        Api api = Api.ready(node)) {
+      String said =
+          Script.run(
+              folder,
+              node,
+              api,
+              """
+          relais store backup - | cat >first
+          test ! -e ./-
+          relais store backup /dev/fd/1 | relais store restore - second
+          mkfifo pipe
+          relais store verify pipe & relais store backup pipe; wait $!
+          test -p pipe
+          head -c 900 first | relais store restore - third || echo restore $?
+          head -c -5 first | relais store verify - || echo verify $?
+          relais store export second -o - | relais store import fourth -i -
+          relais store export second -o - >/dev/full || echo export $?
+          """);
+
+      assertThat(said)
+          .containsSubsequence(
+              "OK",
+              "OK",
+              "is incomplete",
+              "restore 1",
+              "is incomplete",
+              "verify 1",
+              "Imported",
+              "export 1");
+      assertThat(api.get("/metrics").body())
+          .containsPattern("relais_backup_last_timestamp_seconds [1-9]");
+    }
+  }
+
+  @Test
+  void the_drill_of_the_manual_takes_nothing_from_a_live_bridge() throws IOException {
+    String drill =
+        Files.readString(Commands.inRepository("docs/backup-and-upgrade.md"))
+            .split("## Try a backup", -1)[1]
+            .split("```(sh)?", -1)[1];
+    var service = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    try (service;
+        var other = EmbeddedRelais.start();
+        var node = start("real");
+        Api api = Api.ready(node)) {
+      String changes =
+          "{'changes': {'bridges.up': {'url': 'mqtt://127.0.0.1:%d', 'topics': [{'filter': 'in/#', 'direction': 'in', 'qos': 1}]}}}"
+              .formatted(other.tcp().getPort());
+      MqttSocket subscriber = node.clients().connected(MQTT_5).subscribe("in/#", 1);
+      MqttSocket publisher =
+          other.clients().connected(MQTT_5).publishRetained("in/first", "kept", 1);
+      api.send("PATCH", "/api/v1/configuration", Api.json(changes)).is(200);
+      assertThat(subscriber.receive().topic()).isEqualTo("in/first");
+      long connections = other.count(Counter.CONNECTIONS_ACCEPTED);
+
+      assertThat(
+              Script.run(
+                  folder,
+                  node,
+                  api,
+                  "relais store backup relais.backup"
+                      + drill.substring(0, drill.indexOf("relais start"))))
+          .contains("bridges.up", "isolated");
+      String url = "http://127.0.0.1:" + service.getLocalPort();
+      try (var copy =
+          start(
+              "drill",
+              "webhooks.0.name=w",
+              "webhooks.0.url=" + url,
+              "webhooks.0.events=client.connected",
+              "metrics.otlp.url=" + url,
+              "metrics.otlp.interval=1s",
+              "telemetry.sinks.s.type=http",
+              "telemetry.sinks.s.url=" + url,
+              "telemetry.rules.r.filter=r",
+              "telemetry.rules.r.to=s")) {
+        MqttSocket ofCopy =
+            copy.clients().connected(MQTT_5).publish("r", "1", 1).subscribe("in/#", 1);
+        assertThat(MqttSocket.text(ofCopy.receive())).isEqualTo("kept");
+        service.setSoTimeout(2_000);
+        assertThatThrownBy(service::accept).isInstanceOf(SocketTimeoutException.class);
+        for (int i = 0; i < 100; i++) {
+          publisher.publish("in/" + i, "x", 1);
+          assertThat(subscriber.receive().topic()).isEqualTo("in/" + i);
+        }
+        ofCopy.expectSilence();
+        assertThat(other.count(Counter.CONNECTIONS_ACCEPTED)).isEqualTo(connections);
+      }
+    }
+  }
+}

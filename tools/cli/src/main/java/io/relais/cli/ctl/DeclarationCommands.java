@@ -1,0 +1,168 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
+import io.relais.api.Difference;
+import io.relais.api.Json;
+import io.relais.api.Problem.FieldError;
+import io.relais.cli.text.FileArguments;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+import tools.jackson.dataformat.yaml.YAMLWriteFeature;
+
+/// `relais ctl apply` and `export`.
+final class DeclarationCommands {
+  private static final String PATH = "/api/v1/declaration";
+
+  private DeclarationCommands() {}
+
+  @Command(
+      name = "apply",
+      mixinStandardHelpOptions = true,
+      description =
+          "Shows how the node or cluster differs from a folder of YAML files, and makes it match: all or nothing. Removes only what was declared before.")
+  static final class Apply implements Callable<Integer> {
+    private static final int DIFFERS = 3;
+
+    @Mixin ApiOptions options = new ApiOptions();
+
+    @Parameters(paramLabel = "PATH", description = "The folder, or one file with everything.")
+    Path path = Path.of(".");
+
+    @Option(names = "--dry-run", description = "Only show the difference.")
+    boolean dryRun;
+
+    @Option(
+        names = "--check",
+        description = "Like --dry-run, with exit code 3 if there is a difference.")
+    boolean check;
+
+    @Option(
+        names = {"-y", "--yes"},
+        description = "Do not ask. It asks only in a terminal.")
+    boolean yes;
+
+    private boolean differs;
+
+    @Override
+    public Integer call() throws IOException {
+      var files = new DeclarationFiles(path, System.getenv());
+      options.waitAtMost(Duration.ofMinutes(5));
+      options.run(api -> apply(api, files));
+      return check && differs ? DIFFERS : 0;
+    }
+
+    private void apply(ApiClient api, DeclarationFiles files) throws IOException {
+      Difference difference = send(api, files, Map.of("dryRun", true));
+      differs = !difference.changes().isEmpty();
+      show(difference);
+      if (dryRun || check) {
+        return;
+      }
+      if (differs
+          && !yes
+          && System.console() instanceof Console terminal
+          && terminal.isTerminal()
+          && !String.valueOf(terminal.readLine("Apply this? [y/N] ")).matches("(?i)y(es)?")) {
+        throw new IOException("nothing was changed");
+      }
+      send(api, files, Map.of("fingerprint", difference.fingerprint()));
+      if (differs) {
+        options.say("Applied.");
+      }
+    }
+
+    private Difference send(ApiClient api, DeclarationFiles files, Map<String, ?> query)
+        throws IOException {
+      try {
+        return api.call("PUT", ApiClient.path(PATH, query), files.declaration(), Difference.class);
+      } catch (ApiFailure e) {
+        List<FieldError> errors = e.problem().errors();
+        if (errors == null || errors.isEmpty()) {
+          throw e;
+        }
+        errors.forEach(one -> options.warn(files.placeOf(one.field()) + " " + one.message()));
+        throw new IOException("nothing was changed", e);
+      }
+    }
+
+    private void show(Difference difference) {
+      for (Difference.Change one : difference.changes()) {
+        options.say(String.join(" ", one.action(), one.section(), one.name()).strip());
+        one.details().forEach(line -> options.say("    " + line));
+      }
+      if (difference.adopted() > 0) {
+        options.say(
+            "Entries that exist already, and are managed by these files once they are applied: "
+                + difference.adopted());
+      }
+      if (!difference.restart().isEmpty()) {
+        options.say("Needs a restart: " + String.join(", ", difference.restart()));
+      }
+      options.tell(
+          Json.MAPPER.valueToTree(difference),
+          differs ? "Changes: " + difference.changes().size() : "No difference.");
+    }
+  }
+
+  @Command(
+      name = "export",
+      mixinStandardHelpOptions = true,
+      description =
+          "Writes all that 'apply' can manage as YAML files. They have the hashes of passwords and keys, and whole URLs.")
+  static final class Export implements Callable<Integer> {
+    @Mixin ApiOptions options = new ApiOptions();
+
+    @Parameters(
+        paramLabel = "DIR",
+        description = "A folder without YAML files, or - for standard output.")
+    Path folder = Path.of(".");
+
+    @Override
+    public Integer call() throws IOException {
+      if (Files.isDirectory(folder)) {
+        try (var files = Files.newDirectoryStream(folder, "[!.]*.{yaml,yml}")) {
+          if (files.iterator().hasNext()) {
+            throw new IOException(folder + " has YAML files already; name another folder");
+          }
+        }
+      }
+      return options.run(api -> write(api.call("GET", PATH, null, ObjectNode.class)));
+    }
+
+    private void write(ObjectNode all) throws IOException {
+      all.withObjectProperty("users"); // so that even a new node gives something to apply
+      if (FileArguments.isStream(folder)) {
+        write(folder, all);
+        return;
+      }
+      Files.createDirectories(folder);
+      for (String section : all.propertyNames()) {
+        Path file = folder.resolve(section + ".yaml");
+        write(file, all.objectNode().set(section, all.get(section)));
+        options.tellSize(file);
+      }
+    }
+
+    private static void write(Path file, JsonNode content) throws IOException {
+      var yaml =
+          YAMLMapper.builder()
+              .disable(YAMLWriteFeature.WRITE_DOC_START_MARKER, YAMLWriteFeature.SPLIT_LINES)
+              .build();
+      FileArguments.write(file, out -> out.write(yaml.writeValueAsBytes(content)));
+    }
+  }
+}
