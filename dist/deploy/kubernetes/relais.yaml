@@ -173,7 +173,7 @@ spec:
                 secretKeyRef: { name: "relais-admin", key: password }
             - name: RELAIS_JVM_OPTIONS
               value: "-Xmx938m -XX:MaxDirectMemorySize=469m"
-            - { name: RELAIS_RELOAD_ON_CHANGE, value: "true" }
+            - { name: "RELAIS_RELOAD_ON_CHANGE", value: "true" }
           ports:
             - { name: mqtt, containerPort: 1883 }
             - { name: ws, containerPort: 8083 }

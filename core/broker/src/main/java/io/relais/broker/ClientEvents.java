@@ -137,7 +137,8 @@ final class ClientEvents {
           client,
           details.apply(begin(loop, client, client.clientId()), UnaryOperator.identity()));
     }
-    if (client.mount() instanceof Mount mount) {
+    Mount mount = client.mount();
+    if (mount != null) {
       var own = new Topic(mount.mounted(topic.name));
       if (isWanted(loop, own)) {
         publish(

@@ -166,7 +166,8 @@ final class Inbound {
     }
     Delivery delivery = distributor.delivery();
     delivery.begin(view, !topics.isRewritten(), route, clientId, expiry(view), loop.nowMillis());
-    if (session.tenant() instanceof Tenant tenant) {
+    Tenant tenant = session.tenant();
+    if (tenant != null) {
       onFromTenant(tenant, view, delivery);
     }
     act(judge(delivery, route, packetId), delivery, route, packetId);
@@ -461,7 +462,7 @@ final class Inbound {
   private void store(
       Delivery delivery, Route route, ChosenMembers members, boolean unmatched, Owed owed) {
     Message message = delivery.message();
-    if (refuseIfTenantIsFull(message, owed)) {
+    if (refuseIfTenantIsFull(message, route, owed)) {
       return;
     }
 
@@ -496,7 +497,7 @@ final class Inbound {
       acks.begin(packetId);
     }
     Owed owed = owe(delivery, route, packetId, true);
-    if (refuseIfTenantIsFull(message, owed)) {
+    if (refuseIfTenantIsFull(message, route, owed)) {
       return;
     }
     long atMillis = loop.nowMillis() + delayMillis;
@@ -510,10 +511,12 @@ final class Inbound {
   }
 
   /// The store would accept the message, so this answers in its place.
-  private boolean refuseIfTenantIsFull(Message message, Owed owed) {
+  private boolean refuseIfTenantIsFull(Message message, Route route, Owed owed) {
     Tenant tenant = session.tenant();
     String full =
-        tenant == null || !takesRoom(message, owed) ? null : tenant.submit(message.bytes());
+        tenant == null || !owed.survives()
+            ? null
+            : tenant.submit(message.bytes(), isDeletion(message, route, tenant));
     if (full == null) {
       return false;
     }
@@ -530,9 +533,12 @@ final class Inbound {
     return true;
   }
 
-  /// A full tenant can still delete its retained messages.
-  private static boolean takesRoom(Message message, Owed owed) {
-    return owed.survives() && !(message.retain() && message.payload().length == 0);
+  /// A full tenant can still delete its retained messages, but not fill its queues that way.
+  private static boolean isDeletion(Message message, Route route, Tenant tenant) {
+    return message.retain()
+        && message.payload().length == 0
+        && route.delayed() == null
+        && (!route.isDurable(message.qos()) || tenant.hasReserveLeft());
   }
 
   // ---- answers
@@ -569,7 +575,8 @@ final class Inbound {
   /// @param unmatched whether the route had no subscribers
   private void onStored(Outcome outcome, Message message, boolean unmatched, Owed owed) {
     assert loop.inEventLoop();
-    if (session.tenant() instanceof Tenant tenant && takesRoom(message, owed)) {
+    Tenant tenant = session.tenant();
+    if (tenant != null && owed.survives()) {
       tenant.onStored(message.bytes());
     }
     answer(outcome, message, unmatched, owed);

@@ -115,6 +115,7 @@ final class Opening {
       return;
     }
     Packet.Will will = connect.will();
+    String problem = problemWithId(connect.clientId());
     if (connection.isOfBridge()) {
       admission.ask(reports.attached(asking(), connect), connect, peer);
     } else if (settings.mqtt().redirectTo() != null) {
@@ -125,7 +126,7 @@ final class Opening {
       life.refuse(
           ReasonCode.QUOTA_EXCEEDED,
           "The limit of " + settings.limits().connections() + " connections is reached");
-    } else if (problemWithId(connect.clientId()) instanceof String problem) {
+    } else if (problem != null) {
       life.refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, problem); // [MQTT-3.1.3-8]
     } else if (will != null && !isTopicName(will.topic())) {
       life.refuse(ReasonCode.TOPIC_NAME_INVALID, "the will's topic is not one to publish to");
@@ -200,9 +201,11 @@ final class Opening {
   void onAdmitted() {
     Client client = client();
     // The listener may have made the user name its ID.
-    if (!connection.isOfBridge()
-        && rules.tenancy().settings().withUsernameAsId().contains(client.listener())
-        && problemWithId(client.ownId()) instanceof String problem) {
+    String problem =
+        rules.tenancy().settings().withUsernameAsId().contains(client.listener())
+            ? problemWithId(client.ownId())
+            : null;
+    if (problem != null) {
       life.refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, problem);
       return;
     }
@@ -217,7 +220,7 @@ final class Opening {
       return;
     }
     Tenant tenant = admission.tenant();
-    if (will.retain() && tenant != null && !tenant.hasRoomForWills()) {
+    if (will.retain() && tenant != null && !tenant.hasReserveLeft()) {
       leaveWillOut("its tenant stores twice its limit");
       return;
     }
@@ -249,6 +252,7 @@ final class Opening {
 
   /// @return null if a rule applies to the topic but cannot rewrite it
   private Packet.@Nullable Will rewritten(Packet.Will will, Client by) {
+    Mount mount = by.mount();
     return switch (rules.rewrites().now().ofTopic(will.topic(), by)) {
       case Rewrites.Outcome.Same() -> will;
       case Rewrites.Outcome.Other(String topic, int unused) ->
@@ -259,7 +263,7 @@ final class Opening {
                   will.payload(),
                   will.qos(),
                   will.retain(),
-                  by.mount() instanceof Mount mount
+                  mount != null
                       ? MountedMessages.withResponse(will.properties(), mount::mounted)
                       : will.properties());
       case Rewrites.Outcome.Refused unused -> null;

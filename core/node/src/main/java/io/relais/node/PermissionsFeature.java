@@ -107,7 +107,8 @@ final class PermissionsFeature implements Feature {
   private List<Trouble> troubles() {
     List<Trouble> all = new ArrayList<>();
     for (CachedPermissions one : sources) {
-      if (one.problem() instanceof String why) {
+      String why = one.problem();
+      if (why != null) {
         all.add(new Trouble(FAILING, one.name(), one.name() + " gives no decision: " + why));
       }
     }

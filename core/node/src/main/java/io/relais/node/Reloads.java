@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,10 +34,12 @@ public final class Reloads implements Feature {
     context.alarms(
         List.of(FAILED),
         () ->
-            problem instanceof String why
-                ? List.of(
-                    new Trouble(FAILED, null, "The node runs with its old configuration: " + why))
-                : List.of());
+            Stream.ofNullable(problem)
+                .map(
+                    why ->
+                        new Trouble(
+                            FAILED, null, "The node runs with its old configuration: " + why))
+                .toList());
     context.metrics(
         meters ->
             meters.gauge(

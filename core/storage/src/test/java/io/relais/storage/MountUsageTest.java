@@ -1,5 +1,6 @@
 package io.relais.storage;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.protocol.MalformedPacket;
@@ -54,7 +55,9 @@ class MountUsageTest {
         new Command.Append(Message.of("t/x", new byte[500], 1, false), null, 0, 0, List.of(), 0),
         1);
 
-    assertThat(usage.bytes()).isGreaterThan(500).isEqualTo(state.keptSession(id).queuedBytes());
+    assertThat(usage.bytes())
+        .isGreaterThan(500)
+        .isEqualTo(requireNonNull(state.keptSession(id)).queuedBytes());
     assertThat(
             List.of(usage.sessions(), usage.connectedBesides("n1"), usage.connectedBesides("n2")))
         .containsExactly(1, 1, 0);

@@ -92,8 +92,8 @@ public final class DeclarationCalls {
   private Difference apply(Call call) throws IOException {
     Declarations.Plan plan = declarations.plan(body(call), call.caller(), call.address());
     Difference difference = plan.difference();
-    if (call.query("fingerprint") instanceof String expected
-        && !expected.equals(difference.fingerprint())) {
+    String expected = call.query("fingerprint");
+    if (expected != null && !expected.equals(difference.fingerprint())) {
       throw ApiException.conflict(
           "Nothing was changed, because the difference is not the one that was shown; try again");
     }

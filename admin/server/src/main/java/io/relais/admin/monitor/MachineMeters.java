@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param https that of the dashboard
 public record MachineMeters(Node node, @Nullable ServerTls https) {
   public void measure(Meters meters) {
-    if (node.data() instanceof Path data) {
+    Path data = node.data();
+    if (data != null) {
       meters.gauge(
           "disk.free.bytes",
           "Free space on the disk of the data directory",
@@ -33,8 +34,9 @@ public record MachineMeters(Node node, @Nullable ServerTls https) {
     if (https != null) {
       expiry(meters, "admin", https.certificate().getNotAfter().toInstant());
     }
-    if (node.broker().administration().store().control() instanceof ClusterControl cluster
-        && cluster.certificate() instanceof X509Certificate own) {
+    ClusterControl cluster = node.broker().administration().store().control();
+    X509Certificate own = cluster == null ? null : cluster.certificate();
+    if (own != null) {
       expiry(meters, "cluster", own.getNotAfter().toInstant());
     }
   }

@@ -119,7 +119,8 @@ public final class Explainer {
         yield null;
       }
       case Tenancy.Placed placed -> {
-        if (placed.tenant() instanceof Tenant tenant) {
+        Tenant tenant = placed.tenant();
+        if (tenant != null) {
           steps.add(
               new Step(
                   "tenant",

@@ -109,9 +109,9 @@ public final class Tenant {
   /// Counts a message for the store until [#onStored].
   ///
   /// @return why there is no room for it, or null
-  public @Nullable String submit(int bytes) {
+  public @Nullable String submit(int bytes, boolean isExempt) {
     long limit = settings.storedBytes();
-    if (submittedBytes.addAndGet(bytes) + stored.bytes() > limit && limit > 0) {
+    if (submittedBytes.addAndGet(bytes) + stored.bytes() > limit && limit > 0 && !isExempt) {
       onStored(bytes);
       return refusal(Count.REFUSED_MESSAGES, limit, "stored-bytes");
     }
@@ -122,8 +122,8 @@ public final class Tenant {
     submittedBytes.addAndGet(-bytes);
   }
 
-  /// Wills have more room than messages, because the clients that empty the queues have wills too.
-  public boolean hasRoomForWills() {
+  /// Wills and deletions have twice the room, because clients need them to free some.
+  public boolean hasReserveLeft() {
     long limit = settings.storedBytes();
     return limit == 0 || stored.bytes() / 2 < limit;
   }

@@ -83,10 +83,10 @@ class TenancyTest {
     assertThat(tenant.enter("y", true)).contains("tenants.a.sessions");
     tenant.leave("x");
     assertThat(tenant.enter("y", true)).isNull();
-    assertThat(tenant.submit(100)).isNull();
-    assertThat(tenant.submit(1)).contains("tenants.a.stored-bytes");
+    assertThat(tenant.submit(100, false)).isNull();
+    assertThat(tenant.submit(1, false)).contains("tenants.a.stored-bytes");
     tenant.onStored(100);
-    assertThat(tenant.submit(100)).isNull();
+    assertThat(tenant.submit(100, false)).isNull();
   }
 
   @Test
@@ -94,7 +94,7 @@ class TenancyTest {
     var off = new RateSettings(RateLimits.OFF, RateLimits.OFF, RateLimits.OFF, RateLimits.OFF);
     List<Rates> nodes = List.of(new Rates(off, 1, 10, true), new Rates(off, 1, 10, true));
     nodes.forEach(one -> one.setTenants(Map.of(new Mount("a/"), new RateLimits(1, 0, 0, 0))));
-    Client client = client("a", null, null, "x");
+    Client client = client("a", "a", "a", "x");
     var use = new ByteWriter(64);
 
     assertThat(nodes.getFirst().exceededAfterLogin(client.named("x", new Mount("a/")), 0)).isNull();

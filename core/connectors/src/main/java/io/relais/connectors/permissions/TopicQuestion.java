@@ -3,7 +3,6 @@ package io.relais.connectors.permissions;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.broker.access.Client;
-import io.relais.protocol.Mount;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -56,7 +55,7 @@ public record TopicQuestion(
               ? at.getAddress().getHostAddress()
               : "";
       case "cert_common_name" -> requireNonNullElse(client.commonName(), "");
-      case "mountpoint" -> client.mount() instanceof Mount mount ? mount.prefix() : "";
+      case "mountpoint" -> client.mount() == null ? "" : client.mount().prefix();
       case "topic" -> topic;
       case "action" -> isPublish ? "publish" : "subscribe";
       case "qos" -> Integer.toString(qos);

@@ -167,9 +167,10 @@ final class Overlay {
       Origin origin = new Origin.Environment(name);
       String rest = name.substring("RELAIS_".length());
       Optional<List<String>> path = path(root, table, rest);
+      List<String> inFile = path(root, table, withoutFile(rest)).orElse(null);
       if (path.isPresent()) {
         put(path.get(), environment.getOrDefault(name, ""), origin);
-      } else if (path(root, table, withoutFile(rest)).orElse(null) instanceof List<String> inFile) {
+      } else if (inFile != null) {
         putFromFile(inFile, name, environment);
       } else if (belongsToALaterPart(rest)) {
         problems.add(

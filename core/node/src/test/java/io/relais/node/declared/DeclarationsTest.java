@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 class DeclarationsTest {
-  record Note(int lineCount, String secret) {}
+  record Note(int lineCount, @Nullable String secret) {}
 
   private final MemoryDocuments store = new MemoryDocuments();
   private final DocumentCollection<Note> notes =

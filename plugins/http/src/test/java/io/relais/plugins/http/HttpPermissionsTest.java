@@ -10,6 +10,7 @@ import io.relais.connectors.permissions.Permissions;
 import io.relais.connectors.permissions.TopicQuestion;
 import io.relais.plugins.http.HttpPermissionsSettings.Format;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +73,7 @@ class HttpPermissionsTest {
     List<String> asked = new CopyOnWriteArrayList<>();
     HttpServer server =
         HttpServer.create(
-            new InetSocketAddress("127.0.0.1", 0),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             0,
             "/acl",
             exchange -> {

@@ -97,7 +97,8 @@ class TenantIsolationTest {
       if (client == null || choice == 0) {
         connect(tenant, id, nodes.apply(random.nextInt(3)));
       } else if (choice == 1) {
-        connected.remove(tenant + id).cut();
+        connected.remove(tenant + id);
+        client.cut();
       } else if (choice < 9) {
         int index = random.nextInt(FILTERS.size());
         client.send(

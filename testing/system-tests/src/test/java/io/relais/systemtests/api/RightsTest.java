@@ -110,6 +110,10 @@ class RightsTest {
       POST bans | operator | bans:write
       DELETE bans/{id} | operator | bans:write
       GET queues | viewer | queues:read
+      GET tenants | viewer | tenants:read
+      GET declaration | administrator | no scopes
+      PUT declaration | administrator | no scopes
+      DELETE authorization/cache | operator | authorization:write
       DELETE queues/{name} | operator | queues:write
       GET streams | viewer | streams:read
       GET drops | viewer | drops:read

@@ -72,9 +72,10 @@ final class DeclarationCommands {
       if (dryRun || check) {
         return;
       }
+      Console terminal = System.console();
       if (differs
           && !yes
-          && System.console() instanceof Console terminal
+          && terminal != null
           && terminal.isTerminal()
           && !String.valueOf(terminal.readLine("Apply this? [y/N] ")).matches("(?i)y(es)?")) {
         throw new IOException("nothing was changed");
@@ -90,7 +91,7 @@ final class DeclarationCommands {
       try {
         return api.call("PUT", ApiClient.path(PATH, query), files.declaration(), Difference.class);
       } catch (ApiFailure e) {
-        List<FieldError> errors = e.problem().errors();
+        List<FieldError> errors = e.problem() == null ? null : e.problem().errors();
         if (errors == null || errors.isEmpty()) {
           throw e;
         }

@@ -51,7 +51,8 @@ final class DeclarationFiles {
     for (int end = field.length();
         end > 0;
         end = Math.max(field.lastIndexOf('.', end - 1), field.lastIndexOf('[', end - 1))) {
-      if (places.get(field.substring(0, end)) instanceof String place) {
+      String place = places.get(field.substring(0, end));
+      if (place != null) {
         return place + ": " + field;
       }
     }
@@ -128,7 +129,8 @@ final class DeclarationFiles {
     if (parser.isCurrentAlias()) {
       throw wrong(field, "is a YAML alias; write the value again");
     }
-    if (parser.getRawTag() instanceof String tag && tag.startsWith("!")) {
+    String tag = parser.getRawTag();
+    if (tag != null && tag.startsWith("!")) {
       throw wrong(field, "has a YAML tag; use from-file or from-env, or put the value in quotes");
     }
     if (parser.currentToken() == JsonToken.START_OBJECT) {

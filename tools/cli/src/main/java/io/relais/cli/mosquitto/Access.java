@@ -219,7 +219,8 @@ final class Access {
   private void addTenants(Map<String, Object> configuration) {
     Map<String, List<String>> byMountPoint = new LinkedHashMap<>();
     for (ListenerSection listener : guards.keySet()) {
-      if (listener.option("mount_point") instanceof Line line) {
+      Line line = listener.option("mount_point");
+      if (line != null) {
         byMountPoint.computeIfAbsent(line.value(), _ -> new ArrayList<>()).add(name(listener));
         report.note(
             line,

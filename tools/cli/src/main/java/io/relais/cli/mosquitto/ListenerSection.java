@@ -365,11 +365,13 @@ final class ListenerSection {
     if (own == null) {
       return;
     }
-    if (Mount.problem(own.value()) instanceof String problem) {
+    String problem = Mount.problem(own.value());
+    if (problem != null) {
       obstruct(own, problem);
     }
     for (ListenerSection other : all) {
-      if (other.option("mount_point") instanceof Line outer
+      Line outer = other.option("mount_point");
+      if (outer != null
           && !own.value().equals(outer.value())
           && own.value().startsWith(outer.value())) {
         obstruct(
