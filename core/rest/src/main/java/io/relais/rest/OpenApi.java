@@ -299,11 +299,7 @@ public final class OpenApi {
   }
 
   private static void addFile(String type, ObjectNode content) {
-    ObjectNode schema =
-        content
-            .putObject(type)
-            .putObject("schema")
-            .put("type", type.equals(JSON) ? "object" : "string");
+    ObjectNode schema = content.putObject(type).putObject("schema").put("type", "string");
     if (!type.equals(JSON) && !type.startsWith("text/")) {
       schema.put("format", "binary");
     }

@@ -33,11 +33,15 @@ public interface KeptState {
   record Depth(
       SubscriptionFilter filter, long id, int messages, long bytes, long head, long next) {}
 
-  List<Depth> depths(int limit);
+  default List<Depth> depths(int limit) {
+    throw new UnsupportedOperationException("This state is from before 1.1.0");
+  }
 
   /// Counts for these mount points from now on, and for no others. A new one costs a pass over all
   /// sessions and its retained messages.
-  void countFor(Map<String, MountUsage> byPrefix);
+  default void countFor(Map<String, MountUsage> byPrefix) {
+    throw new UnsupportedOperationException("This state is from before 1.1.0");
+  }
 
   /// Finds the persistent sessions and shared groups that match a topic.
   Matching matching(String topic);

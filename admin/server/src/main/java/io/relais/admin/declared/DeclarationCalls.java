@@ -12,7 +12,6 @@ import io.relais.broker.control.DocumentStore;
 import io.relais.node.Node;
 import io.relais.node.declared.Declarable;
 import io.relais.node.declared.Declarations;
-import io.relais.rest.ApiRouter;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.Operations;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// The calls behind `relais ctl apply` and `export`.
@@ -52,15 +52,11 @@ public final class DeclarationCalls {
             Role.ADMINISTRATOR,
             "Export all that can be declared, with the hashes of passwords and keys")
         .unbounded()
-        .givesOther("application/json")
-        .does(
+        .gives(JsonNode.class)
+        .by(
             call -> {
               audit.note(call, null, null);
-              ApiRouter.send(
-                  call.exchange(),
-                  200,
-                  Json.MAPPER.writeValueAsBytes(declarations.export()),
-                  "application/json");
+              return declarations.export();
             });
     operations
         .put(

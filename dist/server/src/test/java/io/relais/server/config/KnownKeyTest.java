@@ -97,7 +97,9 @@ class KnownKeyTest {
             "plugins",
             "authentication.sql",
             "authentication.redis",
-            "authentication.ldap");
+            "authentication.ldap",
+            "authorization.no-match",
+            "reload-on-change");
     assertThat(SCHEMA.key("webhooks.0.headers.0.value-file"))
         .map(KnownKey::setBy)
         .hasValue(SetBy.FILE);

@@ -172,7 +172,10 @@ class SecretsTest {
       assertThat(
               restore(program, plain, "copied", "--key-file=" + folder.resolve("data/secret.key"))
                   .output())
-          .doesNotContain("phone");
+          .contains(
+              "secrets            restored",
+              "reaches outside    bridges.up, channel phone, telemetry.sinks.db, webhook w")
+          .containsOnlyOnce("phone");
     }
     assertThat(List.of(key("with"), key("copied"))).containsOnly(key("data"));
 

@@ -33,6 +33,8 @@ class InstallTest {
       assertThat(host.run("systemd-analyze verify relais.service")).isEmpty();
       assertThat(host.run("dpkg --listfiles relais").lines())
           .contains(
+              "/usr/share/doc/relais/docs/tenants.md",
+              "/usr/share/doc/relais/dist/monitoring/prometheus-alerts.yml",
               "/usr/share/man/man1/relais.1.gz",
               "/usr/share/bash-completion/completions/relais",
               "/usr/share/zsh/vendor-completions/_relais");

@@ -24,6 +24,9 @@ class InterfacesTest {
   /// The lines of a release that were given up on purpose, below a comment that says why.
   private static final String WITHDRAWN = "interfaces-withdrawn.txt";
 
+  /// What a release did without describing it.
+  private static final String UNRECORDED = "interfaces-unrecorded.txt";
+
   @BeforeAll
   static void recordIfAsked(@TempDir Path directory) throws IOException {
     String checkout = System.getProperty("relais.checkout");
@@ -88,6 +91,11 @@ class InterfacesTest {
   private static Interfaces offeredBy(Path release) throws IOException {
     List<String> facts = new ArrayList<>(Files.readAllLines(release.resolve(RECORDED)));
     facts.removeAll(withdrawnFrom(release));
+    if (Files.exists(release.resolve(UNRECORDED))) {
+      Files.readAllLines(release.resolve(UNRECORDED)).stream()
+          .filter(line -> !line.startsWith("#"))
+          .forEach(facts::add);
+    }
     return Interfaces.of(facts);
   }
 
