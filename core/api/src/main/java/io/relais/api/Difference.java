@@ -4,7 +4,7 @@ import java.util.List;
 
 /// What it takes to make a node or cluster match a declaration.
 ///
-/// @param adopted how many entries exist already, and count as declared from now on
+/// @param adopted how many entries exist already as they should, and count as declared from now on
 /// @param restart keys of the configuration that take effect after a restart
 /// @param fingerprint is the same for the same changes
 public record Difference(

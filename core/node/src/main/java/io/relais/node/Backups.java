@@ -56,7 +56,9 @@ public final class Backups {
           history,
           () -> Json.MAPPER.writeValueAsBytes(node.secrets().forBackup(passphrase)),
           to);
-      times().putLater(LAST, node.clock().instant().getEpochSecond());
+      if (store.hasQuorum()) { // otherwise its data may be old
+        times().putLater(LAST, node.clock().instant().getEpochSecond());
+      }
     } finally {
       one.release();
     }

@@ -12,6 +12,7 @@ import io.relais.api.Problem.FieldError;
 import io.relais.api.Role;
 import io.relais.broker.Administration;
 import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
 import io.relais.broker.control.Revisions;
 import io.relais.broker.control.SecretFields;
@@ -365,7 +366,7 @@ public final class ConfigurationCalls {
   }
 
   public Declarable declarable() {
-    return new DeclaredConfiguration(this, running, revisions, secrets);
+    return new DeclaredConfiguration(this, running, revisions, secrets, DocumentStore.of(broker));
   }
 
   private synchronized ConfigurationResult reload(Call call) {

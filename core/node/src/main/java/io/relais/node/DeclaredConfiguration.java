@@ -2,17 +2,21 @@ package io.relais.node;
 
 import io.relais.api.Json;
 import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
 import io.relais.broker.control.Revisions;
 import io.relais.node.declared.ChangeSet;
 import io.relais.node.declared.Declarable;
 import io.relais.server.config.SettingSecrets;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -22,8 +26,11 @@ record DeclaredConfiguration(
     ConfigurationCalls calls,
     RunningConfiguration running,
     Revisions revisions,
-    SettingSecrets secrets)
+    SettingSecrets secrets,
+    DocumentStore documents)
     implements Declarable {
+  private static final String WEBHOOKS = "webhooks";
+
   @Override
   public String section() {
     return "configuration";
@@ -57,12 +64,60 @@ record DeclaredConfiguration(
   }
 
   private void flatten(String key, JsonNode value, Map<String, JsonNode> all) {
-    if (value.isObject()
+    if (key.equals(WEBHOOKS) && value.isArray()) {
+      for (JsonNode one : value) {
+        putOnce(entryOf(one), one, all);
+      }
+    } else if (value.isObject()
         && !value.isEmpty()
         && running.problemWithSetting(key, Json.MAPPER.createObjectNode()) != null) {
       value.forEachEntry((name, inner) -> flatten(key + "." + name, inner, all));
-    } else if (all.put(key, value) != null) {
+    } else {
+      putOnce(key, value, all);
+    }
+  }
+
+  private static void putOnce(String key, JsonNode value, Map<String, JsonNode> all) {
+    if (all.put(key, value) != null) {
       throw ApiException.invalid(key, "is declared twice");
+    }
+  }
+
+  private static String entryOf(JsonNode webhook) {
+    return WEBHOOKS + "[" + webhook.path("name").asString("") + "]";
+  }
+
+  /// Webhooks are stored as one list, but declared one by one.
+  private static Map<String, JsonNode> withWholeWebhooks(
+      Map<String, JsonNode> wanted, Set<String> removed, Map<String, JsonNode> before) {
+    Predicate<String> isWebhook = key -> key.startsWith(WEBHOOKS + "[");
+    if (Stream.concat(wanted.keySet().stream(), removed.stream()).noneMatch(isWebhook)) {
+      return wanted;
+    }
+    Map<String, JsonNode> webhooks = new LinkedHashMap<>();
+    before
+        .getOrDefault(WEBHOOKS, Json.MAPPER.missingNode())
+        .forEach(one -> webhooks.put(entryOf(one), one));
+    webhooks.keySet().removeAll(removed);
+    Map<String, JsonNode> keys = new TreeMap<>();
+    wanted.forEach((key, value) -> (isWebhook.test(key) ? webhooks : keys).put(key, value));
+    keys.put(WEBHOOKS, Json.MAPPER.createArrayNode().addAll(webhooks.values()));
+    return keys;
+  }
+
+  /// An alarm whose channel does not exist would tell nobody.
+  private void checkChannels(JsonNode rule, boolean isChanged, ChangeSet changes) {
+    for (JsonNode channels : rule.path("alarms").findValues("channels")) {
+      for (JsonNode channel : channels) {
+        String name = channel.asString("");
+        boolean isUnknown =
+            !documents.texts("channels").containsKey(name) && !changes.has("add", "channels", name);
+        if (changes.has("remove", "channels", name) || isChanged && isUnknown) {
+          throw ApiException.invalid(
+              "alarms",
+              "names the channel '" + name + "', which would not exist; declare it in channels");
+        }
+      }
     }
   }
 
@@ -73,7 +128,13 @@ record DeclaredConfiguration(
       Map<String, JsonNode> values = new TreeMap<>(before);
       values.keySet().removeAll(removed);
       changes.each(
-          wanted, JsonNode.class, (key, value) -> values.putAll(checked(key, value, before)));
+          withWholeWebhooks(wanted, removed, before),
+          JsonNode.class,
+          (key, value) -> values.putAll(checked(key, value, before)));
+      changes.each(
+          values,
+          JsonNode.class,
+          (key, value) -> checkChannels(value, !value.equals(before.get(key)), changes));
       if (!values.equals(before)) {
         ConfigurationCalls.Prepared next =
             calls.prepare(values, changes.caller(), changes.address(), null);

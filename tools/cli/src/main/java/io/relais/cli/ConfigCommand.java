@@ -149,6 +149,7 @@ final class ConfigCommand implements Runnable {
       code = checkWritten(output, out, err);
     }
     out.flush();
+    FileArguments.requirePrinted();
     if (!imported.leftOut().isEmpty()) {
       err.println(
           "relais: the result would not serve all clients of mosquitto; see LEFT OUT at its top");

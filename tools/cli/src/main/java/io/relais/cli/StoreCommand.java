@@ -327,9 +327,7 @@ final class StoreCommand implements Runnable {
     String version = Version.ofRelais();
     if (output == null) {
       StoreFiles.export(path, spec.commandLine().getOut(), version);
-      if (System.out.checkError()) {
-        throw new IOException("The export is incomplete, because standard output did not take it");
-      }
+      FileArguments.requirePrinted();
     } else {
       FileArguments.write(output, PrivateFile.bytesOf(to -> StoreFiles.export(path, to, version)));
     }

@@ -99,6 +99,7 @@ public final class ClientCalls {
             Role.OPERATOR,
             "End a subscription of a client")
         .query("filter", String.class, "Topic filter, as the list of subscriptions shows it")
+        .requires("filter")
         .ofClient()
         .by(this::unsubscribe);
     operations

@@ -109,7 +109,8 @@ record DeclaredUsers(Users stored, BuiltInUsers users, Passwords passwords) impl
         password != null && old != null && passwords.matches(name, password, old)
             ? old
             : given.passwordHash;
-    if (changes.differs(name, find(name), new Entry(null, requireNonNullElse(hash, ""), groups))) {
+    if (changes.differs(
+        name, find(name), new Entry(null, requireNonNullElse(hash, KEPT), groups))) {
       changes.add(
           () ->
               new Command.PutUser(

@@ -79,13 +79,25 @@ public final class ChangeSet {
   }
 
   public static <T> T read(JsonNode json, Class<T> type) {
-    if (json.isNull()) {
-      throw ApiException.invalid("", "has no value");
+    if (json.isNull() || type != JsonNode.class) {
+      requireValues(json, "");
     }
     try {
       return FILES.treeToValue(json, type);
     } catch (DatabindException e) {
       throw BodyErrors.of(e);
+    }
+  }
+
+  /// An empty `username` or `scopes` would mean all of them.
+  private static void requireValues(JsonNode json, String field) {
+    if (json.isNull()) {
+      throw ApiException.invalid(field, "has no value; give it one, or leave it out");
+    }
+    json.forEachEntry(
+        (name, inner) -> requireValues(inner, field.isEmpty() ? name : field + "." + name));
+    for (int i = 0; json.isArray() && i < json.size(); i++) {
+      requireValues(json.get(i), field + "[" + i + "]");
     }
   }
 
@@ -156,7 +168,7 @@ public final class ChangeSet {
                 name + one,
                 name
                     + ": "
-                    + (SECRETS.contains(name)
+                    + (SECRETS.contains(name) && !one.asString().isEmpty()
                         ? Declarable.KEPT
                         : one.isString() ? WebService.shown(one.stringValue()) : one));
           }
@@ -172,6 +184,16 @@ public final class ChangeSet {
   /// @param wrapper gets what stores all changes, and must run it once
   public void around(Consumer<Runnable> wrapper) {
     aroundCommit.add(wrapper);
+  }
+
+  /// Whether a section that comes earlier in the alphabet has noted this.
+  public boolean has(String action, String otherSection, String name) {
+    return changes.stream()
+        .anyMatch(
+            one ->
+                one.name().equals(name)
+                    && one.section().equals(otherSection)
+                    && one.action().equals(action));
   }
 
   public void needsRestart(List<String> keys) {

@@ -84,9 +84,8 @@ public final class Declarations {
     if (!changes.errors.isEmpty()) {
       throw ApiException.invalid(changes.errors);
     }
-    changes.changes.stream()
-        .filter(one -> one.action().equals("add"))
-        .forEach(one -> fresh.remove(one.section() + "/" + one.name()));
+    changes.changes.forEach(one -> fresh.remove(one.section() + "/" + one.name()));
+    fresh.removeIf(id -> id.endsWith("]")); // parts of a list, whose change is noted as a whole
     var difference =
         new Difference(
             changes.changes,

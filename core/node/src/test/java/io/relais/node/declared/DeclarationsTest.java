@@ -97,13 +97,13 @@ class DeclarationsTest {
     assertThatThrownBy(
             () ->
                 apply(
-                    "{ note: 1, notes: { a: { line-count: 1 }, b: { line-count: x }, c: null } }"))
+                    "{ note: 1, notes: { a: { line-count: 1 }, b: { line-count: x }, c: null, d: { line-count: 1, secret: null } } }"))
         .isInstanceOfSatisfying(
             ApiException.class,
             e ->
                 assertThat(e.problem().errors())
                     .map(FieldError::field)
-                    .containsExactly("note", "notes.b.line-count", "notes.c"));
+                    .containsExactly("note", "notes.b.line-count", "notes.c", "notes.d.secret"));
     assertThat(notes.ids()).isEmpty();
   }
 }

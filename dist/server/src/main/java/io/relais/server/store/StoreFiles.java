@@ -205,7 +205,7 @@ public final class StoreFiles {
       } catch (StoreFailure e) {
         throw new IOException(e.getMessage() + "; 'relais store check' tells more", e);
       } catch (UncheckedIOException e) {
-        throw new IOException(e.getMessage(), e);
+        throw new IOException(requireNonNull(e.getCause()).getMessage(), e);
       }
       to.flush();
     }

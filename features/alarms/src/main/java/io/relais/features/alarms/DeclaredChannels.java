@@ -43,6 +43,12 @@ record DeclaredChannels(Channels channels, DocumentCollection<Channel> documents
         wanted,
         Channel.class,
         (name, given) -> {
+          new FieldCheck()
+              .require(
+                  !KEPT.equals(given.url()) || documents.get(name) != null,
+                  "url",
+                  "is not stored here; give it with from-file or from-env")
+              .throwIfAny();
           boolean keepsSecret = KEPT.equals(given.secret());
           Channel whole =
               channels.completed(

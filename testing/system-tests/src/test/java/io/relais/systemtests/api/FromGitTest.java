@@ -146,4 +146,29 @@ class FromGitTest {
       assertThat(api.get("/api/v1/authorization/rules").body()).contains("mended");
     }
   }
+
+  @Test
+  void webhooks_of_others_stay_and_an_alarm_keeps_its_channel() {
+    String hook =
+        "[{'name': '%s', 'url': 'http://127.0.0.1:"
+            + ServerProcess.freePort()
+            + "', 'events': ['alarm.cleared']}]";
+    String rule =
+        "'configuration': {'telemetry.rules.r': {'filter': 'r', 'alarms': [{'name': 'a', 'silence': '1h', 'channels': ['c']}]}}";
+    try (var node = EmbeddedRelais.start();
+        Api api = Api.ready(node)) {
+      api.send(
+              "PATCH",
+              "/api/v1/configuration",
+              Api.json("{'changes': {'webhooks': " + hook.formatted("theirs") + "}}"))
+          .is(200);
+      apply(api, "{'configuration': {'webhooks': " + hook.formatted("ours") + "}}").is(200);
+      assertThat(api.get("/api/v1/webhooks").body()).contains("theirs", "ours");
+
+      assertThat(apply(api, "{" + rule + "}").is(400).body()).contains("names the channel 'c'");
+      apply(api, "{'channels': {'c': {'type': 'mqtt', 'to': 'c'}}, " + rule + "}").is(200);
+      assertThat(apply(api, "{" + rule + "}").is(400).body()).contains("names the channel 'c'");
+      assertThat(api.get("/api/v1/webhooks").body()).contains("theirs").doesNotContain("ours");
+    }
+  }
 }

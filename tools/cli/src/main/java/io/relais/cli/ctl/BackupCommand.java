@@ -1,11 +1,13 @@
 package io.relais.cli.ctl;
 
 import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
 import io.relais.api.BackupRequest;
 import io.relais.api.StoredSecrets;
 import io.relais.cli.text.FileArguments;
 import io.relais.server.store.BackupEnding;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -39,6 +41,9 @@ public final class BackupCommand implements Callable<Integer> {
     return options.run(
         api -> {
           warnAboutSecrets(api, given != null);
+          if (api.isCluster()) {
+            warnUnlessReady(api);
+          }
           FileArguments.write(
               file,
               out -> {
@@ -61,6 +66,15 @@ public final class BackupCommand implements Callable<Integer> {
     } else if (secrets.any() && !hasPassphrase) {
       options.warn(
           "this backup lacks the key for the stored secrets. Keep a copy of it (secret.key in the data directory, unless you have configured one), or use --passphrase-file. Otherwise you must enter them again after a restore");
+    }
+  }
+
+  private void warnUnlessReady(ApiClient api) throws IOException {
+    try {
+      api.downloadTo("GET", "/health/ready", null, OutputStream.nullOutputStream());
+    } catch (ApiFailure e) {
+      options.warn(
+          "this node does not say that it is ready, so its data may be older than that of its cluster");
     }
   }
 }

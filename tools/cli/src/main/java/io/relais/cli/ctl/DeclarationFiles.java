@@ -3,9 +3,11 @@ package io.relais.cli.ctl;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.Json;
+import io.relais.cli.text.FileArguments;
 import io.relais.formats.SavedText;
 import io.relais.server.config.YamlReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -71,7 +73,8 @@ final class DeclarationFiles {
     try (Stream<Path> files = Files.list(path)) {
       for (Path one : files.sorted().toList()) {
         String name = one.getFileName().toString();
-        if (!name.startsWith(".") && (Files.isDirectory(one) || name.matches("(?i).*\\.ya?ml"))) {
+        if (!name.startsWith(".")
+            && (Files.isDirectory(one) || !Files.exists(one) || name.matches("(?i).*\\.ya?ml"))) {
           readAll(one);
         }
       }
@@ -79,15 +82,18 @@ final class DeclarationFiles {
   }
 
   private void read(Path file) throws IOException {
-    if (Files.size(file) > FILE_BYTES_MAX) {
+    byte[] bytes;
+    try (InputStream in = FileArguments.read(file)) {
+      bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+    }
+    if (bytes.length > FILE_BYTES_MAX) {
       throw new IOException(file + " has more than 3 MiB; split it");
     }
     try (var parser =
         (YAMLParser)
             YAMLFactory.builder()
                 .build()
-                .createParser(
-                    ObjectReadContext.empty(), SavedText.withComments(Files.readAllBytes(file)))) {
+                .createParser(ObjectReadContext.empty(), SavedText.withComments(bytes))) {
       while (parser.nextToken() != null) {
         if (parser.currentToken() == JsonToken.START_OBJECT) {
           readFields(parser, file, "", all);
@@ -147,6 +153,10 @@ final class DeclarationFiles {
       }
       return items;
     }
+    if (field.matches(".*(password|secret|token|key|value)")
+        && parser.getString().matches("(.* )?\\$(\\{[A-Z_].*}|[A-Z]+_[A-Z_]+)")) {
+      throw wrong(field, "looks like a variable, which is not replaced; write { from-env: NAME }");
+    }
     return parser.currentToken() == JsonToken.VALUE_NULL
         ? all.nullNode()
         : scalar(parser.currentToken(), parser.getString());
@@ -169,7 +179,7 @@ final class DeclarationFiles {
       String name = fields.get("from-env").asString("");
       String value = environment.getOrDefault(name, "");
       if (value.isEmpty()) {
-        throw wrong(field, "needs the variable " + name + ", which is not set");
+        throw wrong(field, "needs the variable " + name + ", which is empty or not set");
       }
       return all.stringNode(value);
     }

@@ -39,4 +39,11 @@ public final class FileArguments {
   public static InputStream read(Path file) throws IOException {
     return file.toString().equals("-") ? System.in : Files.newInputStream(file);
   }
+
+  /// `System.out` hides its errors.
+  public static void requirePrinted() throws IOException {
+    if (System.out.checkError()) {
+      throw new IOException("The output is incomplete, because standard output did not take it");
+    }
+  }
 }

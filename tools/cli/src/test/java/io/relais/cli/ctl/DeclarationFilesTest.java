@@ -48,6 +48,7 @@ class DeclarationFilesTest {
         "k: { from-env: Q }|needs the variable Q",
         "k: { from-file: none }|does not exist",
         "k: !secret a|YAML tag",
+        "password: ${P}|is not replaced",
         "k: [&a 1, *a]|YAML alias",
         "k: [|is not YAML",
         "- a|must have sections"
@@ -55,5 +56,11 @@ class DeclarationFilesTest {
   void a_mistake_names_its_file(String second, String message) {
     assertThatThrownBy(() -> read("users: { a: { password: x } }", second))
         .hasMessageContainingAll("c.yml", message);
+  }
+
+  @Test
+  void a_link_to_a_missing_folder_is_not_taken_as_empty() throws IOException {
+    Files.createSymbolicLink(folder.resolve("common"), folder.resolve("gone"));
+    assertThatThrownBy(() -> read("users: {}", "")).hasMessageContaining("common");
   }
 }
