@@ -274,7 +274,7 @@ final class ApiOptions {
     return given != null ? given : ask(prompt);
   }
 
-  private static Optional<Console> terminal() {
+  static Optional<Console> terminal() {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal);
   }
 

@@ -72,11 +72,10 @@ final class DeclarationCommands {
       if (dryRun || check) {
         return;
       }
-      Console terminal = System.console();
+      Console terminal = ApiOptions.terminal().orElse(null);
       if (differs
           && !yes
           && terminal != null
-          && terminal.isTerminal()
           && !String.valueOf(terminal.readLine("Apply this? [y/N] ")).matches("(?i)y(es)?")) {
         throw new IOException("nothing was changed");
       }
