@@ -220,7 +220,7 @@ final class Opening {
       return;
     }
     Tenant tenant = admission.tenant();
-    if (will.retain() && tenant != null && !tenant.hasReserveLeft()) {
+    if (tenant != null && !tenant.hasReserveLeft()) {
       leaveWillOut("its tenant stores twice its limit");
       return;
     }

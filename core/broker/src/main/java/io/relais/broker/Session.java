@@ -47,6 +47,7 @@ final class Session {
   private final SessionSubscriptions subscriptions;
   private final SocketAddress address;
   private final @Nullable WillTopic will;
+  private volatile boolean isWillDenied;
 
   /// The topic and options of the will, to check the access rules again.
   private record WillTopic(String topic, int qos, boolean retain) {}
@@ -202,6 +203,9 @@ final class Session {
     inbound.onRewrites(); // which may depend on the client's name
 
     subscriptions.onPolicy();
+    if (status.hasOtherPolicies()) {
+      var unused = mayPublishWill(); // now, because the end of the connection cannot wait for them
+    }
   }
 
   /// The details that operators can see.
@@ -314,12 +318,22 @@ final class Session {
   }
 
   /// Checks the will again, because the rules may have changed since the client connected. If the
-  /// policy cannot answer at once, its first answer counts.
+  /// policy cannot answer at once, its last answer counts.
   private boolean mayPublishWill() {
-    return will == null
-        || status
-                .policy()
-                .mayPublish(status.client(), will.topic(), will.qos(), will.retain(), later -> {})
-            != Policy.Verdict.DENY;
+    if (will != null) {
+      onWillVerdict(
+          status
+              .policy()
+              .mayPublish(
+                  status.client(), will.topic(), will.qos(), will.retain(), this::onWillVerdict));
+    }
+    return !isWillDenied;
+  }
+
+  /// Any thread.
+  private void onWillVerdict(Policy.Verdict verdict) {
+    if (verdict == Policy.Verdict.ALLOW || verdict == Policy.Verdict.DENY) {
+      isWillDenied = verdict == Policy.Verdict.DENY;
+    }
   }
 }

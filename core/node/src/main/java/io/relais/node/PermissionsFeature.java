@@ -23,7 +23,6 @@ import java.util.List;
 /// Runs `authorization.sources`. It is part of the kernel, so that no missing jar can switch them
 /// off.
 final class PermissionsFeature implements Feature {
-  private static final int THREADS = 16;
   private static final AlarmKind FAILING = AlarmKind.critical("permissions-failing");
 
   private final FeatureContext context;
@@ -63,7 +62,7 @@ final class PermissionsFeature implements Feature {
       close();
       throw new IOException(name + " cannot be used: " + e.getMessage(), e);
     }
-    var threads = new Workers("relais-permissions-", THREADS);
+    var threads = new Workers("relais-permissions-", keys.poolSize());
     opened.addAll(List.of(threads, source));
     sources.add(
         new CachedPermissions(

@@ -22,9 +22,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Puts the section `tenants` in force, and shows what each tenant uses.
 final class TenantsFeature implements Feature {
+  private static final Logger LOG = LoggerFactory.getLogger(TenantsFeature.class);
   private static final Map<Tenant.Count, String> LIMITS =
       Map.of(
           Tenant.Count.REFUSED_CONNECTIONS,
@@ -76,6 +79,13 @@ final class TenantsFeature implements Feature {
   @Override
   public Runnable reconfigure(Configuration next) {
     return () -> {
+      for (TenantSettings old : access.tenancy().settings().tenants()) {
+        if (!next.tenants().containsKey(old.name())) {
+          LOG.warn(
+              "The tenant {} is removed. If its clients can still connect without another one, they see the topics of all tenants",
+              old.name());
+        }
+      }
       var unused = follow(next);
     };
   }

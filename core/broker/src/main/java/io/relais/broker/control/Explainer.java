@@ -1,5 +1,7 @@
 package io.relais.broker.control;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.api.ExplainConnect;
 import io.relais.api.ExplainPublish;
 import io.relais.api.ExplainSubscribe;
@@ -113,7 +115,7 @@ public final class Explainer {
 
   /// @return null if it cannot connect
   private @Nullable Client placed(Client client, @Nullable String givenName, List<Step> steps) {
-    return switch (broker.access().tenancy().admit(client, givenName)) {
+    return switch (broker.access().tenancy().assume(client, givenName)) {
       case Tenancy.Refused refused -> {
         steps.add(new Step("tenant", "denied", refused.why()));
         yield null;
@@ -334,6 +336,15 @@ public final class Explainer {
                   + " (limits.disk-reserve-bytes)"));
       return new Explanation("dropped", steps);
     }
+    Tenant tenant = broker.access().tenancy().of(client.clientId());
+    if (tenant != null && tenant.isFull() && (qos > 0 || retain)) {
+      steps.add(
+          new Step(
+              "store",
+              "dropped",
+              "the tenant is at its stored-bytes, so Relais refuses messages that it has to store"));
+      return new Explanation("dropped", steps);
+    }
     if (retain) {
       steps.add(new Step("retain", "kept", "stored as the retained message of '" + meant + "'"));
     }
@@ -529,7 +540,11 @@ public final class Explainer {
       return new Explanation("denied", steps);
     }
     InetSocketAddress from = asked.address() == null ? NOWHERE : address(asked.address());
-    Ban ban = broker.access().ban(identity(asked.clientId(), asked.username(), from, listener));
+    Client asking = identity(asked.clientId(), asked.username(), from, listener);
+    Ban ban =
+        broker
+            .access()
+            .ban(requireNonNullElse(placed(asking, asked.username(), new ArrayList<>()), asking));
     if (ban != null) {
       steps.add(
           new Step(
@@ -566,6 +581,11 @@ public final class Explainer {
             asked.username(),
             steps);
     if (client == null) {
+      return new Explanation("denied", steps);
+    }
+    Tenant tenant = broker.access().tenancy().of(client.clientId());
+    if (tenant != null && !tenant.hasConnectionFor(client.clientId())) {
+      steps.add(new Step("tenant", "denied", "it has all the connections that it may have"));
       return new Explanation("denied", steps);
     }
     Rules rules = authorization.rules();

@@ -79,6 +79,21 @@ public final class Tenancy {
         : place(client.named(name, null));
   }
 
+  /// The tenant of a client ID as the broker knows it, or null.
+  public @Nullable Tenant of(String clientId) {
+    return clientId.startsWith(Mount.RESERVED) ? Mount.find(byPrefix, clientId) : null;
+  }
+
+  /// Only for explanations, where an operator may give the client ID with its prefix.
+  public Result assume(Client client, @Nullable String givenName) {
+    Tenant named = of(client.clientId());
+    if (named == null) {
+      return admit(client, givenName);
+    }
+    Mount mount = named.settings().mount();
+    return new Placed(client.named(mount.unmountedId(client.clientId()), mount), named);
+  }
+
   /// Also for a client that has been placed before.
   public Result place(Client client) {
     Set<Tenant> found = tenantsOf(client);

@@ -79,10 +79,7 @@ public final class Tenant {
   /// @return why there is no room for it, or null
   public synchronized @Nullable String enter(String clientId, boolean isPersistent) {
     TenantSettings limits = settings;
-    if (limits.connections() > 0
-        && connections() >= limits.connections()
-        && !connectionsById.containsKey(clientId)
-        && !stored.isConnected(clientId)) {
+    if (!hasConnectionFor(clientId)) {
       return refusal(Count.REFUSED_CONNECTIONS, limits.connections(), "connections");
     }
     if (limits.sessions() > 0
@@ -97,6 +94,19 @@ public final class Tenant {
     }
     connectionsById.merge(clientId, 1, Integer::sum);
     return null;
+  }
+
+  public synchronized boolean hasConnectionFor(String clientId) {
+    int limit = settings.connections();
+    return limit == 0
+        || connections() < limit
+        || connectionsById.containsKey(clientId)
+        || stored.isConnected(clientId);
+  }
+
+  public boolean isFull() {
+    long limit = settings.storedBytes();
+    return limit > 0 && stored.bytes() >= limit;
   }
 
   public synchronized void leave(String clientId) {

@@ -54,7 +54,7 @@ public final class CachedPermissions {
   private final AtomicLong failures = new AtomicLong();
   private volatile @Nullable Failed last;
 
-  /// @param threads runs a task for an address, or returns false
+  /// @param threads runs a task for a tenant or an address, or returns false
   public CachedPermissions(
       String name,
       PermissionSource source,
@@ -80,19 +80,19 @@ public final class CachedPermissions {
     }
     var fresh = new Cached();
     fresh.bytes = 300 + key.stream().mapToLong(text -> 50 + 2L * text.length()).sum();
-    String address = question.client().network();
-    if (!waiting.take(address, fresh.bytes)) {
+    String party = party(question);
+    if (!waiting.take(party, fresh.bytes)) {
       return CompletableFuture.failedFuture(noted("too many clients wait for it"));
     }
     entries.put(key, fresh);
-    if (!threads.test(address, () -> fetch(question, key, fresh, now))) {
+    if (!threads.test(party, () -> fetch(question, key, fresh, now))) {
       fresh.answer.completeExceptionally(new IOException("the node is stopping"));
     }
     return fresh.answer;
   }
 
   private void fetch(TopicQuestion question, List<String> key, Cached entry, long askedNanos) {
-    waiting.giveBack(question.client().network(), entry.bytes);
+    waiting.giveBack(party(question), entry.bytes);
     try {
       if (clock.nanos() - askedNanos > limits.timeout.toNanos()) {
         throw new IOException("it answers too slowly for this many clients");
@@ -114,6 +114,13 @@ public final class CachedPermissions {
       keep(key, entry, FAILURES_KEPT);
       entry.answer.completeExceptionally(failure);
     }
+  }
+
+  /// Tenants take turns, and so do the addresses of other clients.
+  private static String party(TopicQuestion question) {
+    return question.client().mount() == null
+        ? question.client().network()
+        : question.value("mountpoint");
   }
 
   private IOException noted(String why) {

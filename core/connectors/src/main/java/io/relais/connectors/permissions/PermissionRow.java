@@ -2,6 +2,7 @@ package io.relais.connectors.permissions;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.broker.access.Client;
 import io.relais.broker.access.FilterPattern;
 import io.relais.protocol.Topics;
 import java.util.Locale;
@@ -12,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// Owner: immutable.
 public final class PermissionRow {
   private static final String EXACT = "eq ";
+  private static final String MOUNT_POINT = "${mountpoint}";
 
   private final boolean allows;
   private final String action;
   private final String qos;
   private final String retain;
   private final boolean isExact;
+  private final boolean isWithinMount;
   private final String filter;
   private final @Nullable FilterPattern forAll;
 
@@ -41,6 +44,8 @@ public final class PermissionRow {
           default -> "";
         };
     String text = requireNonNullElse(topic, "");
+    isWithinMount = text.startsWith(MOUNT_POINT);
+    text = text.substring(isWithinMount ? MOUNT_POINT.length() : 0);
     isExact = text.startsWith(EXACT);
     filter =
         isExact
@@ -84,11 +89,19 @@ public final class PermissionRow {
         || question.isPublish() && !retain.isEmpty() && !retain.equals(question.value("retain"))) {
       return false;
     }
+    Client client = question.client();
+    String own =
+        client.mount() == null ? question.topic() : client.mount().unmounted(question.topic());
+    // EMQX writes rows without the mount point. One that denies must not lose its effect here.
+    return !isWithinMount && matches(question.topic(), client)
+        || (isWithinMount || !allows) && matches(own, client);
+  }
+
+  private boolean matches(String topic, Client client) {
     if (isExact) {
-      return filter.equals(question.topic());
+      return filter.equals(topic);
     }
-    FilterPattern pattern = forAll != null ? forAll : FilterPattern.of(filter, question.client());
-    return pattern != null
-        && (allows ? pattern.coversFilter(question.topic()) : pattern.overlaps(question.topic()));
+    FilterPattern pattern = forAll != null ? forAll : FilterPattern.of(filter, client);
+    return pattern != null && (allows ? pattern.coversFilter(topic) : pattern.overlaps(topic));
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.connectors.permissions.Permissions.Decision;
+import io.relais.protocol.Mount;
 import io.relais.runtime.ManualClock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -165,5 +166,24 @@ class SourcesPolicyTest {
       String permission, String action, String filter, String wrong) {
     assertThatThrownBy(() -> new PermissionRow(permission, action, filter, null, null))
         .hasMessageStartingWith("a rule has the " + wrong);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "deny, secret/#, DENY",
+    "deny, eq secret/x, DENY",
+    "allow, secret/#, IGNORE",
+    "allow, ${mountpoint}secret/#, ALLOW",
+    "allow, acme/#, ALLOW",
+    "allow, ${mountpoint}acme/#, IGNORE"
+  })
+  void the_rows_of_a_tenant(String permission, String filter, Decision expected) {
+    var rows =
+        new Permissions.Rows(List.of(new PermissionRow(permission, "all", filter, null, null)));
+    assertThat(
+            rows.decide(
+                new TopicQuestion(
+                    ANN.named("a", new Mount("acme/")), true, "acme/secret/x", 1, false)))
+        .isEqualTo(expected);
   }
 }

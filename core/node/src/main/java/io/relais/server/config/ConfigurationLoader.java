@@ -198,6 +198,7 @@ public final class ConfigurationLoader {
     Configuration whole = (Configuration) configuration;
     whole.authorization().warning().ifPresent(warnings::add);
     whole.warning().ifPresent(warnings::add);
+    TenantConfiguration.warning(whole.tenants(), whole.listeners()).ifPresent(warnings::add);
     Optional.ofNullable(whole.authentication().jwt())
         .flatMap(JwtConfiguration::warning)
         .ifPresent(warnings::add);

@@ -23,6 +23,7 @@ final class DerivedDefaults {
       Map<String, Object> others,
       Set<String> written) {
     return switch (section.getSimpleName() + "." + key) {
+      case "PermissionSection.pool-size" -> "http".equals(others.get("type")) ? 64 : 16;
       case "NodeConfiguration.id" -> nodeId();
       // One is left for the store's thread, the collector and the compiler. On two processors one
       // loop costs less for each message than two that hand them to each other.

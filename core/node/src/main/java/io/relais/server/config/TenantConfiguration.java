@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A tenant.
@@ -96,5 +97,16 @@ public record TenantConfiguration(
               });
       before = one;
     }
+  }
+
+  /// A forgotten user, or a name that nothing checks, would see all tenants.
+  static Optional<String> warning(
+      Map<String, TenantConfiguration> all, List<ListenerConfiguration> listeners) {
+    boolean goesByLogin =
+        all.values().stream().anyMatch(one -> !one.users.isEmpty() || !one.groups.isEmpty());
+    return goesByLogin && listeners.stream().noneMatch(ListenerConfiguration::tenantsOnly)
+        ? Optional.of(
+            "A client that belongs to no tenant sees the topics of all. Set tenants-only on the listeners of the tenants")
+        : Optional.empty();
   }
 }

@@ -126,7 +126,10 @@ final class HttpPermissions implements PermissionSource {
 
   static Decision read(Format format, int status, String body) throws IOException {
     boolean isRefusal =
-        format == Format.EMQX ? status == 403 : status / 100 == 4 && status != 408 && status != 429;
+        format == Format.EMQX
+            ? status == 403
+                || status / 100 == 4 && body.matches("(?s).*\"result\"\\s*:\\s*\"deny\".*")
+            : status / 100 == 4 && status != 408 && status != 429;
     if (isRefusal) {
       return Decision.DENY;
     }

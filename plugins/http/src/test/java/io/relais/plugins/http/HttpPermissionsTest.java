@@ -28,6 +28,7 @@ class HttpPermissionsTest {
         "EMQX|200|{\"result\":\"ignore\"}|IGNORE",
         "EMQX|204|''|ALLOW",
         "EMQX|403|''|DENY",
+        "EMQX|401|{\"result\": \"deny\"}|DENY",
         "GO_AUTH_STATUS|201|''|ALLOW",
         "GO_AUTH_STATUS|400|''|DENY",
         "GO_AUTH_JSON|200|{\"Ok\":true}|ALLOW",

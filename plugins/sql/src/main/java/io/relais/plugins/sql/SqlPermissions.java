@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -90,6 +91,9 @@ final class SqlPermissions implements PermissionSource {
       for (String name : query.parameters()) {
         if (name.equals(ACCESS)) {
           statement.setInt(place++, access);
+        } else if (server.remote().url().scheme().equals(SqlDirectory.POSTGRESQL)) {
+          // Without a type, so that it fits a column of numbers, UUIDs or addresses too.
+          statement.setObject(place++, question.value(name), Types.OTHER);
         } else {
           statement.setString(place++, question.value(name));
         }

@@ -113,6 +113,19 @@ class TenantsTest {
               api.post("/api/v1/explain/publish", Api.json("{'username': 'alice', 'topic': 'a'}"))
                   .body())
           .contains("the mount point changes the topic to 'acme/a'");
+      assertThat(
+              api.post(
+                      "/api/v1/explain/connect",
+                      Api.json("{'username': 'alice', 'clientId': 'new'}"))
+                  .body())
+          .contains("has all the connections");
+      assertThat(
+              api.post(
+                      "/api/v1/explain/subscribe",
+                      Api.json("{'clientId': '$tenant/acme/away', 'filter': 'a'}"))
+                  .text("outcome"))
+          .isEqualTo("allowed");
+      assertThat(api.get("/api/v1/configuration/warnings").body()).contains("Set tenants-only");
     }
   }
 

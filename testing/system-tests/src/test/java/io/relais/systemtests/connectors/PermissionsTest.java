@@ -4,6 +4,7 @@ import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.broker.count.Counter;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ReasonCode;
@@ -13,7 +14,6 @@ import io.relais.testkit.MqttSocket;
 import io.relais.testkit.PostgresProcess;
 import io.relais.testkit.RealServer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -54,8 +54,8 @@ class PermissionsTest {
     return client;
   }
 
-  private static void checkSql(String url, String ofGoAuth) {
-    for (String query : List.of(OF_EMQX, ofGoAuth)) {
+  private static void checkSql(String url, String... queries) {
+    for (String query : queries) {
       try (var relais =
           start(
               "type=sql",
@@ -74,6 +74,7 @@ class PermissionsTest {
       server.query(TABLE);
       checkSql(
           "postgresql://127.0.0.1:" + server.port() + "/postgres",
+          OF_EMQX + " AND inet '127.0.0.1' = ${peerhost}",
           "SELECT topic FROM acl WHERE rw & $2 > 0 AND username = $1");
     }
   }
@@ -87,6 +88,7 @@ class PermissionsTest {
                 .formatted(TABLE.replace("; ", ";\n"), PostgresProcess.PASSWORD))) {
       checkSql(
           "mysql://127.0.0.1:" + server.port() + "/mqtt",
+          OF_EMQX,
           "SELECT topic FROM acl WHERE username = ? AND rw & ? > 0");
     }
   }
@@ -111,6 +113,17 @@ class PermissionsTest {
         String question = Api.json("{'clientId': 'me', 'topic': 'own/me/a'}");
         assertThat(api.post("/api/v1/explain/publish", question).body())
             .contains("authorization.sources.0 (redis) allows this");
+        MqttSocket leaving =
+            relais
+                .clients()
+                .connected(MQTT_5, how -> how.id("me2").will("own/me2/will", "x", 0, false));
+        redis.hdel("mqtt_acl:", "own/${clientid}/#");
+        api.delete("/api/v1/authorization/cache").is(204);
+        assertThat(leaving.sendPublish("own/me2/a", "x", 1, 1).expect(Packet.Puback.class).reason())
+            .isEqualTo(ReasonCode.NOT_AUTHORIZED);
+        long refused = relais.count(Counter.PUBLISH_REFUSED);
+        leaving.cut();
+        await().until(() -> relais.count(Counter.PUBLISH_REFUSED) == refused + 1);
         server.kill();
         api.delete("/api/v1/authorization/cache").is(204);
 

@@ -222,6 +222,7 @@ final class Access {
       Line line = listener.option("mount_point");
       if (line != null) {
         byMountPoint.computeIfAbsent(line.value(), _ -> new ArrayList<>()).add(name(listener));
+        entry(listener).put("tenants-only", true);
         report.note(
             line,
             "has become a tenant. Unlike in mosquitto, its client IDs are its own, and its topics that begin with $ are below $tenant/");

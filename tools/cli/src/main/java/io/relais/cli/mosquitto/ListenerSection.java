@@ -261,7 +261,7 @@ final class ListenerSection {
     if (!plugin.value().contains("mosquitto_dynamic_security")) {
       obstruct(
           plugin,
-          "%s cannot run in Relais. docs/authentication.md has its sources of users"
+          "%s cannot run in Relais. docs/authentication.md has its sources of users, and docs/permissions.md those of permissions"
               .formatted(plugin.firstWord()));
     } else if (dynamicSecurity() == null) {
       obstruct(plugin, "needs plugin_opt_config_file");
