@@ -369,5 +369,10 @@ public final class RaftLog implements Consensus.Log {
     } catch (IOException e) {
       LOG.warn("The log did not close well", e);
     }
+    // About one close in 300 leaves this thread of Ratis running for good.
+    String follower = division.getMemberId() + "-FollowerState";
+    Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().equals(follower))
+        .forEach(Thread::interrupt);
   }
 }
