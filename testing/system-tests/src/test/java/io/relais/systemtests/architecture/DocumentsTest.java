@@ -175,19 +175,18 @@ class DocumentsTest {
   }
 
   @Test
-  void the_table_of_the_readme_has_every_page_and_the_index_every_decision() throws IOException {
-    String readme = read(Path.of("README.md"));
-    String table = readme.substring(readme.indexOf("## Documentation"));
+  void the_indexes_have_every_page_and_every_decision() throws IOException {
+    String table = read(Path.of("docs/README.md"));
     String index = read(Path.of("docs/decisions/README.md"));
 
     List<Path> missing =
         documents().stream()
-            .filter(page -> !page.toString().equals("README.md"))
+            .filter(page -> !page.toString().matches("(docs/)?README.md"))
             .filter(
                 page ->
                     isDecision(page)
                         ? !index.contains("](" + page.getFileName() + ")")
-                        : !table.contains("](" + page + ")"))
+                        : !table.contains("](" + Path.of("docs").relativize(page) + ")"))
             .toList();
 
     assertThat(missing).isEmpty();
