@@ -63,6 +63,8 @@ export const keyHints: typeof French = {
     "allow-remote-anonymous": "Indica si el acceso sin nombre de usuario vale también para los clientes no locales.",
     "handshake-timeout": "Plazo entre la respuesta al ClientHello de TLS y CONNECT.",
     "proxy-tls": "Lo que la cabecera PROXY debe indicar sobre TLS.",
+    "tenants-only": "Rechaza los clientes que no pertenecen a ningún inquilino.",
+    "use-username-as-client-id": "Sustituye el ID de cliente por el nombre de usuario y rechaza los clientes que no lo tienen.",
     "only-when-ready": "En un clúster, cierra el puerto mientras el nodo se vacía o no está listo, para que un balanceador pruebe otro nodo de inmediato.",
     "tls.ca": "Archivo con las autoridades de los certificados de cliente. Relais también busca ahí sus propios certificados intermedios.",
     "tls.ca-directory": "Directorio con más autoridades, preparado con openssl rehash.",

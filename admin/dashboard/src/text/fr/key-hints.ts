@@ -61,6 +61,8 @@ export const keyHints = {
     "allow-remote-anonymous": "Indique si l’accès sans nom d’utilisateur vaut aussi pour les clients non locaux.",
     "handshake-timeout": "Délai entre la réponse au ClientHello de TLS et CONNECT.",
     "proxy-tls": "Ce que l’en-tête PROXY doit indiquer sur TLS.",
+    "tenants-only": "Refuse les clients qui n’appartiennent à aucun locataire.",
+    "use-username-as-client-id": "Remplace l’ID client par le nom d’utilisateur, et refuse les clients qui n’en ont pas.",
     "only-when-ready": "Dans un cluster, ferme le port tant que le nœud se vide ou n’est pas prêt, pour qu’un répartiteur de charge essaie aussitôt un autre nœud.",
     "tls.ca": "Fichier des autorités pour les certificats clients. Relais y trouve aussi ses propres certificats intermédiaires.",
     "tls.ca-directory": "Répertoire d’autres autorités, préparé par openssl rehash.",
