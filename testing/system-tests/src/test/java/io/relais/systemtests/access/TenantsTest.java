@@ -1,6 +1,7 @@
 package io.relais.systemtests.access;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.access.Policy;
@@ -127,6 +128,19 @@ class TenantsTest {
           .isEqualTo("allowed");
       assertThat(api.get("/api/v1/configuration/warnings").body()).contains("Set tenants-only");
     }
+  }
+
+  @Test
+  void wills_are_kept_until_a_tenant_stores_twice_its_limit() {
+    MqttSocket service = connected("bob", "service").subscribe("acme/status", 1);
+    for (String name : List.of("once", "twice")) {
+      connected("bob", name).publishRetained("acme/" + name, "x".repeat(3_000), 1);
+      accepted(connect(MQTT_5, "alice", "lamp", how -> how.will("status", name, 1, false)));
+      connected("alice", "lamp").publish("status", "back", 1);
+    }
+
+    assertThat(IntStream.range(0, 3).mapToObj(_ -> new String(service.receive().payload(), UTF_8)))
+        .containsExactlyInAnyOrder("once", "back", "back");
   }
 
   @Test
