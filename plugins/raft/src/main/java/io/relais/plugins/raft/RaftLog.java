@@ -370,9 +370,9 @@ public final class RaftLog implements Consensus.Log {
       LOG.warn("The log did not close well", e);
     }
     // About one close in 300 leaves this thread of Ratis running for good.
-    String follower = division.getMemberId() + "-FollowerState";
     Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().equals(follower))
+        .filter(thread -> division.getThreadGroup().equals(thread.getThreadGroup()))
+        .filter(thread -> thread.getName().endsWith("-FollowerState"))
         .forEach(Thread::interrupt);
   }
 }
