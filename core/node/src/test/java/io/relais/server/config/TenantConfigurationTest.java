@@ -1,0 +1,45 @@
+package io.relais.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TenantConfigurationTest {
+  private static Configuration besideAcme(String setting) {
+    List<String> all = List.of("tenants.acme.users=ann", "tenants.acme.groups=staff", setting);
+    return ConfigurationLoader.load(new ConfigurationLoader.Sources(null, Map.of(), List.of(), all))
+        .configuration();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "mount-point=acme/, would see within",
+    "mount-point=acme/east/, would see within",
+    "mount-point=other, that end with /",
+    "users=ann, so has the tenant acme",
+    "groups=staff, so has the tenant acme",
+    "listeners=misspelled, the listeners are"
+  })
+  void what_would_let_tenants_meet_is_refused(String setting, String why) {
+    assertThatThrownBy(() -> besideAcme("tenants.other." + setting)).hasMessageContaining(why);
+  }
+
+  @Test
+  void similar_names_do_not_collide() {
+    assertThat(besideAcme("tenants.acme2.groups=ann").tenants()).containsOnlyKeys("acme", "acme2");
+  }
+
+  @Test
+  void tenants_by_login_get_a_warning_without_a_listener_for_tenants_only() {
+    Configuration all = besideAcme("tenants.other.users=bob");
+
+    assertThat(TenantConfiguration.warning(all.tenants(), all.listeners()).orElseThrow())
+        .contains("Set tenants-only");
+    assertThat(TenantConfiguration.warning(Map.of(), all.listeners())).isEmpty();
+  }
+}
