@@ -28,7 +28,7 @@ record Options(
 
         --rounds N            measurements of each scenario and broker (default 3, at most 100)
         --scenarios A,B,...   names, families (p2p), usual (default) or all; testing/benchmarks/README.md has them
-        --brokers A,B,...     of relais, relais-memory, mosquitto, hivemq, moquette, nats, floor, or all of them
+        --brokers A,B,...     of relais, relais-memory, relais-rules, mosquitto, hivemq, moquette, nats, floor, or all
                               (default relais,mosquitto,floor)
         --seconds S           measured time of a timed scenario (default 4, at most 600)
         --warm S              time before it that is not measured (default 1.5, at most 600)

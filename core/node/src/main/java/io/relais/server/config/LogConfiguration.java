@@ -16,7 +16,7 @@ public record LogConfiguration(
         boolean connections,
     @Key(
             value =
-                "Logs a warning when a client cannot connect or Relais disconnects it, with the reason. At most 20 a minute. `--lan` turns this on.",
+                "Logs a warning when a client cannot connect or Relais disconnects it, with the reason. At most 20 of each kind a minute. `--lan` turns this on.",
             defaultValue = "false")
         boolean refusals) {
   /// As in release 5b12257.
