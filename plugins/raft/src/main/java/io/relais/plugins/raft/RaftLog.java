@@ -52,6 +52,7 @@ public final class RaftLog implements Consensus.Log {
   private static final long IN_DOUBT_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final Settings settings;
+  private final RatisInternals ratis = new RatisInternals();
   private final RaftGroupId group;
   private final RaftServer server;
   private final RaftServer.Division division;
@@ -72,7 +73,6 @@ public final class RaftLog implements Consensus.Log {
   /// @throws LogFailure if the log cannot be opened
   public RaftLog(Settings settings, Replica replica, Consumer<Throwable> failed) {
     this.settings = settings;
-    var ratis = new RatisInternals();
     this.candidacy = new Candidacy(ratis);
     this.disk = new DiskWatch(followers);
     this.group = RaftGroupId.valueOf(settings.cluster());
@@ -366,13 +366,9 @@ public final class RaftLog implements Consensus.Log {
     closed = true;
     try {
       server.close();
-    } catch (IOException e) {
+      ratis.endRole(division);
+    } catch (IOException | IllegalStateException e) {
       LOG.warn("The log did not close well", e);
     }
-    // About one close in 300 leaves this thread of Ratis running for good.
-    Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> division.getThreadGroup().equals(thread.getThreadGroup()))
-        .filter(thread -> thread.getName().endsWith("-FollowerState"))
-        .forEach(Thread::interrupt);
   }
 }

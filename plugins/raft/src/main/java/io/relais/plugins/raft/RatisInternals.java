@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
@@ -25,6 +26,10 @@ final class RatisInternals {
   private final Method transactions;
   private final Method removeTransaction;
   private final Method changeToCandidate;
+  private final Field role;
+  private final Method setRole;
+  private final Method endFollower;
+  private final Method endLeader;
   private final Field executor;
   private final Field state;
   private final Method updater;
@@ -38,6 +43,10 @@ final class RatisInternals {
       transactions = server.getDeclaredMethod("getTransactionManager");
       removeTransaction = transactions.getReturnType().getDeclaredMethod("remove", TermIndex.class);
       changeToCandidate = server.getDeclaredMethod("changeToCandidate", boolean.class);
+      role = server.getDeclaredField("role");
+      setRole = role.getType().getDeclaredMethod("transitionRole", RaftPeerRole.class);
+      endFollower = role.getType().getDeclaredMethod("shutdownFollowerState");
+      endLeader = role.getType().getDeclaredMethod("shutdownLeaderState", boolean.class);
       executor = server.getDeclaredField("serverExecutor");
       state = server.getDeclaredField("state");
       updater = state.getType().getDeclaredMethod("getStateMachineUpdater");
@@ -53,6 +62,10 @@ final class RatisInternals {
           transactions,
           removeTransaction,
           changeToCandidate,
+          role,
+          setRole,
+          endFollower,
+          endLeader,
           executor,
           state,
           updater,
@@ -85,6 +98,17 @@ final class RatisInternals {
   /// the division.
   void stand(RaftServer.Division division) {
     call(changeToCandidate, division, false);
+  }
+
+  /// Call this after the server has closed. An election that ends meanwhile, or later, gives it a
+  /// new role, whose thread would run for good. A follower can neither win nor step down.
+  void endRole(RaftServer.Division division) {
+    synchronized (division) {
+      Object current = get(role, division);
+      call(setRole, current, RaftPeerRole.FOLLOWER);
+      call(endFollower, current);
+      call(endLeader, current, true);
+    }
   }
 
   /// Lets a follower answer on the thread that has the answer. Call this before the server starts.

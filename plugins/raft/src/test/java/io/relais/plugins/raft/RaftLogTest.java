@@ -42,6 +42,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -243,6 +244,31 @@ class RaftLogTest {
 
   private void useGrpc(boolean isUsed) {
     links.values().forEach(one -> one.older = isUsed ? Set.copyOf(ALL) : Set.of());
+  }
+
+  /// Ratis does this when an election ends after the close, which no test can time from outside.
+  @Test
+  void a_closed_log_that_steps_down_starts_no_thread() throws ReflectiveOperationException {
+    add("a");
+    RaftLog log = log(leader());
+    var field = RaftLog.class.getDeclaredField("division");
+    field.setAccessible(true);
+    var division = (RaftServer.Division) field.get(log);
+    var stepDown =
+        division
+            .getClass()
+            .getDeclaredMethod(
+                "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
+    stepDown.setAccessible(true);
+    log.close();
+
+    stepDown.invoke(division, log.term(), false, "late");
+
+    await(
+        () ->
+            Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> division.getThreadGroup().equals(thread.getThreadGroup()))
+                .noneMatch(thread -> thread.getName().endsWith("-FollowerState")));
   }
 
   @Test
