@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /// Keeps the last messages that are not retained in the store, so that devices and their values
 /// survive a restart. The leader writes them once a minute. Any node writes a new topic at once,
-/// because the others may have missed it.
+/// because the others may have missed it. The leader drops an emptied one at once.
 ///
 /// Owner: its lock. Limits: those of a collection of documents.
 final class SavedMessages {
@@ -75,11 +75,16 @@ final class SavedMessages {
     if (times.isEmpty() && messages.topics().stream().anyMatch(isWanted)) {
       times.put(SINCE, now);
     }
-    if (isDue) {
-      documents.dropAll(stored.stream().filter(topic -> !kept.contains(topic)).toList());
+    if (store.leads()) {
+      Predicate<String> isGone = isDue ? topic -> !kept.contains(topic) : this::isEmptied;
+      documents.dropAll(stored.stream().filter(isGone).toList());
     }
     documents.putAll(changed);
     resumesMillis = 0;
     savedMillis = isDue ? now : savedMillis;
+  }
+
+  private boolean isEmptied(String topic) {
+    return messages.topics().contains(topic) && messages.get(topic) == null;
   }
 }

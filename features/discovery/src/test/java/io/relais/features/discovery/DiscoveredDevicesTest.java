@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiscoveredDevicesTest {
   private static final String CONFIG = "homeassistant/sensor/probe/config";
@@ -84,6 +86,19 @@ class DiscoveredDevicesTest {
     start();
     assertThat(value()).isEqualTo(21);
     assertThat(devices().getFirst().availability()).isEqualTo(Availability.OFFLINE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_removed_device_stays_away_after_a_kill(boolean isRemovalRetained) {
+    publish(CONFIG, PROBE, false);
+    assertThat(devices()).hasSize(1);
+    publish(CONFIG, "", isRemovalRetained);
+    assertThat(devices()).isEmpty();
+
+    start();
+
+    assertThat(devices()).isEmpty();
   }
 
   @Test
