@@ -110,7 +110,15 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
                 "'%s' was not allowed to connect: %s."
                     .formatted(
                         client.clientId(),
-                        Objects.requireNonNullElse(refusal.detail(), refusal.reason())));
+                        withoutCommands(
+                            Objects.requireNonNullElse(refusal.detail(), refusal.reason()))));
+  }
+
+  /// Advice with `relais ctl` is for a server. The last full stop goes too.
+  private static String withoutCommands(String sentences) {
+    return Stream.of(sentences.split("\\.( |$)", 0))
+        .filter(sentence -> !sentence.contains("`relais ctl"))
+        .collect(Collectors.joining(". "));
   }
 
   private Stream<String> published(DeviceFacts client) {

@@ -117,6 +117,9 @@ public final class Relais implements Broker, AutoCloseable {
                 loaded.configuration().admin().tls() == null ? "http" : "https",
                 admin.bound(),
                 "/");
+    if (dashboard != null) {
+      LOG.info("The dashboard is at {}", dashboard);
+    }
     noteAddresses(admin);
     var unused =
         failure.thenAcceptAsync(

@@ -114,7 +114,9 @@ class HooksTest {
         .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     assertThat(running.answerTo(how -> how.username("locked")))
         .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-    assertThat(broker.explain("#")).contains("the account is locked");
+    assertThat(broker.explain("#"))
+        .contains("the account is locked")
+        .doesNotContain("..", "relais ctl");
     assertThat(brief.expect(Packet.Disconnect.class, Duration.ofSeconds(30)).reason().isError())
         .isTrue();
   }

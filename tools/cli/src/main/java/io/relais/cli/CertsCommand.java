@@ -200,7 +200,7 @@ final class CertsCommand implements Runnable {
     out.println();
     out.println("To use them, add this to relais.yaml:");
     out.println("  listeners:");
-    out.println("    - bind: 127.0.0.1:8883");
+    out.println("    - bind: " + (hosts.isEmpty() ? "127.0.0.1" : "0.0.0.0") + ":8883");
     out.println("      transport: tls");
     out.println("      tls:");
     out.println("        certificate: " + dir.resolve("server.crt"));

@@ -54,7 +54,8 @@ final class LanGuide {
   static String urls(
       String scheme, InetSocketAddress bound, String path, List<InetAddress> own, String key) {
     if (bound.getAddress().isLoopbackAddress()) {
-      return scheme + local(bound) + path + " (only this machine: '" + key + "' overrides --lan)";
+      return "%s%s%s (only this machine: '%s' overrides --lan; remove it from your settings, or run `relais ctl config unset %s`)"
+          .formatted(scheme, local(bound), path, key, key);
     }
     if (!bound.getAddress().isAnyLocalAddress()) {
       return scheme + local(bound) + path;

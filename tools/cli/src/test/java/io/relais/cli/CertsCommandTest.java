@@ -35,7 +35,8 @@ class CertsCommandTest {
             "ann");
 
     assertThat(ran.code()).isZero();
-    assertThat(ran.out()).contains("client-certificate: required").contains("mosquitto_pub");
+    assertThat(ran.out())
+        .contains("bind: 0.0.0.0:8883", "client-certificate: required", "mosquitto_pub");
     X509Certificate ca = certificate(dir.resolve("ca.crt"));
     X509Certificate server = certificate(dir.resolve("server.crt"));
     X509Certificate client = certificate(dir.resolve("client-ann.crt"));

@@ -126,7 +126,7 @@ public final class RefusalLog {
   private static String advice(ReasonCode reason) {
     return switch (reason) {
       case NOT_AUTHORIZED ->
-          "It needs the password or certificate of a user who may connect: `relais ctl explain connect` shows what counts on this listener. To add a user, run `relais ctl users add NAME`.";
+          "`relais ctl explain connect` shows what counts on this listener. If it has no user yet, run `relais ctl users add NAME`.";
       case BAD_USER_NAME_OR_PASSWORD ->
           "Check its user name and password. `relais ctl users` lists the users; dashboard accounts do not work for MQTT.";
       case BAD_AUTHENTICATION_METHOD ->
