@@ -264,11 +264,11 @@ class FirstStepsTest {
     }
   }
 
-  private static void press(Visitor visitor, String... buttons) {
+  static void press(Visitor visitor, String... buttons) {
     List.of(buttons).forEach(name -> visitor.button(name).click());
   }
 
-  private static void shows(Visitor visitor, String actor, String... values) {
+  static void shows(Visitor visitor, String actor, String... values) {
     assertThat(visitor.page().locator(".actor-" + actor + " .message-value")).hasText(values);
   }
 

@@ -1,6 +1,7 @@
 package io.relais.systemtests.dashboard;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
@@ -46,7 +47,9 @@ class ScreenshotsTest {
           "explain",
           "/explain?topic=plant%2Flyon%2Fboiler%2Fstate",
           "client",
-          "/clients/scada?tab=timeline");
+          "/clients/scada?tab=timeline",
+          "learn",
+          "/learn?tab=will");
 
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Api api = Api.ready(relais);
@@ -66,11 +69,16 @@ class ScreenshotsTest {
                 api.get("/api/v1/metrics").get("counters").get("messagesReceived").asLong() > 600);
 
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
-      // High enough for the chart below a payload.
-      visitor.page().setViewportSize(1_440, 1_100);
-      SHOWN.forEach(
-          (name, path) ->
-              take(visitor, path, name.equals("topics") ? 12 : 2, FOLDER.resolve(name + ".png")));
+      // The lesson is last, so that its clients are in no other picture.
+      for (String name : List.of("topics", "history", "explain", "client", "learn")) {
+        // High enough for the chart below a payload.
+        visitor.page().setViewportSize(1_440, name.equals("topics") ? 1_240 : 1_040);
+        take(
+            visitor,
+            requireNonNull(SHOWN.get(name)),
+            name.equals("topics") ? 12 : 2,
+            FOLDER.resolve(name + ".png"));
+      }
     }
     if (ALL) {
       for (ColorScheme colours : List.of(ColorScheme.LIGHT, ColorScheme.DARK)) {
@@ -110,6 +118,14 @@ class ScreenshotsTest {
     visitor.turn(path);
     EveryPageTest.settle(visitor.page());
     assertThat(visitor.page().locator(".live .dot")).hasClass("dot dot-good");
+    if (path.equals(SHOWN.get("learn"))) {
+      FirstStepsTest.press(
+          visitor,
+          "Let the phone watch the sensor",
+          "Connect the sensor with a will",
+          "Pull the plug");
+      FirstStepsTest.shows(visitor, "phone", "online", "offline");
+    }
     if (ARE_KEPT) {
       visitor.page().waitForTimeout(1_000 * liveSeconds);
     }
