@@ -47,6 +47,7 @@ final class DashboardLoad {
 
   private static final List<Path> CHROMIUM =
       List.of(
+          Path.of("/usr/bin/chromium-headless-shell"),
           Path.of("/usr/bin/chromium"),
           Path.of("/usr/bin/chromium-browser"),
           Path.of("/usr/bin/google-chrome"));
