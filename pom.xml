@@ -74,6 +74,8 @@
     <!-- A second JVM pays off only in modules whose tests take long. -->
     <forkCount>1</forkCount>
     <build.folder>target</build.folder>
+    <!-- The JDK to look for if Maven runs on an older Java. The checkers need exactly 25. -->
+    <jdk.range>[25,26)</jdk.range>
     <!-- Modules with a published API turn these around. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <placeholder.phase>package</placeholder.phase>
@@ -677,9 +679,9 @@
 
   <profiles>
     <profile>
-      <id>other-java</id>
+      <id>older-java</id>
       <activation>
-        <jdk>!25</jdk>
+        <jdk>(,25)</jdk>
       </activation>
       <build>
         <plugins>
@@ -693,7 +695,7 @@
                   <goal>select-jdk-toolchain</goal>
                 </goals>
                 <configuration>
-                  <version>[25,26)</version>
+                  <version>${jdk.range}</version>
                 </configuration>
               </execution>
             </executions>
@@ -711,6 +713,20 @@
       </activation>
       <properties>
         <build.folder>target/unchecked</build.folder>
+        <jdk.range>[25,)</jdk.range>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Error Prone and the formatter use internals of the compiler, and a new compiler has new warnings. So they stay off. -->
+      <id>newer-java</id>
+      <activation>
+        <jdk>[26,)</jdk>
+        <property>
+          <name>!unchecked</name>
+        </property>
+      </activation>
+      <properties>
+        <build.folder>target/newer-java</build.folder>
       </properties>
     </profile>
     <profile>
@@ -770,6 +786,7 @@
     <profile>
       <id>checked</id>
       <activation>
+        <jdk>(,26)</jdk>
         <property>
           <name>!unchecked</name>
         </property>
@@ -912,7 +929,7 @@
       <!-- The formatter runs in Maven's own JVM and must understand Java 25: `./relais test` runs Maven on 25. -->
       <id>format</id>
       <activation>
-        <jdk>[25,)</jdk>
+        <jdk>[25,26)</jdk>
         <property>
           <name>!unchecked</name>
         </property>

@@ -68,7 +68,7 @@ final class FakeCheckout {
   }
 
   Path jdk(String name, String version) throws IOException {
-    Path home = folder.toRealPath().resolve("jvm").resolve(name);
+    Path home = folder.toRealPath().resolve("jvm").resolve(name).normalize();
     Files.createDirectories(home.resolve("bin"));
     script(home.resolve("bin/java"), JAVA);
     script(home.resolve("bin/javac"), "#!/bin/sh\n");

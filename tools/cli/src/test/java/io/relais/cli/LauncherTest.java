@@ -11,6 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests what the launcher finds, builds and runs, not Maven and Java.
 class LauncherTest {
@@ -26,17 +29,126 @@ class LauncherTest {
 
   @Test
   void without_a_jdk_it_says_how_to_get_one() throws IOException, InterruptedException {
-    checkout.jdk("old", "21.0.4");
+    Path old = checkout.jdk("old", "21.0.4");
 
     Ran ran = checkout.launch(repository, repository.resolve("relais").toString(), "--version");
 
     assertThat(ran.code()).isEqualTo(1);
     assertThat(ran.out()).isEmpty();
     assertThat(ran.err())
-        .startsWith("relais: no JDK 25 found")
-        .contains("https://adoptium.net")
+        .startsWith("relais: no JDK 25 or newer found")
+        .contains("JDK 21.0.4 in " + old, "https://adoptium.net")
         .hasLineCount(1);
     assertThat(repository.resolve("built")).doesNotExist();
+  }
+
+  @Test
+  void a_refusal_tells_a_runtime_from_a_jdk() throws IOException, InterruptedException {
+    Path runtime = checkout.jdk("runtime", "25.0.1");
+    Files.delete(runtime.resolve("bin/javac"));
+    Path legacy = checkout.jdk("legacy", "1.8.0_402");
+
+    Ran ran = checkout.launch(repository, "env", "JAVA_HOME=" + legacy, "./relais", "x");
+
+    assertThat(ran.code()).isEqualTo(1);
+    assertThat(ran.err())
+        .contains("Java 25.0.1 without javac in " + runtime)
+        .containsOnlyOnce("JDK 1.8.0_402 in " + legacy);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "21.0.4 26, 26",
+    "26.0.1 25.0.1 27, 25.0.1",
+    "27-ea 26.0.1 100, 26.0.1",
+  })
+  void it_prefers_jdk_25_and_otherwise_takes_the_oldest_newer_one(String installed, String chosen)
+      throws IOException, InterruptedException {
+    String[] versions = installed.split(" ");
+    for (String version : versions) {
+      checkout.jdk(version, version);
+    }
+    Path jvms = folder.toRealPath().resolve("jvm");
+
+    Ran ran =
+        checkout.launch(
+            repository, "env", "JAVA_HOME=" + jvms.resolve(versions[0]), "./relais", "x");
+
+    assertThat(ran.out()).startsWith("java " + jvms.resolve(chosen + "/bin/java"));
+  }
+
+  @Test
+  void a_newer_jdk_that_the_user_names_wins_over_jdk_25() throws IOException, InterruptedException {
+    checkout.jdk("preferred", "25.0.1");
+    Path named = checkout.jdk("named", "26");
+
+    Ran ran = checkout.launch(repository, "env", "RELAIS_JAVA_HOME=" + named, "./relais", "x");
+
+    assertThat(ran.out()).startsWith("java " + named.resolve("bin/java"));
+  }
+
+  @Test
+  void on_macos_it_asks_java_home_because_java_is_a_stub()
+      throws IOException, InterruptedException {
+    Path jdk = checkout.jdk("../Some Where/Contents/Home", "25.0.1");
+    Path tools = Path.of(checkout.pathWithoutJava());
+    script(tools.resolve("java"), "#!/bin/sh\nexit 1\n");
+    script(tools.resolve("java_home"), "#!/bin/sh\necho '" + jdk + "'\n");
+
+    Ran ran = checkout.launch(repository, "./relais", "x");
+
+    assertThat(ran.out()).startsWith("java " + jdk.resolve("bin/java"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "jvm/temurin-25.jdk/Contents/Home",
+        "jvm/openjdk@25/libexec/openjdk.jdk/Contents/Home",
+        "Library/Java/JavaVirtualMachines/temurin-25.jdk/Contents/Home",
+        ".jdks/temurin-25",
+        ".sdkman/candidates/java/25-tem"
+      })
+  void it_finds_a_jdk_where_installers_put_it(String place)
+      throws IOException, InterruptedException {
+    checkout.jdk("../" + place, "25.0.1");
+
+    Ran ran = checkout.launch(repository, "./relais", "x");
+
+    assertThat(ran.out().lines().findFirst().orElse(ran.err())).endsWith(place + "/bin/java");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"26 25.0.1, 25.0.1", "21.0.4 26, 26"})
+  void the_archive_without_a_runtime_also_prefers_java_25(String installed, String chosen)
+      throws IOException, InterruptedException {
+    for (String version : installed.split(" ")) {
+      checkout.jdk(version, version);
+    }
+
+    Ran ran = launchSmallArchive();
+
+    assertThat(ran.out()).startsWith("java " + folder.resolve("jvm/" + chosen + "/bin/java"));
+  }
+
+  @Test
+  void the_archive_without_a_runtime_names_the_java_that_is_too_old()
+      throws IOException, InterruptedException {
+    checkout.jdk("old", "21.0.4");
+
+    Ran ran = launchSmallArchive();
+
+    assertThat(ran.code()).isEqualTo(1);
+    assertThat(ran.err()).contains("no Java 25 or newer", "Java 21.0.4 in ").hasLineCount(1);
+  }
+
+  private Ran launchSmallArchive() throws IOException, InterruptedException {
+    Path share = Files.createDirectories(folder.resolve("small/share"));
+    Path bin = Files.createDirectories(folder.resolve("small/bin"));
+    Files.copy(Path.of("../../dist/packaging/relais"), bin.resolve("relais"));
+    Files.copy(Path.of("../../dist/packaging/memory"), share.resolve("memory"));
+    Files.writeString(share.resolve("commit"), "\n");
+    return checkout.launch(bin, "sh", "./relais", "x");
   }
 
   @Test

@@ -19,7 +19,10 @@ class MainTest {
     Ran ran = Ran.relais("--version");
 
     assertThat(ran.code()).isZero();
-    assertThat(ran.out()).matches("relais \\d+\\.\\d+\\.\\d+\\S* \\(java 25[.\\d]*\\)\\R");
+    assertThat(ran.out())
+        .matches(
+            "relais \\d+\\.\\d+\\.\\d+\\S* \\(java %d[.\\d]*\\)\\R"
+                .formatted(Runtime.version().feature()));
   }
 
   @ParameterizedTest
