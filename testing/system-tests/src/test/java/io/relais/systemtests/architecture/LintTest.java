@@ -22,25 +22,34 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// ESLint checks TypeScript and JavaScript, and shellcheck checks shell scripts: every file that is
-/// not listed as exempt.
+/// ESLint checks TypeScript and JavaScript, Prettier checks the layout of TypeScript, and
+/// shellcheck checks shell scripts: every file that is not listed as exempt. With
+/// `-Drelais.write=true`, Prettier formats its files.
 @Tag("slow")
 class LintTest {
   private static final Pattern SCRIPT = Pattern.compile(".*\\.([cm]?[jt]s|[jt]sx)");
+  private static final Pattern TYPESCRIPT = Pattern.compile(".*\\.([cm]?ts|tsx)");
   private static final Pattern SHELL = Pattern.compile(".*\\.(sh|bash)");
   private static final Pattern SHEBANG = Pattern.compile("\\A#!.*\\b(ba|da)?sh\\b");
   private static final Set<String> NO_SOURCES = Set.of(".git", "target", "node_modules");
   private static final String GENERATED = "admin/dashboard/src/api/types.ts";
+  private static final String EXEMPT = "exempt.txt";
+  private static final String EXEMPT_FROM_PRETTIER = "exempt-from-prettier.txt";
 
   @Test
   void new_files_pass_their_linter() throws IOException {
-    assertThat(findings(Commands.inRepository(""))).isEmpty();
+    assertThat(findings(Commands.inRepository(""), Boolean.getBoolean("relais.write")))
+        .as("To format TypeScript, run ./relais test LintTest -Drelais.write=true")
+        .isEmpty();
   }
 
-  @Test
-  void exempt_files_exist() throws IOException {
-    assertThat(exempt()).allMatch(file -> Files.exists(Commands.inRepository(file)));
+  @ParameterizedTest
+  @ValueSource(strings = {EXEMPT, EXEMPT_FROM_PRETTIER})
+  void exempt_files_exist(String list) throws IOException {
+    assertThat(exempt(list)).allMatch(file -> Files.exists(Commands.inRepository(file)));
   }
 
   @Test
@@ -51,7 +60,7 @@ class LintTest {
     Files.writeString(root.resolve("part.sh"), "# shellcheck shell=sh\ncd \"$1\"\n");
     Files.writeString(root.resolve("relais"), "#!/bin/sh\nrm $1\n");
 
-    assertThat(findings(root))
+    assertThat(findings(root, false))
         .containsSubsequence("page.tsx", "no-explicit-any")
         .containsSubsequence("page.test.mjs", "no-undef")
         .containsSubsequence("In tool line 2", "SC2086")
@@ -59,12 +68,29 @@ class LintTest {
         .doesNotContain("In relais");
   }
 
+  @Test
+  void prettier_checks_and_formats_only_new_typescript(@TempDir Path root) throws IOException {
+    String untidy = "export const answer   =  42\n";
+    Path added = Files.writeString(root.resolve("added.ts"), untidy);
+    Path old = root.resolve(exempt(EXEMPT_FROM_PRETTIER).getFirst());
+    Files.createDirectories(old.getParent());
+    Files.writeString(old, untidy);
+
+    assertThat(findings(root, false)).contains("added.ts").doesNotContain("admin/dashboard");
+    assertThat(findings(root, true)).isEmpty();
+
+    assertThat(added).hasContent("export const answer = 42;\n");
+    assertThat(old).hasContent(untidy);
+  }
+
   /// What the linters say about the files below a folder.
-  private static String findings(Path root) throws IOException {
+  ///
+  /// @param formats whether Prettier rewrites files instead of reporting them
+  private static String findings(Path root, boolean formats) throws IOException {
     List<String> scripts = new ArrayList<>();
     List<String> shell = new ArrayList<>();
     List<String> files = sources(root);
-    files.removeAll(exempt());
+    files.removeAll(exempt(EXEMPT));
     files.remove(GENERATED);
     for (String file : files) {
       if (SCRIPT.matcher(file).matches()) {
@@ -73,6 +99,9 @@ class LintTest {
         shell.add(file);
       }
     }
+    List<String> typescript =
+        new ArrayList<>(files.stream().filter(TYPESCRIPT.asMatchPredicate()).toList());
+    typescript.removeAll(exempt(EXEMPT_FROM_PRETTIER));
     NodePackage lint = NodePackage.install("lint");
     List<String> eslint =
         List.of(
@@ -80,19 +109,31 @@ class LintTest {
             lint.home().resolve("node_modules/eslint/bin/eslint.js").toString(),
             "--config=" + lint.home().resolve("eslint.config.mjs"),
             "--max-warnings=0");
+    List<String> prettier =
+        List.of(
+            lint.interpreter().toString(),
+            lint.home().resolve("node_modules/prettier/bin/prettier.cjs").toString(),
+            "--config=" + lint.home().resolve("prettier.json"),
+            "--no-color",
+            formats ? "--write" : "--check");
     List<String> shellcheck =
         List.of(Tool.require("shellcheck", "shellcheck").toString(), "--external-sources");
-    return findings(eslint, scripts, root) + findings(shellcheck, shell, root);
+    return findings(eslint, scripts, root)
+        + findings(prettier, typescript, root)
+        + findings(shellcheck, shell, root);
   }
 
   private static String findings(List<String> linter, List<String> files, Path root) {
+    if (files.isEmpty()) {
+      return "";
+    }
     List<String> command = Stream.concat(linter.stream(), files.stream()).toList();
     Tool.Outcome outcome = Tool.run(command, root, new byte[0], Duration.ofMinutes(5));
     return outcome.exitCode() == 0 ? "" : "Exit code " + outcome.exitCode() + outcome.output();
   }
 
-  private static List<String> exempt() throws IOException {
-    return Files.readAllLines(Path.of("src/test/lint/exempt.txt")).stream()
+  private static List<String> exempt(String list) throws IOException {
+    return Files.readAllLines(Path.of("src/test/lint", list)).stream()
         .filter(line -> !line.startsWith("#"))
         .toList();
   }
