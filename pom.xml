@@ -69,8 +69,10 @@
     <!-- For what other programs embed. The modules of the server, the tools and the tests set 25. -->
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <!-- A suite that takes longer fails; modules with larger ones say so. -->
-    <test.budget.seconds>120</test.budget.seconds>
+    <!-- Ends a module's tests if they hang. Each slow suite has its own timeout. -->
+    <test.budget.seconds>600</test.budget.seconds>
+    <!-- The default suite consists of the tests without a tag; see testing/suites.txt. -->
+    <test.tags>none()</test.tags>
     <!-- A second JVM pays off only in modules whose tests take long. -->
     <forkCount>1</forkCount>
     <build.folder>target</build.folder>
@@ -113,6 +115,7 @@
     <!-- The oldest one that the starter supports. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <surefire.version>3.6.1</surefire.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
@@ -612,6 +615,22 @@
           </executions>
         </plugin>
         <plugin>
+          <!-- Runs the slow suites in the same way as Surefire runs the default suite. Each suite's profile adds an execution. -->
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>${surefire.version}</version>
+          <configuration>
+            <argLine>@../../testing/jvm.options -Drelais.build.folder=${build.folder}</argLine>
+            <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <includes>
+              <include>**/*Test.java</include>
+            </includes>
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <useModulePath>false</useModulePath>
+          </configuration>
+        </plugin>
+        <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.4.0</version>
@@ -663,7 +682,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>${surefire.version}</version>
         <configuration>
           <argLine>@../../testing/jvm.options -Drelais.build.folder=${build.folder}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -672,6 +691,7 @@
           <includes>
             <include>**/*Test.java</include>
           </includes>
+          <groups>${test.tags}</groups>
         </configuration>
       </plugin>
     </plugins>
@@ -919,10 +939,59 @@
       </build>
     </profile>
     <profile>
-      <id>quick</id>
+      <!-- The only slow suite that spans the modules. The others are in testing/system-tests. -->
+      <id>modules</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>modules</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>modules</groups>
+                  <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/modules</reportsDirectory>
+                  <!-- With more than one, Failsafe looks for tests first, and starts no JVM for a module that has none. -->
+                  <forkCount>2</forkCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Leaves out the default suite, so that only slow suites run. -->
+      <id>without-default</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- -Dtest=NAME runs a test of any suite. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
       <properties>
-        <excludedGroups>slow</excludedGroups>
-        <build.folder>target/quick</build.folder>
+        <test.tags>any() | none()</test.tags>
       </properties>
     </profile>
     <profile>

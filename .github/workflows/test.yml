@@ -8,9 +8,31 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  # As a newcomer runs it: with a JDK, and without root.
+  default:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: "25" }
+      - run: ./relais test
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-default
+          path: |
+            target/test.log
+            */*/target/**/surefire-reports
+
+  suite:
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: [modules, tools, cluster, faults, servers, browser, install, lint]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
     # The tests install servers from Debian 12, and boot hosts whose files cannot be on an overlay.
     container:
       image: debian:12
@@ -24,7 +46,11 @@ jobs:
         with: { distribution: temurin, java-version: "25" }
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }
-      - run: .ci/run
+      - run: ./relais test --suite ${{ matrix.suite }}
       - if: failure()
         uses: actions/upload-artifact@v4
-        with: { name: reports, path: "*/*/target/surefire-reports" }
+        with:
+          name: reports-${{ matrix.suite }}
+          path: |
+            target/test.log
+            */*/target/**/failsafe-reports

@@ -151,6 +151,12 @@
       </build>
     </profile>
     <profile>
+      <id>without-default</id>
+      <properties>
+        <web.tests.skip>true</web.tests.skip>
+      </properties>
+    </profile>
+    <profile>
       <id>without-tests</id>
       <activation>
         <property>

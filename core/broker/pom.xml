@@ -10,7 +10,6 @@
   <artifactId>relais-broker</artifactId>
   <description>Connections, loops, sessions, routing, access, limits, metrics</description>
   <properties>
-    <test.budget.seconds>300</test.budget.seconds>
     <forkCount>2</forkCount>
   </properties>
   <dependencies>

@@ -10,7 +10,6 @@
   <artifactId>relais-cluster</artifactId>
   <description>Puts the commands of the broker in order: alone, or with other nodes</description>
   <properties>
-    <test.budget.seconds>240</test.budget.seconds>
     <forkCount>2</forkCount>
   </properties>
   <dependencies>

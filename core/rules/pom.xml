@@ -9,9 +9,6 @@
   </parent>
   <artifactId>relais-rules</artifactId>
   <description>Data rules: how payloads become points, and what a history offers</description>
-  <properties>
-    <test.budget.seconds>240</test.budget.seconds>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.relais</groupId>

@@ -9,9 +9,6 @@
   </parent>
   <artifactId>relais-history</artifactId>
   <description>The built-in database for points, in DuckDB</description>
-  <properties>
-    <test.budget.seconds>300</test.budget.seconds>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.relais</groupId>

@@ -10,7 +10,6 @@
   <artifactId>relais-raft</artifactId>
   <description>Lets the nodes of a cluster agree on their log, with Apache Ratis</description>
   <properties>
-    <test.budget.seconds>300</test.budget.seconds>
     <forkCount>2</forkCount>
   </properties>
   <dependencies>

@@ -10,7 +10,6 @@
   <artifactId>relais-rocksdb</artifactId>
   <description>Keeps the store on disk, in RocksDB</description>
   <properties>
-    <test.budget.seconds>300</test.budget.seconds>
     <forkCount>2</forkCount>
   </properties>
   <dependencies>

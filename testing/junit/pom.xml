@@ -12,7 +12,6 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <placeholder.phase>none</placeholder.phase>
-    <test.budget.seconds>300</test.budget.seconds>
   </properties>
   <dependencies>
     <dependency>

@@ -11,7 +11,6 @@
   <description>The fault lab: breaks a real cluster under load, and checks what its clients saw</description>
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <test.budget.seconds>600</test.budget.seconds>
   </properties>
   <!-- The launcher runs the lab with the libraries of the program, so it can use no others. -->
   <dependencies>

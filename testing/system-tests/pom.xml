@@ -11,7 +11,7 @@
   <description>Real clients and servers against the real program</description>
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <test.budget.seconds>2700</test.budget.seconds>
+    <test.budget.seconds>1800</test.budget.seconds>
   </properties>
   <dependencies>
     <dependency>
@@ -162,7 +162,20 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- While one test waits, two others keep the processors busy. The longest come first in this order, so that all end together. -->
+          <!-- While one test waits, the others keep the processors busy. -->
+          <forkCount>4</forkCount>
+          <runOrder>reversealphabetical</runOrder>
+          <systemPropertyVariables>
+            <relais.test.fork>0${surefire.forkNumber}</relais.test.fork>
+            <!-- The default suite starts hardly any cluster as processes, so the smaller startup cache is enough. -->
+            <relais.test.training>node</relais.test.training>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
           <forkCount>3</forkCount>
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
@@ -193,25 +206,172 @@
       </plugin>
     </plugins>
   </build>
+  <!-- One profile for each slow suite of ../suites.txt. They run in this order. -->
   <profiles>
     <profile>
-      <id>quick</id>
+      <id>lint</id>
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <!-- These tests wait more, and start hardly any cluster as processes. -->
-              <forkCount>4</forkCount>
-              <systemPropertyVariables>
-                <relais.test.training>node</relais.test.training>
-              </systemPropertyVariables>
-              <includes>
-                <include>%regex[.*/(api|architecture|conformance|releases)/.*Test.class]</include>
-                <include>ReleasedProgramTest</include>
-              </includes>
-            </configuration>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>lint</groups>
+                  <forkedProcessTimeoutInSeconds>600</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/lint</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>tools</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>tools</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>tools</groups>
+                  <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/tools</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>cluster</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>cluster</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>cluster</groups>
+                  <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/cluster</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>faults</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>faults</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>faults</groups>
+                  <forkedProcessTimeoutInSeconds>1500</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/faults</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>servers</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>servers</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>servers</groups>
+                  <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/servers</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>browser</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>browser</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>browser</groups>
+                  <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/browser</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>install</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>install</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>install</groups>
+                  <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/install</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -11,7 +11,6 @@
   <description>The relais command</description>
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <test.budget.seconds>300</test.budget.seconds>
     <forkCount>2</forkCount>
   </properties>
   <dependencies>

@@ -153,7 +153,7 @@ class FanOutTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("modules")
   void a_message_that_pushes_out_a_million_entries_is_written_in_parts() {
     limit(100_000, 200_000);
     subscribeAndLeave(1_000);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /// Nodes that apply the same batches have the same records, all of them, also a node that begins
 /// again at an old checkpoint.
-@Tag("slow")
+@Tag("modules")
 class ReplicasTest {
   private static final int REPLICAS = 3;
 

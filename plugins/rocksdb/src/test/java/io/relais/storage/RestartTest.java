@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A state that is opened again and again behaves like one that never was: random histories, in
 /// batches, on both at once.
-@Tag("slow")
+@Tag("modules")
 class RestartTest {
   @Test
   void a_restarted_state_is_the_same_on_the_heap() throws MalformedPacket, InvalidItem {

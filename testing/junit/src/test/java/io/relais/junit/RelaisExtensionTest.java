@@ -159,7 +159,7 @@ class RelaisExtensionTest {
   }
 
   @Nested
-  @Tag("slow")
+  @Tag("modules")
   class Cluster {
     @RegisterExtension final RelaisExtension relais = RelaisExtension.cluster();
 

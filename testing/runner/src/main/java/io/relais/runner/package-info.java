@@ -1,4 +1,4 @@
-/// `./relais test CLASS`. See docs/decisions/0059-three-ways-to-run-tests.md.
+/// `./relais test CLASS`. See docs/decisions/0059-a-fast-default-and-named-suites.md.
 @NullMarked
 package io.relais.runner;
 

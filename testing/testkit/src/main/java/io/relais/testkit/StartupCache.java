@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 ///
 /// Owner: any thread.
 final class StartupCache {
+  private static final String TRAINING = System.getProperty("relais.test.training", "cluster");
+
   private static final class Once {
     static final List<String> OPTIONS = train();
   }
@@ -47,7 +49,7 @@ final class StartupCache {
             new ArrayList<>(
                 List.of(
                     Commands.inRepository("dist/packaging/train").toString(),
-                    System.getProperty("relais.test.training", "cluster"),
+                    TRAINING,
                     cache.toString()));
         command.addAll(RelaisProcess.java());
         command.addAll(List.of("-cp", classPath));
@@ -67,6 +69,7 @@ final class StartupCache {
                     .split(File.pathSeparator))
             .map(file -> new File(file).lastModified())
             .toList();
-    return "%08x.aot".formatted(Objects.hash(Runtime.version().toString(), classPath, times));
+    return "%08x.aot"
+        .formatted(Objects.hash(TRAINING, Runtime.version().toString(), classPath, times));
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The disk is asked by a process of its own, [DiskWriter], whose steps are its arguments.
-@Tag("slow")
+@Tag("modules")
 class FaultyDiskTest {
   @TempDir private Path home;
   private FaultyDisk disk;

@@ -34,6 +34,7 @@ final class FakeCheckout {
       mkdir -p tools/cli/target/unchecked/lib
       touch tools/cli/target/unchecked/relais-cli-1.jar tools/cli/target/unchecked/lib/other.jar
       echo other.jar > tools/cli/target/unchecked/dependencies
+      [ ! -e maven-output ] || cat maven-output
       exit "$(cat result)"
       """;
 
@@ -45,7 +46,6 @@ final class FakeCheckout {
     repository = Files.createDirectories(folder.toRealPath().resolve("a repository"));
     Files.createDirectories(repository.resolve("dist/packaging"));
     Files.createDirectories(repository.resolve("testing/system-tests"));
-    Files.writeString(repository.resolve("testing/system-tests/packages.txt"), "");
     for (String file :
         List.of(
             "relais",
@@ -55,6 +55,9 @@ final class FakeCheckout {
             "dist/packaging/train",
             "dist/packaging/jvm.options",
             "testing/system-tests/run",
+            "testing/system-tests/report",
+            "testing/system-tests/summary.awk",
+            "testing/system-tests/install-programs",
             "testing/system-tests/install-packages")) {
       Files.copy(Path.of("../..", file), repository.resolve(file));
     }
@@ -128,6 +131,7 @@ final class FakeCheckout {
               "script",
               "tail",
               "touch",
+              "ln",
               "tr",
               "chmod")) {
         for (String place : List.of("/usr/bin", "/bin")) {

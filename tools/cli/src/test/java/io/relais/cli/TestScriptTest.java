@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,6 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests what `./relais test` installs, passes to Maven and reports.
 class TestScriptTest {
+  private static final String UNCHECKED = "-Dunchecked -Dbuild.folder=target/tests";
+
   /// Installs a command of the package's name; `couple` brings that of `follower` too, `refused`
   /// none, and no list is taken with it.
   private static final String APT =
@@ -41,6 +45,7 @@ class TestScriptTest {
   void copyTheScripts() throws IOException {
     checkout = new FakeCheckout(folder);
     repository = checkout.repository;
+    packages();
   }
 
   @Test
@@ -53,29 +58,176 @@ class TestScriptTest {
     assertThat(ran.code()).isEqualTo(5);
     assertThat(ran.out()).contains("FAILED (exit code 5)");
     assertThat(Files.readString(repository.resolve("built")))
-        .isEqualTo("built -B -T 3 verify -Dtest=ATest\n");
+        .isEqualTo("built -B -T 3 verify " + UNCHECKED + " -Dtest=ATest\n");
   }
 
   @Test
-  void relais_test_has_a_quick_tier_and_new_seeds() throws IOException, InterruptedException {
+  void quick_is_the_default_suite_and_takes_new_seeds() throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
 
     Ran ran = checkout.launch(repository, "./relais", "test", "--quick", "-Da=b c", "--new-seed");
 
     String seed = ran.err().replaceAll("(?s).*--seed (\\d+).*", "$1");
     assertThat(Files.readString(repository.resolve("built")))
-        .endsWith(" verify -Dunchecked -Pquick,format -Da=b c -Drelais.seed=" + seed + "\n");
+        .endsWith(" verify " + UNCHECKED + " -Da=b c -Drelais.seed=" + seed + "\n");
   }
 
   @Test
-  void the_quick_tier_installs_nothing() throws IOException, InterruptedException {
+  void the_default_suite_installs_nothing() throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     packages("one command -v one");
-    apt("1000");
+    apt("0");
 
-    Ran ran = checkout.launch(repository, "./relais", "test", "--quick");
+    Ran ran = checkout.launch(repository, "./relais", "test");
 
     assertThat(ran.code()).as(ran.err()).isZero();
+    assertThat(repository.resolve("apt")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --suite browser                  | false | -Pbrowser,without-default
+          --suite=browser,servers          | false | -Pservers,browser,without-default
+          --suite browser --suite default  | false | -Pbrowser
+          --suite lint                     | true  | -Plint,without-default
+          --all                            | true  | -Pservers,browser,lint
+          --skip default --all             | true  | -Pservers,browser,lint,without-default
+          --all --skip lint,servers        | false | -Pbrowser
+          """)
+  void suites_are_maven_profiles_and_only_lint_runs_the_checkers(
+      String arguments, boolean isChecked, String profiles)
+      throws IOException, InterruptedException {
+    checkout.jdk("new", "25.0.1");
+
+    Ran ran = checkout.launch(repository, ("./relais test " + arguments).split(" "));
+
+    assertThat(ran.code()).as(ran.err()).isZero();
+    assertThat(repository.resolve("built"))
+        .hasContent("built -B -T 3 verify " + (isChecked ? "" : UNCHECKED + " ") + profiles);
+  }
+
+  @Test
+  void a_newer_jdk_skips_the_checkers_and_says_so_but_not_in_ci()
+      throws IOException, InterruptedException {
+    checkout.jdk("newer", "26");
+
+    Ran local = checkout.launch(repository, "./relais", "test", "--all");
+    Ran ci = checkout.launch(repository, "env", "CI=true", "./relais", "test", "--all");
+
+    assertThat(local.code()).isZero();
+    assertThat(local.err()).contains("Error Prone", "need JDK 25");
+    assertThat(ci.code()).isEqualTo(1);
+  }
+
+  @Test
+  void a_suite_installs_only_what_it_needs() throws IOException, InterruptedException {
+    checkout.jdk("new", "25.0.1");
+    packages("one command -v one");
+    apt("0");
+    script(Path.of(checkout.pathWithoutJava(), "micromamba"), "#!/bin/sh\necho \"$*\" >> conda\n");
+
+    Ran ran = checkout.launch(repository, "./relais", "test", "--suite", "browser");
+
+    assertThat(ran.code()).as(ran.err()).isZero();
+    assertThat(repository.resolve("apt")).doesNotExist();
+    assertThat(repository.resolve("conda"))
+        .content()
+        .hasLineCount(1)
+        .endsWith(" conda-forge ntfy\n");
+  }
+
+  @Test
+  void ci_runs_the_default_suite_before_it_installs_anything_and_only_once()
+      throws IOException, InterruptedException {
+    checkout.jdk("new", "25.0.1");
+    packages("one command -v one");
+    apt("0");
+    Files.createSymbolicLink(repository.resolve("apt"), Path.of("built"));
+    Files.copy(
+        Path.of("../../.ci/run"),
+        Files.createDirectories(repository.resolve(".ci")).resolve("run"));
+
+    Ran ran = checkout.launch(repository, "sh", ".ci/run");
+
+    assertThat(ran.code()).as(ran.err()).isZero();
+    assertThat(Files.readAllLines(repository.resolve("built")))
+        .satisfiesExactly(
+            line -> assertThat(line).endsWith(UNCHECKED),
+            line -> assertThat(line).isEqualTo("update"),
+            line -> assertThat(line).startsWith("install "),
+            line -> assertThat(line).endsWith(" verify -Pservers,browser,lint,without-default"));
+  }
+
+  @Test
+  void a_run_shows_progress_and_errors_and_keeps_the_rest_in_a_log()
+      throws IOException, InterruptedException {
+    checkout.jdk("new", "25.0.1");
+    Files.writeString(
+        repository.resolve("maven-output"),
+        """
+        100 [INFO] Building relais-broker 1.1.0      [9/47]
+        200 [WARNING] a plugin complains
+        at length
+        21000 [INFO] Tests run: 12, Failures: 0, Errors: 0, Skipped: 2, Time elapsed: 1 s -- in ATest
+        62000 [INFO] --- failsafe:3.6.1:integration-test (browser) @ relais-system-tests ---
+        63000 [ERROR] BTest.it_works
+        expected: 1 [but was 2]
+        64000 [INFO] Results:
+        """);
+
+    Ran ran = checkout.launch(repository, "./relais", "test");
+
+    assertThat(ran.out().lines())
+        .containsSequence(
+            "0:21  module 9/47, 10 tests passed",
+            "1:02  system tests of the browser suite, 10 tests passed",
+            "[ERROR] BTest.it_works",
+            "expected: 1 [but was 2]");
+    assertThat(ran.out()).doesNotContain("complains", "at length", "Results");
+    assertThat(repository.resolve("target/test.log")).content().contains("at length");
+  }
+
+  @Test
+  void a_run_ends_with_its_suites_and_with_those_that_did_not_run()
+      throws IOException, InterruptedException {
+    checkout.jdk("new", "25.0.1");
+    Files.writeString(
+        repository.resolve("maven-output"),
+        """
+        1000 [INFO] --- surefire:3.6.1:test (default-test) @ relais-cli ---
+        6000 [INFO] --- jar:3.5.0:jar (default-jar) @ relais-cli ---
+        10000 [INFO] --- failsafe:3.6.1:integration-test (browser) @ relais-system-tests ---
+        20000 [INFO] --- jar:3.5.0:jar (default-jar) @ relais-benchmarks ---
+        135000 [INFO] --- failsafe:3.6.1:verify (browser) @ relais-system-tests ---
+        """);
+    inTheFuture(report("tests/surefire-reports", "tests=\"7\""));
+    inTheFuture(
+        report("tests/failsafe-reports/browser", "tests=\"5\" failures=\"1\" errors=\"1\""));
+    Path earlierRun = report("failsafe-reports/servers", "tests=\"100\"");
+    Files.setLastModifiedTime(earlierRun, FileTime.fromMillis(0));
+
+    Ran ran = checkout.launch(repository, "./relais", "test", "--suite", "default,browser");
+
+    assertThat(ran.code()).isEqualTo(1);
+    assertThat(ran.out())
+        .endsWith(
+            """
+            Suite default      7 tests in 0:05
+            Suite browser      5 tests in 2:05
+            Suites not run: servers, lint. Use --suite NAME or --all to run them.
+            FAILED (exit code 1) after 2:15. Maven's output is in target/test.log.
+            Relais: 10 passed, 2 failed, 0 skipped
+            """);
+  }
+
+  private Path report(String reports, String attributes) throws IOException {
+    return Files.writeString(
+        Files.createDirectories(repository.resolve("tools/cli/target/" + reports))
+            .resolve("TEST-A.xml"),
+        "<testsuite name=\"A\" " + attributes + ">\n");
   }
 
   @ParameterizedTest
@@ -113,6 +265,12 @@ class TestScriptTest {
           WindowTest.it      | Write CLASS or CLASS#METHOD
           WindowTest --quick | but not both
           WindowTest -am     | and not -am
+          --suite browsers   | there is no suite 'browsers'; the suites are: default servers browser lint
+          --all --skip=slow  | there is no suite 'slow'
+          --suite            | --suite needs the name of a suite: default servers
+          --suite --all      | --suite needs the name of a suite
+          --skip default     | leaves no suite to run
+          --crashes --all    | but not both
           """)
   void relais_test_runs_nothing_if_it_cannot_run_what_was_asked(String arguments, String reason)
       throws IOException, InterruptedException {
@@ -138,7 +296,7 @@ class TestScriptTest {
   }
 
   @Test
-  void a_run_ends_with_its_ten_dearest_classes() throws IOException, InterruptedException {
+  void a_run_ends_with_its_ten_slowest_classes() throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     Path reports = Files.createDirectories(repository.resolve("tools/cli/target/surefire-reports"));
     for (int i = 1; i <= 12; i++) {
@@ -175,7 +333,7 @@ class TestScriptTest {
     Ran ci = checkout.launch(repository, "env", "CI=true", "./relais", "test");
 
     assertThat(local.code()).isZero();
-    assertThat(local.out()).contains("2 tests, 0 failed, 0 in error, 1 skipped", "all is well");
+    assertThat(local.out()).contains("1 passed, 0 failed, 1 skipped").doesNotContain("FAILED");
     assertThat(ci.code()).isEqualTo(1);
     assertThat(ci.out()).contains("Skipped: ATest needs_root", "no test may be skipped");
   }
@@ -201,7 +359,7 @@ class TestScriptTest {
     packages("foreign command -v sh", "couple command -v couple", "follower command -v follower");
     apt("0");
 
-    Ran ran = checkout.launch(repository, "./relais", "test");
+    Ran ran = checkout.launch(repository, "./relais", "test", "--suite", "servers");
 
     assertThat(ran.code()).isZero();
     assertThat(Files.readAllLines(repository.resolve("apt")))
@@ -221,7 +379,7 @@ class TestScriptTest {
     packages("refused command -v refused", "other command -v other");
     apt("0");
 
-    Ran ran = checkout.launch(repository, "./relais", "test");
+    Ran ran = checkout.launch(repository, "./relais", "test", "--suite", "servers");
 
     assertThat(ran.code()).isEqualTo(1);
     assertThat(ran.err())
@@ -239,7 +397,7 @@ class TestScriptTest {
     packages("one command -v one", "two command -v two");
     apt("1000");
 
-    Ran ran = checkout.launch(repository, "./relais", "test");
+    Ran ran = checkout.launch(repository, "./relais", "test", "--suite", "servers");
 
     assertThat(ran.code()).isEqualTo(1);
     assertThat(ran.err()).hasLineCount(1).contains("sudo apt-get install").endsWith(" one two\n");
@@ -262,7 +420,9 @@ class TestScriptTest {
             repository,
             "sh",
             "-c",
-            "echo " + answer + " | script --quiet --return --command './relais test' /dev/null");
+            "echo "
+                + answer
+                + " | script --quiet --return --command './relais test --suite servers' /dev/null");
 
     assertThat(ran.code()).as(ran.out()).isEqualTo(code);
     assertThat(ran.out()).contains("sudo apt-get install --no-install-recommends one", "[y/N]");
@@ -270,11 +430,23 @@ class TestScriptTest {
     assertThat(Files.exists(repository.resolve("built"))).isEqualTo(code == 0);
   }
 
+  /// Writes the list of Debian packages, and suites of which `servers` needs them all.
   private void packages(String... lines) throws IOException {
-    Files.createDirectories(repository.resolve("testing/system-tests"));
     Files.write(
         repository.resolve("testing/system-tests/packages.txt"),
         Stream.concat(Stream.of("# What the tests use.", ""), Stream.of(lines)).toList());
+    String names =
+        Stream.of(lines).map(line -> line.split(" ")[0]).collect(Collectors.joining(" "));
+    Files.writeString(
+        repository.resolve("testing/suites.txt"),
+        """
+        # name | what it tests | what it needs
+        servers | real servers | %s
+        browser | the dashboard | ntfy
+        lint | the checkers |
+        """
+            .formatted(names));
+    script(repository.resolve("testing/share-error-prone"), "#!/bin/sh\n");
   }
 
   private void apt(String user) throws IOException {

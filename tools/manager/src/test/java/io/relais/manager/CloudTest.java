@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Groups whose machines Terraform creates.
-@Tag("slow")
+@Tag("modules")
 class CloudTest {
   @RegisterExtension final User user = new User();
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the manager checks and says before machines cost money, and what devices then get.
-@Tag("slow")
+@Tag("modules")
 class ScalewayTest {
   @RegisterExtension final User user = new User();
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `openssl s_client` gets from a listener, whichever engine serves it.
-@Tag("slow")
+@Tag("modules")
 class OpenSslClientTest {
   private static final String ECHO = "the echo has come";
   private static final Authority AUTHORITY = new Authority("Tests");

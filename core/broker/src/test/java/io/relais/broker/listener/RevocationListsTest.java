@@ -146,7 +146,7 @@ class RevocationListsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("modules")
   void a_list_that_ends_while_it_is_in_force_shuts_certificates_out() throws IOException {
     Instant soon = Instant.now().plusSeconds(4);
     Files.writeString(crl(), Authority.pem(authority.revoked(soon)));
@@ -160,7 +160,7 @@ class RevocationListsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("modules")
   void a_list_that_becomes_unreadable_shuts_certificates_out_and_is_logged_once()
       throws IOException {
     Files.writeString(crl(), Authority.pem(authority.revoked(tomorrow)));

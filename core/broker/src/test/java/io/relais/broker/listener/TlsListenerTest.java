@@ -324,7 +324,7 @@ class TlsListenerTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("modules")
   void a_broken_new_file_keeps_the_old_one_and_is_logged_once() throws IOException {
     Issued good = authority.issue("localhost", "EC");
     Issued better = authority.issue("localhost", "EC");

@@ -146,7 +146,7 @@ class HistoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
+  @Tag("modules")
   void summaries_give_the_same_answers_as_points_in_any_order(boolean isSmall) throws IOException {
     history.expectSmall(isSmall ? Set.of("plant") : Set.of());
     var random = new Random(1);
@@ -385,7 +385,7 @@ class HistoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
+  @Tag("modules")
   void exports_have_time_tags_and_fields_and_leave_no_file(boolean isSmall)
       throws IOException, SQLException {
     history.expectSmall(isSmall ? Set.of("plant") : Set.of());

@@ -59,7 +59,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// One Raft log, with the files that a power cut or a bad disk leaves.
-@Tag("slow")
+@Tag("modules")
 class PowerCutTest {
   private static final UUID CLUSTER = UUID.randomUUID();
   private static final int PAGE = 4_096;

@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Three logs in one process, each with a replica that only remembers its entries.
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = "heap", mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
-@Tag("slow")
+@Tag("modules")
 class RaftLogTest {
   private static final Duration ELECTION = Duration.ofMillis(300);
   private static final UUID CLUSTER = UUID.randomUUID();

@@ -59,7 +59,7 @@ class LogCheckTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("modules")
   void a_log_that_is_cut_anywhere_is_no_damage() throws IOException {
     for (int length = whole.length; length > whole.length - 2048; length--) {
       Files.write(log, Arrays.copyOf(whole, length));

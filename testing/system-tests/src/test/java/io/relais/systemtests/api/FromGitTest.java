@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
+@Tag("tools")
 class FromGitTest {
   private static final String KEY = "rk_0123456789abcdef_" + "k".repeat(40);
 

@@ -56,7 +56,7 @@ class MonitoringTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("servers")
   void promtool_finds_nothing_wrong_with_the_metrics_and_the_alert_rules() throws Exception {
     Path scraped = Files.writeString(folder.resolve("metrics"), metrics());
 

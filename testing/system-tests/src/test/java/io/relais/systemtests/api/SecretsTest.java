@@ -238,7 +238,7 @@ class SecretsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("cluster")
   void nodes_share_the_key_beside_their_log() throws IOException {
     try (var cluster = new LoopbackCluster(folder)) {
       Api api = cluster.api("n1");

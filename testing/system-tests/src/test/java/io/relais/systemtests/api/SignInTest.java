@@ -206,7 +206,7 @@ class SignInTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("faults")
   void many_sign_ins_at_once_keep_nobody_out_at_the_same_address() throws IOException {
     List<Socket> strangers = new ArrayList<>();
     try (EmbeddedRelais relais = EmbeddedRelais.start();

@@ -357,7 +357,7 @@ class UsersApiTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("servers")
   void what_mosquitto_passwd_wrote_is_checked_as_it_is_and_becomes_argon2id_only_on_request()
       throws IOException, InterruptedException {
     Path file = folder.resolve("passwords");

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// ESLint checks TypeScript and JavaScript, Prettier checks the layout of TypeScript, and
 /// shellcheck checks shell scripts: every file that is not listed as exempt. With
 /// `-Drelais.write=true`, Prettier formats its files.
-@Tag("slow")
+@Tag("lint")
 class LintTest {
   private static final Pattern SCRIPT = Pattern.compile(".*\\.([cm]?[jt]s|[jt]sx)");
   private static final Pattern TYPESCRIPT = Pattern.compile(".*\\.([cm]?ts|tsx)");

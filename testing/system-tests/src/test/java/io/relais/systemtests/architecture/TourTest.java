@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the `sh` blocks of the README and of the tour, in their order. A command whose comment says
 /// "Ctrl-C" keeps running beside the later ones.
 @ExtendWith(UsualPorts.class)
-@Tag("slow")
+@Tag("tools")
 class TourTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String PASSWORD = "a password of the tour";

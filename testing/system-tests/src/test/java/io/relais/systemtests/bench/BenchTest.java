@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each scenario for a second at a low rate: what it says it did, it did.
-@Tag("slow")
+@Tag("tools")
 class BenchTest {
   private static final EmbeddedRelais relais = EmbeddedRelais.start();
 

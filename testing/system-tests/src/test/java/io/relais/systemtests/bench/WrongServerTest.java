@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a server does wrong, the report says, to the message.
-@Tag("slow")
+@Tag("tools")
 class WrongServerTest {
   @ParameterizedTest
   @CsvSource({"0, 0", "1, 1", "2, 1"})

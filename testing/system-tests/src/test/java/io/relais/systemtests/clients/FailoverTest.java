@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Clients that know the addresses of all nodes continue by themselves when their node is killed.
-@Tag("slow")
+@Tag("servers")
 class FailoverTest {
   private static final String TOPIC = "orders";
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 
 /// mosquitto_rr asks, a client by hand answers.
 @AgainstBroker
-@Tag("slow")
+@Tag("servers")
 class MosquittoRequestTest {
   @EachVersion
   void a_request_gets_its_answer(ProtocolVersion version, Clients clients) throws Exception {

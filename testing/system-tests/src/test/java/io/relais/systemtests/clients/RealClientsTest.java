@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The main job, once for each client, version and transport.
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@Tag("servers")
 class RealClientsTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static final int MANY = 1_000;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Nodes that run, on a network that is slow or lets nobody connect to one of them.
-@Tag("slow")
+@Tag("cluster")
 class BadNetworkTest {
   private static final int MEBIBYTE = 1 << 20;
 

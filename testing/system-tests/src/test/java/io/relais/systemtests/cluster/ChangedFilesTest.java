@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An operator changes the configuration of nodes, and restarts them.
-@Tag("slow")
+@Tag("cluster")
 class ChangedFilesTest {
   @TempDir private Path home;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Operators add, drain and remove the nodes of a running cluster. Nodes take seconds to start, so
 /// each test has several steps.
-@Tag("slow")
+@Tag("cluster")
 class ChangingMembersTest {
   private static final String REMOVED = "This node was removed from its cluster";
 

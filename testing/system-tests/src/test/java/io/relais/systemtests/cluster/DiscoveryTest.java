@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Nodes find each other like the pods of a headless service. A hosts file stands in for DNS.
-@Tag("slow")
+@Tag("cluster")
 class DiscoveryTest {
   private static final String SERVICE = "relais.test";
 

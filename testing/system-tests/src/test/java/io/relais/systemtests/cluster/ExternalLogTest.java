@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.Jedis;
 
 /// What operators see of a cluster whose log is in another server. Redis stands for all three here.
-@Tag("slow")
+@Tag("cluster")
 class ExternalLogTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 

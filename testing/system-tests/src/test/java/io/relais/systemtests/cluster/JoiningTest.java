@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes with a log on disk create a cluster, join it, lose their data, and are refused.
-@Tag("slow")
+@Tag("cluster")
 class JoiningTest {
   private static final Duration STORE_MAX = Duration.ofSeconds(15); // silent at first
   private static final String TOPIC = "kept";

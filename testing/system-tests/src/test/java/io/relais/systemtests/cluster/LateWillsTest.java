@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Devices return under new client IDs, while the wills of their old connections wait.
-@Tag("slow")
+@Tag("cluster")
 class LateWillsTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 

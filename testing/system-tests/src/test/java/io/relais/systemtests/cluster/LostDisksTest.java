@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The history outlives the disks that it was written to.
-@Tag("slow")
+@Tag("cluster")
 class LostDisksTest {
   private static final String RULE = "telemetry.rules.plant.filter=plant/{machine}";
 

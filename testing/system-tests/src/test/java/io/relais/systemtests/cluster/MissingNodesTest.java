@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the API does while nodes do not answer.
-@Tag("slow")
+@Tag("cluster")
 class MissingNodesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("slow")
+@Tag("cluster")
 class NonVotingTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 

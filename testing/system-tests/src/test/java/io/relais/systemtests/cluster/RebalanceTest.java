@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
+@Tag("cluster")
 class RebalanceTest {
   @Test
   void a_drained_node_closes_its_port_and_gets_clients_back_without_wills_or_losses(

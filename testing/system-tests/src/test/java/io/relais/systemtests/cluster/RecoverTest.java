@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// `relais cluster recover`.
-@Tag("slow")
+@Tag("cluster")
 class RecoverTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Nodes that run, but have wrong data or are too slow.
-@Tag("slow")
+@Tag("cluster")
 class SickNodeTest {
   private static final String[] ALL = {"n1", "n2", "n3"};
 

@@ -196,7 +196,7 @@ class ThreeNodesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  @Tag("slow")
+  @Tag("cluster")
   void a_shared_group_with_a_persistent_member_gets_each_message_once(int qos) {
     String topic = clients.getFirst().topic();
     List<MqttSocket> members =
@@ -232,7 +232,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("cluster")
   void what_a_member_did_not_acknowledge_goes_to_a_member_on_another_node() {
     String topic = clients.getFirst().topic();
     MqttSocket lazy = connected(1).subscribe("$share/g/" + topic, 1);
@@ -295,7 +295,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("cluster")
   void a_message_for_a_member_on_a_dead_node_goes_to_a_member_on_another() {
     String topic = clients.getFirst().topic();
     MqttSocket lives = connected(0).subscribe("$share/g/" + topic, 1);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `relais cluster try` does what it prints.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @ExtendWith(UsualPorts.class)
-@Tag("slow")
+@Tag("cluster")
 class TryCommandTest {
   @TempDir private Path folder;
 

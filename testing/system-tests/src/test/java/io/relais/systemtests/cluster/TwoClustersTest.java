@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What docs/internals/scale.md says works today, with its configuration.
-@Tag("slow")
+@Tag("cluster")
 class TwoClustersTest {
   @TempDir Path folder;
   private final InetSocketAddress front =

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A rolling upgrade from each earlier cluster format. This build plays the earlier one too, on
 /// data that is marked as older. `testing/system-tests/upgrade` takes the real build for the last
 /// format.
-@Tag("slow")
+@Tag("cluster")
 class UpgradeTest {
   private static final ConfigurationSchema SCHEMA = new ConfigurationSchema(Plugins.onClassPath());
   private static final String[] ALL = {"n1", "n2", "n3"};

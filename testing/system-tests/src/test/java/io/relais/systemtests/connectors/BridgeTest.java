@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Bridges between Relais and the real Mosquitto.
-@Tag("slow")
+@Tag("servers")
 class BridgeTest {
   private static final String BOTH =
       "bridges.b. url=%s topics.0.filter=# topics.0.direction=both topics.0.qos=2 topics.0.local-prefix=here/ topics.0.remote-prefix=there/ ";

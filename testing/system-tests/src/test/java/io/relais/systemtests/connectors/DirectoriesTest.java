@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.Jedis;
 
 /// Users in the real PostgreSQL, MariaDB, Redis and OpenLDAP. All have the password `secret`.
-@Tag("slow")
+@Tag("servers")
 class DirectoriesTest {
   /// SHA-256 of the password and the salt `pepper`.
   private static final String HASH =

@@ -56,7 +56,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Sinks and sources with the real Kafka.
-@Tag("slow")
+@Tag("servers")
 class KafkaTest {
   @TempDir static Path folder;
   private static final int SECURE_PORT = ServerProcess.freePort();

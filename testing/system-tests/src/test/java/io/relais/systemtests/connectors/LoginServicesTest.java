@@ -169,7 +169,7 @@ class LoginServicesTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("faults")
   void users_whose_hashes_together_exceed_the_heap_log_in_at_once() throws IOException {
     List<String> lines = new ArrayList<>();
     for (int lanes = 1; lanes <= 4; lanes++) {

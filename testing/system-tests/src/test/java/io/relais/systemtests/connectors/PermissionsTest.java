@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
 /// In each database, a client may use its own topics, and read the news.
-@Tag("slow")
+@Tag("servers")
 class PermissionsTest {
   private static final String TABLE =
       "CREATE TABLE acl (username text, permission text, action text, topic text, qos smallint, rw int); INSERT INTO acl VALUES ('', 'allow', 'all', 'own/%c/#', NULL, 7), ('', 'allow', 'subscribe', 'news', 1, 5), ('other', 'allow', 'all', '#', NULL, 7);";

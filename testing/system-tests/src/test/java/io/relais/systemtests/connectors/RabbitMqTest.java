@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Sinks and sources with the real RabbitMQ.
-@Tag("slow")
+@Tag("servers")
 class RabbitMqTest {
   @TempDir static Path folder;
   private static final int SECURE_PORT = ServerProcess.freePort();

@@ -32,7 +32,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.StreamEntryID;
 
 /// Sinks and sources with the real Redis.
-@Tag("slow")
+@Tag("servers")
 class RedisTest {
   @TempDir static Path folder;
   private static final int SECURE_PORT = ServerProcess.freePort();

@@ -154,7 +154,7 @@ class RefusalsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("servers")
   void a_webhook_that_is_refused_raises_an_alarm() {
     status = _ -> 401;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// From a number on the overview to the device that caused it.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class ClientsPageTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();

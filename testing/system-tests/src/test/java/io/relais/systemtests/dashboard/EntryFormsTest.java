@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Bridges, queues, streams, webhooks and listeners are tested, added, edited and removed in forms.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class EntryFormsTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Api api = Api.ready(relais);

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// be used without seeing it.
 @ExtendWith(Chromium.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("browser")
 class EveryPageTest {
   /// All that the navigation leads to, and what those lead to.
   static final List<String> PAGES =

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The first password after its hour, in a process whose clocks the test moves.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class ExpiredPasswordTest {
   @Test
   void the_page_and_the_api_say_that_it_has_expired_and_what_to_do(@TempDir Path folder)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A beginner's first minutes: the lessons, the sample home, and the lines for devices.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class FirstStepsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

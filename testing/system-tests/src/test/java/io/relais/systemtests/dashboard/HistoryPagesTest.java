@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// From a message to a stored curve, and the pages for the history, rules and sinks.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class HistoryPagesTest {
   @Test
   void a_new_node_keeps_the_history_of_a_topic_and_has_the_curve_after_a_restart(

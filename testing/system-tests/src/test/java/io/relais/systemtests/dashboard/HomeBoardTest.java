@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// From a fresh node to a board that switches, and that shows trouble first.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class HomeBoardTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Api api = Api.ready(relais);

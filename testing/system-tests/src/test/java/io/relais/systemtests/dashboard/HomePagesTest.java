@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The journeys of a maker.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class HomePagesTest {
   @RegisterExtension
   private final EmbeddedRelais relais =

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Devices can choose any name. The dashboard shows it as text, and the layout stays whole.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class HostileNamesTest {
   private static final String MARKUP = "<img src=x onerror=\"window.broken=1\"><b>bold</b>";
   private static final String TURNED =

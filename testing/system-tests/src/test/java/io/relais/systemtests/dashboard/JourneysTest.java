@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The usual tasks on the dashboard, from the first click to the result.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class JourneysTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();

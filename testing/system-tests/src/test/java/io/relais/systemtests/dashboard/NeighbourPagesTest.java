@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The pages of bridges, sources, queues and streams, and the sinks for other brokers.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class NeighbourPagesTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Api api = Api.ready(relais);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The dashboard of one node shows the whole cluster, and says what is wrong with it.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class NodesPageTest {
   @Test
   void an_administrator_changes_a_cluster_and_watches_it_lose_its_majority(@TempDir Path data)

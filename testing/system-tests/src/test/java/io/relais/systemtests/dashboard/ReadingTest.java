@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Topics, charts and the audit log are easy to read.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class ReadingTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();

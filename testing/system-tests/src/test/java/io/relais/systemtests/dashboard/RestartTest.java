@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node that goes and comes back under a page that is open.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class RestartTest {
   /// That of the last page is fetched last.
   private static final String ALL_CODE_IS_THERE =

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// into a folder, counted from the repository's root, and with `-Drelais.screenshots.all=true` every
 /// page in both themes, three languages and two widths.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class ScreenshotsTest {
   private static final Path ROOT = Path.of("../..");
   private static final Path FOLDER =

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The first sign-in to a new node, sessions, and signing out.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class SignInTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A browser signs in through a real provider of OpenID Connect.
 @ExtendWith(Chromium.class)
-@Tag("slow")
+@Tag("browser")
 class SingleSignOnTest {
   private static final String SECRET = "a+secret/with:odd%signs=";
   private static final int PROVIDER_PORT = ServerProcess.freePort();

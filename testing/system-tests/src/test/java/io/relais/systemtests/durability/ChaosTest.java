@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kills and power cuts under load. `./relais test --crashes --rounds 500` runs many more; a
 /// failure prints the seed and where the round's history is.
-@Tag("slow")
+@Tag("faults")
 class ChaosTest {
   private static final int ROUNDS = Integer.getInteger("relais.chaos.rounds", 8);
   private static final long SEED = Long.getLong("relais.seed", 1);

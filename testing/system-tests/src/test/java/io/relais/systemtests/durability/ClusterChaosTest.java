@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Nodes of a cluster that die, are cut off and come back under load. `./relais test --crashes
 /// --cluster --rounds 500` runs many more; a failure prints the seed and where the round's history
 /// is.
-@Tag("slow")
+@Tag("faults")
 class ClusterChaosTest {
   private static final long SEED = Long.getLong("relais.seed", 1);
 

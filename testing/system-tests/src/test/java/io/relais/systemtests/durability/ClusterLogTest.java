@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The log of a cluster on a disk that loses its power. One node is enough to show this.
-@Tag("slow")
+@Tag("faults")
 class ClusterLogTest {
   private final int port = ServerProcess.freePort();
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Disks that fail and disks that are slow. After a failed write or sync nobody knows what is
 /// durable, so the process ends rather than acknowledge again.
-@Tag("slow")
+@Tag("faults")
 class DiskFaultsTest {
   private static final Duration END_MAX = Duration.ofSeconds(15);
   private static final String TOPIC = Consumer.ORDERED + "p/q1";

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The rounds of [ClusterChaosTest] on a cluster whose log is in Kafka, RabbitMQ or Redis. The
 /// first round kills that server under load. A power cut of the nodes follows with Redis. The
 /// simulation plays their other faults, and so does this test if `relais.chaos.rounds` is set.
-@Tag("slow")
+@Tag("faults")
 class ExternalLogChaosTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Event[] FAULTS_OF_NODES = {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Short runs of the fault lab, see docs/internals/fault-lab.md.
-@Tag("slow")
+@Tag("faults")
 class FaultLabTest {
   private static final int PASSED = 0;
   private static final int FAILED = 1;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A real file system of 64 MiB that fills up: what is new is refused while there is still room to
 /// read, acknowledge and clean up, and taken again once there is room.
-@Tag("slow")
+@Tag("faults")
 class FullDiskTest {
   // Of chance, since the store would make zeros small when it merges its files.
   private static final byte[] KIBIBYTES_64 = new byte[64 * 1024];

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The newest log of a store that was killed, cut off at some byte or changed at one. A cut is what
 /// crashes leave: the start gives everything up to it. A change before the end is damage: the start
 /// says where.
-@Tag("slow")
+@Tag("faults")
 class LogDamageTest {
   private static final int MESSAGES = 40;
   private static final int TAIL_BYTES = 4_096;

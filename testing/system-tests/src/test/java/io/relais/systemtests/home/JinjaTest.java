@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Compares our templates with Python's Jinja2. `-Drelais.templates=FILE` takes other lines, like
 /// those of a firmware.
-@Tag("slow")
+@Tag("servers")
 class JinjaTest {
   private static final long NOW_MILLIS = 1_772_366_400_000L;
 

@@ -124,7 +124,7 @@ class NotificationsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("servers")
   void mail_on_loopback_uses_starttls_if_it_is_offered(@TempDir Path folder) throws IOException {
     services.requireStartTls(folder);
     String channel =
@@ -194,7 +194,7 @@ class NotificationsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("cluster")
   void a_cluster_tells_once_and_all_its_nodes_know_devices_and_boards() {
     nodes.create("n1", "n2", "n3");
     api = nodes.api("n1");

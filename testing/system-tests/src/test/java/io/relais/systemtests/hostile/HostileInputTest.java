@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// One broker takes all of this, one family after another. Meanwhile a healthy pair of clients must
 /// notice nothing, and afterwards the process holds no more memory than before.
-@Tag("slow")
+@Tag("faults")
 class HostileInputTest {
   private static final int HELD_MEBIBYTES_MAX = 64;
   private static final int PATIENCE_MILLIS = 10_000;

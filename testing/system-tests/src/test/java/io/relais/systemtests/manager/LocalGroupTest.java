@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The manager with processes on this machine.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @ExtendWith(UsualPorts.class)
-@Tag("slow")
+@Tag("install")
 class LocalGroupTest {
   @AutoClose private Shell shell;
 

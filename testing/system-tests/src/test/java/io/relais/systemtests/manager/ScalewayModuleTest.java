@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks the module without an account and without the provider.
-@Tag("slow")
+@Tag("install")
 class ScalewayModuleTest {
   private static final Path MODULE = Path.of("../../dist/deploy/terraform/scaleway");
   private static final Map<String, String> FILES =

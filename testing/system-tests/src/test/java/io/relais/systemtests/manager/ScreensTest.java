@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The screens of the manager, in a real terminal.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @ExtendWith(UsualPorts.class)
-@Tag("slow")
+@Tag("install")
 class ScreensTest {
   @AutoClose private Shell shell;
 

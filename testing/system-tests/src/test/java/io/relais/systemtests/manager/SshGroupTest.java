@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The manager with booted Debian hosts. Each test is one story, because hosts and packages take
 /// long to prepare. The tests of the module `manager` cover the decisions; these cover the hosts.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
-@Tag("slow")
+@Tag("install")
 class SshGroupTest {
   private static final String LIMITS =
       "docker inspect --format '{{json .HostConfig.Ulimits}}' relais";

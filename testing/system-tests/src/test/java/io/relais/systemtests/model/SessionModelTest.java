@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Drelais.seed=N` begins with the history that a failure names; `-Drelais.histories=N` runs that
 /// many.
-@Tag("slow")
+@Tag("faults")
 class SessionModelTest {
   private static final int HISTORIES = Integer.getInteger("relais.histories", 300);
   private static final int STEPS = 60;

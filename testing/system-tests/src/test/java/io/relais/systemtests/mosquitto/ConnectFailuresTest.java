@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Each way to fail before CONNACK has its own cause and cure, in the log and on the device's page.
-@Tag("slow")
+@Tag("servers")
 class ConnectFailuresTest {
   private static final String UNNAMED = "(no%20client%20ID)";
   private static final String PUB = "mosquitto_pub -h 127.0.0.1 -i lamp -t t -m m ";

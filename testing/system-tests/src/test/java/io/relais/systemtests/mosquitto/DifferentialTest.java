@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The real mosquitto, and Relais after `config import`, get the same files and the same [Probes].
 /// The top of `configurations.txt` explains the cases.
-@Tag("slow")
+@Tag("servers")
 @ExtendWith(UsualPorts.class)
 class DifferentialTest {
   @TempDir static Path shared;

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs the configurations of docs/proxies.md, with other addresses and files.
-@Tag("slow")
+@Tag("servers")
 class ProxiesTest {
   @TempDir static Path folder;
   private static OpenSslFiles files;

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A listener takes the files, names and cipher suites that OpenSSL takes.
-@Tag("slow")
+@Tag("servers")
 class TlsFilesTest {
   @TempDir static Path folder;
   private static OpenSslFiles files;

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Certificates from a real ACME server.
-@Tag("slow")
+@Tag("servers")
 class AcmeTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration USUAL_LIFE = Duration.ofDays(90);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An alarm reaches ntfy and Mailpit, which have certificates of a private authority.
-@Tag("slow")
+@Tag("servers")
 class ChannelServersTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   @TempDir private Path folder;

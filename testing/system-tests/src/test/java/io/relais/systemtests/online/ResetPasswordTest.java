@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `relais store reset-password`, as its own process.
-@Tag("slow")
+@Tag("tools")
 class ResetPasswordTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

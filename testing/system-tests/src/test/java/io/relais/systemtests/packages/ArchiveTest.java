@@ -32,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Runs the archives on this machine. The packages have only a part of the JDK and of the native
 /// libraries, so these tests look for what is missing.
 @ExtendWith(UsualPorts.class)
-@Tag("slow")
+@Tag("install")
 class ArchiveTest {
   private static final String PASSWORD = "secret-of-the-test";
 

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// Pastes the commands of the manual on a host that has Docker, and neither Java nor a registry.
-@Tag("slow")
+@Tag("install")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerTest {
   private static final String PASSWORD = "secret-of-the-test";

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+@Tag("install")
 class HostsTest {
   @Test
   void hosts_are_separate_machines_that_can_fail_and_leave_nothing_behind() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Installs the packages on a bare Debian. The commands for the service come from the manual.
-@Tag("slow")
+@Tag("install")
 class InstallTest {
 
   @Test

@@ -34,7 +34,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// Checks the chart without a Kubernetes. The scripts in testing/system-tests/kubernetes use a real
 /// one.
-@Tag("slow")
+@Tag("install")
 class KubernetesTest {
   private static final Path PLAIN = Path.of("../../dist/deploy/kubernetes/relais.yaml");
   private static final String OWN_SECRETS =

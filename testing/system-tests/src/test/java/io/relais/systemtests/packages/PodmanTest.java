@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// The image and the pod of the chart, on one host with Podman.
-@Tag("slow")
+@Tag("install")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PodmanTest {
   /// The default folder is on an overlay, which Podman cannot use.

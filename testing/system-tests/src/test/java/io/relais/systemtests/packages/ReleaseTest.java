@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// What a release has besides the program.
-@Tag("slow")
+@Tag("install")
 class ReleaseTest {
   @TempDir Path folder = Path.of("");
 

@@ -38,10 +38,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Builds `examples` outside the tree, against the jars of this build in a Maven repository of
-/// their own, and runs them. `mvnw test` makes no jars; `./relais test ExamplesTest` does, because
-/// of the tag.
-@Tag("slow")
-@Tag("jars")
+/// their own, and runs them. `./relais test ExamplesTest` builds the jars first, because this file
+/// reads the property `relais.jars`.
+@Tag("tools")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExamplesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(10);

@@ -199,7 +199,7 @@ class PluginsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("cluster")
   void nodes_with_different_jars_raise_an_alarm(@TempDir Path data) throws IOException {
     Path newer = PluginJar.odd("1.1");
     Path older = PluginJar.odd("1.0");

@@ -48,7 +48,7 @@ class ReplayTest {
     "MQTT_5,true,0",
     "MQTT_5,true,2"
   })
-  @Tag("slow")
+  @Tag("faults")
   void old_and_new_messages_come_in_order_without_a_gap(
       ProtocolVersion version, boolean persistent, int qos) throws Exception {
     Clients clients = relais.clients();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A process that is killed while a shared group works, and starts again over the same data.
-@Tag("slow")
+@Tag("faults")
 class SharedQueueRestartTest {
   private static final int EACH_ROUND = 4_000;
   private static final int ROUNDS = 3;

@@ -151,7 +151,7 @@ class SharedQueueUnderChangeTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("faults")
   void a_large_backlog_is_drained_by_two_members() throws Exception {
     int count = 100_000;
     try (EmbeddedRelais relais = EmbeddedRelais.start("limits.queue-messages=" + count);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The first start on a directory of store format 1 is interrupted, at one point after the other.
-@Tag("slow")
+@Tag("faults")
 class MigrationTest {
   private static final Sample SAMPLE = new Sample("5b12257", Sample.Kind.NODE);
 

@@ -63,7 +63,7 @@ class StoredDataTest {
 
   @ParameterizedTest
   @MethodSource(SAMPLES + "clusters")
-  @Tag("slow")
+  @Tag("cluster")
   void a_cluster_opens_after_all_nodes_were_killed(Sample sample) throws IOException {
     sample.unpack(cluster.home());
 

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The sink against a real InfluxDB 1.
-@Tag("slow")
+@Tag("servers")
 class InfluxSinkTest {
   private static final String DATABASE = "the \"plant\" & more";
   private static InfluxProcess influx;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The sink against a real PostgreSQL.
-@Tag("slow")
+@Tag("servers")
 class PostgresSinkTest {
   private static PostgresProcess postgres;
   private static Path authority;

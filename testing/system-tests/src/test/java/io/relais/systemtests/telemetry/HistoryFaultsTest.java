@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Real processes that are killed, lose their power, or fill their disk while they record.
-@Tag("slow")
+@Tag("faults")
 class HistoryFaultsTest {
   private static final String RULE = "telemetry.rules.plant.filter=plant/{kind}";
   private static final int WINDOW = 50;

@@ -35,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Stores the samples of `payloads.jsonl`, which are written after what real devices send. Their
 /// right rows are model-labelled. A sample of the class `option` needs more than its own rule says.
-@Tag("slow")
+@Tag("servers")
 class PayloadSamplesTest {
   @RegisterExtension
   private static final EmbeddedRelais RELAIS =

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What rules remember in the store: how far they have republished, and the births of Sparkplug.
-@Tag("slow")
+@Tag("faults")
 class RuleFaultsTest {
   /// From sparkplug-payload 1.0.3. The alias 1 is the Int32 `level`, and 2 the UInt32 `count`.
   private static final String BIRTH = "Eg0KBWxldmVsEAEgA1ABEg0KBWNvdW50EAIgB1gCGAA=";

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// From MQTT to real databases that fail.
-@Tag("slow")
+@Tag("servers")
 class SinkOutageTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int BURST = 200;

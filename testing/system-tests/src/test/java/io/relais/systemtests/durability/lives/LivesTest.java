@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What clients may believe holds over many short lives of a broker. `./relais test --crashes
 /// --rounds 500` runs as many; a failure prints the seed and the last steps.
-@Tag("slow")
+@Tag("faults")
 class LivesTest {
   private static final long SECONDS = Long.getLong("relais.chaos.seconds", Long.MAX_VALUE);
   private static final int ROUNDS =
