@@ -35,6 +35,10 @@ public final class DataDirectory implements AutoCloseable {
   private static final int FORMAT_BYTES_MAX = 200;
   private static final String LOCK = "lock";
 
+  /// The lock starts after the process ID, because on Windows other processes cannot read locked
+  /// bytes. It still overlaps the lock of earlier versions, which covers the whole file.
+  private static final long LOCKED_FROM = 64;
+
   /// The folder of the tables during an import.
   private static final String IMPORTING = "state.importing";
 
@@ -252,7 +256,7 @@ public final class DataDirectory implements AutoCloseable {
         PrivateFiles.open(
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
-      FileLock lock = channel.tryLock();
+      FileLock lock = channel.tryLock(LOCKED_FROM, Long.MAX_VALUE - LOCKED_FROM, false);
       if (lock != null) {
         channel.truncate(0);
         channel.write(

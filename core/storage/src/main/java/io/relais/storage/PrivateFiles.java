@@ -66,8 +66,17 @@ public final class PrivateFiles {
 
   /// Syncs a file, or the names in a folder. A power cut may remove a new file whose folder was not
   /// synced, even if its contents are on disk.
+  ///
+  /// On Windows, Java cannot open a folder, so the names are left to the journal of the file
+  /// system.
   public static void sync(Path path) throws IOException {
-    FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
+    boolean isPosix = isPosix(path);
+    if (!isPosix && Files.isDirectory(path)) {
+      return;
+    }
+    // Windows flushes only a file that is open for writing, and Java hides the error otherwise.
+    FileChannel channel =
+        FileChannel.open(path, isPosix ? StandardOpenOption.READ : StandardOpenOption.WRITE);
     try (channel) {
       channel.force(true);
     } catch (IOException e) {
@@ -88,8 +97,13 @@ public final class PrivateFiles {
     sync(folder);
   }
 
+  /// Whether a path is on a POSIX file system. On Windows it is not.
+  public static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
   private static FileAttribute<?>[] attributes(Path of, Set<PosixFilePermission> permissions) {
-    return of.getFileSystem().supportedFileAttributeViews().contains("posix")
+    return isPosix(of)
         ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions)}
         : new FileAttribute<?>[0];
   }
@@ -99,7 +113,7 @@ public final class PrivateFiles {
   ///
   /// @return whether something was changed
   static boolean close(Path folder) throws IOException {
-    if (!folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+    if (!isPosix(folder)) {
       return false;
     }
     Set<PosixFilePermission> now = Files.getPosixFilePermissions(folder);

@@ -101,11 +101,20 @@ final class HistoryFile implements AutoCloseable {
     }
   }
 
-  /// Nothing is written until the reader returns. Queries go on.
+  /// Nothing is written until the reader returns. Queries go on, except on Windows: there, DuckDB
+  /// denies everyone access to an open database, so it is closed meanwhile.
   void lend(Backup.Reader to) throws IOException {
     writing.lock();
     try {
+      boolean mustClose = folder != null && database != null && !PrivateFiles.isPosix(folder);
+      if (mustClose) {
+        closeCatalog();
+        closeDatabase(); // if the reader fails, the next write or query opens it again
+      }
       to.read(folder == null ? List.of() : files(folder));
+      if (mustClose) {
+        var unused = catalog();
+      }
     } finally {
       writing.unlock();
     }
