@@ -1,5 +1,6 @@
 package io.relais.broker.listener;
 
+import io.relais.storage.PrivateFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnixDomainSocketAddress;
@@ -49,9 +50,12 @@ final class UnixPath {
     }
   }
 
-  /// Removes the permissions of other users. Call it after the socket was created.
+  /// Removes the permissions of other users. Call it after the socket was created. On Windows, the
+  /// socket keeps the permissions that it inherits from its directory.
   void restrict() throws IOException {
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
+    if (PrivateFiles.isPosix(path)) {
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
+    }
     fileKey = key();
   }
 
