@@ -44,7 +44,7 @@ public record Instance(
           "mqtt, websocket, dashboard and cluster must be different ports from 1 to 65535");
     }
 
-    List<Integer> all() {
+    public List<Integer> all() {
       return List.of(mqtt, websocket, dashboard, cluster, cluster + LOG_OFFSET);
     }
 

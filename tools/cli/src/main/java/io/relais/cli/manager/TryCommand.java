@@ -7,12 +7,15 @@ import io.relais.manager.Instance;
 import io.relais.manager.ManagedGroup;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
@@ -37,6 +40,10 @@ import picocli.CommandLine.Spec;
 public final class TryCommand implements Callable<Integer> {
   private static final int NODES = 3;
   private static final int AWAY_SECONDS = 10;
+  private static final int UNPRIVILEGED_PORT_MIN = 1024;
+
+  /// The dashboard of the last node must still have a valid port.
+  private static final int FIRST_PORT_MAX = 49_000;
 
   @Spec CommandSpec spec = CommandSpec.create();
 
@@ -63,9 +70,12 @@ public final class TryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Group wanted = Group.local(IntStream.range(0, NODES).mapToObj(this::instance).toList());
+    Group wanted = Group.local(instances(port));
+    if (dir == null || !files(dir).exists()) {
+      requireFreePorts(wanted.instances(), false); // before the directory keeps these ports
+    }
     Path folder = dir == null ? Files.createTempDirectory("relais-cluster-") : dir;
-    var files = new GroupFiles(new Home(folder, folder.resolve("cache")), "try");
+    GroupFiles files = files(folder);
     var ended = new Semaphore(0);
     var ending = new AtomicBoolean();
     Thread main = Thread.currentThread();
@@ -87,6 +97,13 @@ public final class TryCommand implements Callable<Integer> {
                 version, Duration.ofSeconds(ChangeOptions.TIMEOUT_SECONDS), false))) {
       if (!files.exists()) {
         group.create(wanted, 0, List.of());
+      } else {
+        List<String> stopped = findProcesses(group);
+        requireFreePorts(
+            group.group().instances().stream()
+                .filter(node -> stopped.contains(node.name()))
+                .toList(),
+            true);
       }
       try {
         run(group);
@@ -107,8 +124,15 @@ public final class TryCommand implements Callable<Integer> {
     }
   }
 
-  private Instance instance(int index) {
-    int mqtt = port + index;
+  private static GroupFiles files(Path folder) {
+    return new GroupFiles(new Home(folder, folder.resolve("cache")), "try");
+  }
+
+  private static List<Instance> instances(int firstPort) {
+    return IntStream.range(0, NODES).mapToObj(index -> instance(index, firstPort + index)).toList();
+  }
+
+  private static Instance instance(int index, int mqtt) {
     return new Instance(
         "n" + (index + 1),
         null,
@@ -116,6 +140,50 @@ public final class TryCommand implements Callable<Integer> {
         null,
         new Instance.Ports(mqtt, mqtt + 6_200, mqtt + 16_200, mqtt + 6_000),
         null);
+  }
+
+  /// @param isSaved whether the nodes are those of an earlier run, which ignore `--port`
+  private void requireFreePorts(List<Instance> nodes, boolean isSaved) throws IOException {
+    OptionalInt busy = firstBusyPort(nodes);
+    if (busy.isEmpty()) {
+      return;
+    }
+    String problem =
+        "Port %d is in use, probably by another Relais or a running mosquitto. Stop that program"
+            .formatted(busy.getAsInt());
+    int free =
+        IntStream.iterate(port + 10, first -> first <= FIRST_PORT_MAX, first -> first + 10)
+            .filter(first -> firstBusyPort(instances(first)).isEmpty())
+            .findFirst()
+            .orElseThrow(() -> new IOException(problem + ", or choose a lower --port"));
+    String command = ManagerCommand.program() + " cluster try --port " + free;
+    if (isSaved) {
+      throw new IOException(
+          "%s. The cluster in %s keeps its ports; to try a new one on other ports, run: %s"
+              .formatted(problem, dir, command));
+    }
+    String sameDir = dir == null ? "" : " --dir '" + dir.toString().replace("'", "'\\''") + "'";
+    throw new IOException(problem + ", or use other ports: " + command + sameDir);
+  }
+
+  private static OptionalInt firstBusyPort(List<Instance> nodes) {
+    return nodes.stream()
+        .flatMap(node -> node.ports().all().stream())
+        .mapToInt(Integer::intValue)
+        .filter(TryCommand::isBusy)
+        .findFirst();
+  }
+
+  /// On macOS, the loopback and the wildcard address do not conflict, so both are tested. A
+  /// privileged port can be free and still fail, so the manager's own check decides about it.
+  private static boolean isBusy(int port) {
+    try {
+      new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+      new ServerSocket(port).close();
+      return false;
+    } catch (IOException unavailable) {
+      return port >= UNPRIVILEGED_PORT_MIN;
+    }
   }
 
   private void run(ManagedGroup group) throws IOException, InterruptedException {
