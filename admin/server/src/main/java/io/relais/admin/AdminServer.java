@@ -278,10 +278,7 @@ public final class AdminServer implements AdminListener {
       return new WebServer(new InetSocketAddress(address, settings.bind().port()), tls, refusals);
     } catch (IOException e) {
       throw new IOException(
-          "The API cannot listen on %s: %s. Is Relais running already, perhaps as a service? If not, choose another address, for example --set admin.bind=%s:18084"
-              .formatted(
-                  where, e.getMessage(), address.isAnyLocalAddress() ? "0.0.0.0" : "127.0.0.1"),
-          e);
+          "The API cannot listen on %s (admin.bind): %s".formatted(where, e.getMessage()), e);
     }
   }
 

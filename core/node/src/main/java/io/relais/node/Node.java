@@ -96,8 +96,14 @@ public final class Node implements AutoCloseable {
             : null;
 
     List<AutoCloseable> closedAfter = new ArrayList<>();
-    Store store =
-        Stores.open(given.configuration(), installed, options.log(), closedAfter, options.failed());
+    Store store;
+    try {
+      store =
+          Stores.open(
+              given.configuration(), installed, options.log(), closedAfter, options.failed());
+    } catch (IOException e) {
+      throw PortAdvice.addTo(e, given, options.hasAdmin());
+    }
     var passwords = new Passwords("relais-passwords-", PASSWORD_THREADS);
     closedAfter.add(passwords);
     var plugins =
@@ -127,7 +133,10 @@ public final class Node implements AutoCloseable {
     var node = new Node(options, plugins, startup, store, closedAfter);
     try {
       node.open(factories, admin, keyring, exchange);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException e) {
+      node.close();
+      throw PortAdvice.addTo(e, startup.loaded(), options.hasAdmin());
+    } catch (RuntimeException e) {
       node.close();
       throw e;
     }

@@ -3,6 +3,7 @@ package io.relais.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.api.Channel;
@@ -11,6 +12,7 @@ import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
 import io.relais.spi.Message;
 import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -25,6 +27,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -49,6 +53,20 @@ class RelaisTest {
     assertThat(second.port()).isNotEqualTo(first.port());
     assertThat(first.dashboard()).isEmpty();
     assertThat(Path.of("data")).doesNotExist();
+  }
+
+  @Test
+  void a_port_in_use_names_the_builder_call_for_another_port() {
+    Relais first = running.start(Relais.builder().port(ServerProcess.freePort()));
+    RelaisBuilder second = Relais.builder().port(first.port());
+
+    String message = String.valueOf(catchThrowable(second::start).getMessage());
+
+    assertThat(message).contains("a running mosquitto or another Relais").doesNotContain("--set");
+    Matcher call = Pattern.compile("\\.set\\(\"(.+?)\", \"(.+?)\"\\)").matcher(message);
+    assertThat(call.find()).as(message).isTrue();
+    assertThat(running.start(second.set(call.group(1), call.group(2))).port())
+        .isNotEqualTo(first.port());
   }
 
   @Test

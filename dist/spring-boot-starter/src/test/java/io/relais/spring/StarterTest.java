@@ -1,6 +1,7 @@
 package io.relais.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -11,6 +12,7 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.testkit.BrokerUnderTest;
 import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -20,6 +22,8 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.ApplicationRunner;
@@ -57,6 +61,22 @@ class StarterTest {
                           .subscribe("#", message -> seen.add(message.topic())));
         });
     return application.run(arguments);
+  }
+
+  @Test
+  void a_port_in_use_names_the_property_for_another_port() {
+    try (Relais first = Relais.builder().port(ServerProcess.freePort()).start()) {
+      String port = "--relais.port=" + first.port();
+
+      String message =
+          String.valueOf(catchThrowable(() -> run(_ -> () -> {}, port).close()).getMessage());
+
+      Matcher property = Pattern.compile("relais\\.settings\\.\\S+").matcher(message);
+      assertThat(property.find()).as(message).isTrue();
+      try (var context = run(_ -> () -> {}, port, "--" + property.group())) {
+        assertThat(context.getBean(Relais.class).port()).isNotEqualTo(first.port());
+      }
+    }
   }
 
   @Test

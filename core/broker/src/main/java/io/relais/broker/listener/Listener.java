@@ -16,7 +16,9 @@ import io.netty.util.NetUtil;
 import io.relais.broker.access.HeldMemory;
 import io.relais.broker.access.Workers;
 import io.relais.runtime.Clock;
+import io.relais.runtime.Ports;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
@@ -206,7 +208,7 @@ public final class Listener implements AutoCloseable {
     ChannelFuture bind = bootstrap.bind(where).awaitUninterruptibly();
     Throwable failure = bind.cause();
     if (failure != null) {
-      throw cannotBind(failure);
+      throw cannotBind(where, failure);
     }
     return bind.channel();
   }
@@ -226,13 +228,26 @@ public final class Listener implements AutoCloseable {
     return bind.channel();
   }
 
+  private IOException cannotBind(SocketAddress where, Throwable cause) {
+    return where instanceof InetSocketAddress port && Ports.isInUse(port)
+        ? inUse(cause)
+        : cannotBind(cause);
+  }
+
+  /// Epoll has exceptions of its own, but callers recognize a `BindException`.
+  private IOException inUse(Throwable cause) {
+    var failure = new BindException(bindMessage("another process already listens there"));
+    failure.initCause(cause);
+    return failure;
+  }
+
   private IOException cannotBind(Throwable cause) {
     String message = String.valueOf(cause.getMessage());
     String reason;
     if (cause instanceof UnknownHostException) {
       reason = "the host name is unknown";
     } else if (message.contains("Address already in use")) {
-      reason = "another process already listens there";
+      return inUse(cause); // a Unix socket, or a port that has become free again
     } else if (message.contains("Permission denied")) {
       reason =
           settings.transport() == Transport.UNIX
@@ -246,8 +261,11 @@ public final class Listener implements AutoCloseable {
     } else {
       reason = message;
     }
-    return new IOException(
-        "listener " + settings.name() + ": cannot bind " + settings.bind() + ": " + reason, cause);
+    return new IOException(bindMessage(reason), cause);
+  }
+
+  private String bindMessage(String reason) {
+    return "listener " + settings.name() + ": cannot bind " + settings.bind() + ": " + reason;
   }
 
   /// Starts the handshake of accepted connections.
@@ -361,7 +379,7 @@ public final class Listener implements AutoCloseable {
     }
     ChannelFuture bind = bootstrap.bind(address).awaitUninterruptibly();
     if (!bind.isSuccess()) {
-      throw cannotBind(bind.cause());
+      throw cannotBind(address, bind.cause());
     }
     channel = bind.channel();
     onIpv6Loopback = boundOnIpv6Loopback(bootstrap);

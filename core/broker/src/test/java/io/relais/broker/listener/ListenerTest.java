@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.relais.broker.access.HeldMemory;
 import io.relais.broker.listener.Trial.Begun;
 import io.relais.broker.listener.Trial.Options;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -141,6 +148,37 @@ class ListenerTest {
               () -> new Trial(Options.of(Transport.TCP).withBind(bind), NioIoHandler.newFactory()))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("another process already listens there");
+    }
+  }
+
+  @Test
+  void a_port_in_use_is_recognized_in_any_language() throws IOException {
+    var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var options = Options.of(Transport.TCP).withBind("127.0.0.1:" + taken.getLocalPort());
+
+      assertThatThrownBy(
+              () ->
+                  new Listener(
+                      options.settings(),
+                      FrenchChannel::new,
+                      loops,
+                      loops,
+                      _ -> new ChannelInboundHandlerAdapter(),
+                      _ -> new HeldMemory(1 << 20, System::nanoTime),
+                      new ListenerCounters(),
+                      new RefusalLog(false),
+                      () -> false))
+          .hasMessageEndingWith("another process already listens there");
+    } finally {
+      var _ = loops.shutdownGracefully(0, 5, SECONDS).awaitUninterruptibly();
+    }
+  }
+
+  private static final class FrenchChannel extends NioServerSocketChannel {
+    @Override
+    protected void doBind(SocketAddress address) throws BindException {
+      throw new BindException("Adresse déjà utilisée");
     }
   }
 

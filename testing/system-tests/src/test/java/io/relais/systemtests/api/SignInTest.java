@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.relais.api.Role;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.RelaisProcess;
+import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -350,12 +351,13 @@ class SignInTest {
 
   @Test
   void an_address_that_is_taken_is_refused_with_the_option_that_names_another() {
-    try (EmbeddedRelais relais = EmbeddedRelais.start()) {
+    int port = ServerProcess.freePort();
+    try (EmbeddedRelais relais = EmbeddedRelais.start("admin.bind=127.0.0.1:" + port)) {
       String taken = "127.0.0.1:" + relais.api().getPort();
 
       assertThatThrownBy(() -> EmbeddedRelais.start("admin.bind=" + taken).close())
           .hasMessageContaining("The API cannot listen on " + taken)
-          .hasMessageContaining("--set admin.bind=127.0.0.1:18084");
+          .hasMessageContaining("--set admin.bind=127.0.0.1:" + (port + 1));
     }
   }
 
