@@ -41,6 +41,10 @@ final class ExitCodeFacts {
         provider: local
         instances: [{name: never-installed, ports: {mqtt: 1, websocket: 2, dashboard: 3, cluster: 4}}]
         """);
+    Files.writeString(
+        Files.createDirectories(node.directory.resolve("site")).resolve("site.yaml"),
+        "channels: {probe: {type: mqtt, to: unused}}");
+    Files.writeString(node.directory.resolve("damaged.backup"), "not a backup");
     Map<String, String> environment =
         Map.of(
             "RELAIS_KEY", requireNonNull(node.api().token()),
@@ -64,10 +68,16 @@ final class ExitCodeFacts {
     all.put("bench, no server", "bench p2p -h 127.0.0.1 -p " + deadPort);
     all.put("ctl, done", "ctl clients --url http://127.0.0.1:" + node.apiPort);
     all.put("ctl, no server", "ctl clients --url http://127.0.0.1:" + deadPort);
+    all.put(
+        "ctl apply --check, a difference",
+        "ctl apply --check %s --url http://127.0.0.1:%d"
+            .formatted(node.directory.resolve("site"), node.apiPort));
     all.put("config check, right configuration", "config check");
     all.put("config check, wrong configuration", "config check --set no-such-key=1");
     all.put("start, wrong configuration", START + "0 --set no-such-key=1");
     all.put("store check, no data", "store check no-such-directory");
+    all.put(
+        "store verify, damaged backup", "store verify " + node.directory.resolve("damaged.backup"));
     all.put("manager, no such group", "manager status --group missing");
     all.put("manager, another manager at work", "manager destroy --group busy --yes");
     return all;

@@ -35,7 +35,7 @@ record Interfaces(NavigableSet<String> facts) {
       try (var node = ProbedNode.single(build, directory.resolve("single"), facts, deadPort);
           var member =
               facts.contains("key cluster")
-                  ? ProbedNode.clustered(build, directory.resolve("member"))
+                  ? ProbedNode.clustered(build, directory.resolve("member"), facts, deadPort)
                   : null) {
         facts.addAll(RouteFacts.of(node.api()));
         facts.addAll(TopicFacts.of(node));

@@ -3,6 +3,7 @@ package io.relais.systemtests.releases;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.systemtests.api.Api;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -20,16 +21,33 @@ final class MetricFacts {
 
   /// Labels whose values depend on the build, or are the names in [ProbedNode].
   private static final Set<String> FREE_LABELS =
-      Set.of("version", "java", "webhook", "rule", "sink", "source", "bridge");
+      Set.of(
+          "version",
+          "java",
+          "webhook",
+          "rule",
+          "sink",
+          "source",
+          "bridge",
+          "tenant",
+          "queue",
+          "filter",
+          "plugin",
+          "certificate");
 
   /// The metrics of connectors appear some seconds after the start, and this one last.
   private static final String LATEST = "metric relais_bridge_backlog_messages type gauge";
 
+  /// A node leaves out the queues while its store is slow. [TopicFacts] creates this queue.
+  private static final String QUEUE = "metric relais_queue_messages label kind value queue";
+
   private MetricFacts() {}
 
   /// @param keys the facts of [KeyFacts]
-  static Set<String> of(ProbedNode node, Set<String> keys) {
+  static Set<String> of(ProbedNode node, Set<String> keys) throws IOException {
     Api api = node.api();
+    node.openTlsListener();
+    api.post("/api/v1/topic-metrics", Api.json("{'filter': 'unused'}")).is(201);
     if (!keys.contains("key bridges")) {
       return of(api);
     }
@@ -37,10 +55,15 @@ final class MetricFacts {
       return await()
           .pollDelay(Duration.ZERO)
           .atMost(ProbedNode.PATIENCE)
-          .until(() -> of(api), facts -> facts.contains(LATEST));
+          .until(() -> of(api), MetricFacts::isComplete);
     } catch (ConditionTimeoutException missing) {
       return of(api);
     }
+  }
+
+  private static boolean isComplete(Set<String> facts) {
+    boolean measuresQueues = facts.contains("metric relais_queues_incomplete type gauge");
+    return facts.contains(LATEST) && (!measuresQueues || facts.contains(QUEUE));
   }
 
   static Set<String> of(Api api) {

@@ -41,6 +41,7 @@ final class ProbedNode implements AutoCloseable {
       telemetry: {rules: {probe: {filter: unused, to: [probe]}}, \
       sinks: {probe: {type: http, url: "http://DEAD/"}}, \
       sources: {probe: {type: redis, url: "redis://DEAD", stream: probe, to: unused}}}
+      tenants: {probe: {listeners: [tenant]}}
       """;
 
   final Path directory;
@@ -49,11 +50,15 @@ final class ProbedNode implements AutoCloseable {
   /// A listener that refuses anonymous clients.
   final int guardedPort = ServerProcess.freePort();
 
+  /// The listener of the tenant `probe`, if [#hasTenant].
+  private final int tenantPort = ServerProcess.freePort();
+
   final int apiPort = ServerProcess.freePort();
   private final List<String> sections;
   private final ServerProcess process;
   private final List<MqttSocket> clients = new ArrayList<>();
   private @Nullable Api api;
+  private @Nullable Certificates certificates;
 
   /// @param keys the facts of [KeyFacts]. Sections that the build does not have are left out
   static ProbedNode single(Build build, Path directory, Set<String> keys, int deadPort)
@@ -68,13 +73,25 @@ final class ProbedNode implements AutoCloseable {
             .toList());
   }
 
-  /// The only member of a cluster.
-  static ProbedNode clustered(Build build, Path directory) throws IOException {
+  /// The only member of a cluster. No client connects to it, so it also has the permission source,
+  /// which would refuse the probes of topics.
+  ///
+  /// @param keys the facts of [KeyFacts]
+  static ProbedNode clustered(Build build, Path directory, Set<String> keys, int deadPort)
+      throws IOException {
     String address = "\"127.0.0.1:" + ServerProcess.freePort() + "\"";
-    return new ProbedNode(
-        build,
-        directory,
-        List.of("cluster: {bind: %s, members: {probe: %s}}".formatted(address, address)));
+    List<String> sections = new ArrayList<>();
+    sections.add("cluster: {bind: %s, members: {probe: %s}}".formatted(address, address));
+    if (keys.contains("key authorization.sources")) {
+      sections.add(
+          "authorization: {sources: [{type: http, url: \"http://127.0.0.1:%d/\"}]}"
+              .formatted(deadPort));
+    }
+    if (keys.contains("key plugins")) {
+      ProbePlugin.install(directory.resolve("plugins"));
+      sections.add("plugins: plugins");
+    }
+    return new ProbedNode(build, directory, sections);
   }
 
   private ProbedNode(Build build, Path directory, List<String> sections) throws IOException {
@@ -86,14 +103,20 @@ final class ProbedNode implements AutoCloseable {
             directory, Map.of("RELAIS_ADMIN_PASSWORD", Api.PASSWORD), "start -c relais.yaml");
   }
 
+  boolean hasTenant() {
+    return sections.stream().anyMatch(section -> section.startsWith("tenants:"));
+  }
+
   private void configure(String moreListeners) throws IOException {
+    String tenantListener =
+        hasTenant() ? ", {name: tenant, bind: \"127.0.0.1:%d\"}".formatted(tenantPort) : "";
     String own =
         """
         node: {id: probe}
         admin: {bind: "127.0.0.1:%d"}
         listeners: [{bind: "127.0.0.1:%d"}, {bind: "127.0.0.1:%d", allow-anonymous: false}%s]
         """
-            .formatted(apiPort, port, guardedPort, moreListeners);
+            .formatted(apiPort, port, guardedPort, tenantListener + moreListeners);
     Files.writeString(directory.resolve("relais.yaml"), own + String.join("\n", sections));
   }
 
@@ -107,7 +130,16 @@ final class ProbedNode implements AutoCloseable {
   }
 
   MqttSocket connect(String clientId, UnaryOperator<Connecting> how) throws IOException {
-    Link link = Link.tcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    return connect(port, clientId, how);
+  }
+
+  MqttSocket connectAsTenant(String clientId) throws IOException {
+    return connect(tenantPort, clientId, how -> how);
+  }
+
+  private MqttSocket connect(int listenerPort, String clientId, UnaryOperator<Connecting> how)
+      throws IOException {
+    Link link = Link.tcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), listenerPort));
     MqttSocket client = new MqttSocket(clientId, link, ProtocolVersion.MQTT_5).patience(PATIENCE);
     clients.add(client);
     client.connect(clientId, how);
@@ -116,10 +148,16 @@ final class ProbedNode implements AutoCloseable {
 
   /// Opens a listener whose certificate expires soon. No other alarm comes and goes in a second.
   void raiseAlarm() throws IOException {
-    Certificates files = Certificates.make(directory.resolve("certificates"));
+    openTlsListener();
+  }
+
+  void openTlsListener() throws IOException {
+    if (certificates == null) {
+      certificates = Certificates.make(directory.resolve("certificates"));
+    }
     configure(
         ", {bind: \"127.0.0.1:%d\", transport: tls, tls: {certificate: \"%s\", key: \"%s\"}}"
-            .formatted(ServerProcess.freePort(), files.certificate(), files.key()));
+            .formatted(ServerProcess.freePort(), certificates.certificate(), certificates.key()));
     api().send("POST", "/api/v1/configuration/reload", null).is(200);
   }
 

@@ -37,6 +37,9 @@ final class TopicFacts {
     var topics = new TopicFacts(node);
     topics.probePrefixes();
     topics.probeReports();
+    if (node.hasTenant()) {
+      topics.probeTenant();
+    }
     return topics.facts;
   }
 
@@ -52,6 +55,16 @@ final class TopicFacts {
     probeReplay("DURATION", "10m");
     probeReplay("TIME", "2020-01-01T00:00:00Z");
     probeReplay("OFFSET", "0");
+  }
+
+  /// How a client without a tenant sees the topics of a tenant.
+  private void probeTenant() throws IOException {
+    MqttSocket tenant = node.connectAsTenant("device");
+    MqttSocket outsider = subscriber().subscribe("probe/#", 0).subscribe("$tenant/probe/$own", 0);
+    tenant.publish("plain", "x", 1);
+    expect(outsider, "probe/plain", "MOUNT-POINT/TOPIC");
+    tenant.publish("$own", "x", 1);
+    expect(outsider, "$tenant/probe/$own", "$tenant/MOUNT-POINT/$TOPIC");
   }
 
   private void probe(String form, String filter, String publishedTo, String arrivesAt)
