@@ -1,6 +1,7 @@
 package io.relais.systemtests.releases;
 
 import io.relais.api.Json;
+import io.relais.storage.DataDirectory;
 import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.testkit.Commands;
 import java.io.IOException;
@@ -63,6 +64,30 @@ record Sample(String release, Kind kind) {
     return folder().resolve("backup.zip");
   }
 
+  /// Adds the sample's passphrase, if it has one, to a `store backup` or `store restore` command.
+  String[] withPassphrase(String... command) {
+    List<String> all = new ArrayList<>(List.of(command));
+    if (Files.exists(passphraseFile())) {
+      all.add("--passphrase-file=" + passphraseFile());
+    }
+    return all.toArray(String[]::new);
+  }
+
+  /// Only a backup of a release that encrypts secrets has this file.
+  Path passphraseFile() {
+    return folder().resolve("passphrase.txt");
+  }
+
+  /// An export lacks the key for the secrets, so an operator copies it after an import.
+  void copySecretKey(Path data) throws IOException {
+    try (FileSystem zip = FileSystems.newFileSystem(directories())) {
+      Path key = zip.getPath("/n1", DataDirectory.SECRET_KEY);
+      if (Files.exists(key)) {
+        Files.copy(key, data.resolve(DataDirectory.SECRET_KEY));
+      }
+    }
+  }
+
   boolean isBackupWithHistory() throws IOException {
     if (kind != Kind.BACKUP) {
       return false;
@@ -77,7 +102,7 @@ record Sample(String release, Kind kind) {
     return folder().resolve("export.jsonl");
   }
 
-  /// The API key, and the answer to each path.
+  /// The API keys, the declaration, and the answer to each path.
   Path answersFile() {
     return folder().resolve("answers.json");
   }

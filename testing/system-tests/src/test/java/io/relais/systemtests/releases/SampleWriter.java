@@ -86,7 +86,11 @@ class SampleWriter {
         paths.addAll(leaveHome(clients));
       }
     }
-    String key = administer(cluster.api("n1"));
+    ObjectNode recorded = Json.MAPPER.createObjectNode().put("key", administer(cluster.api("n1")));
+    boolean hasFormat4 = routes.contains(DeclaredData.PATH);
+    if (hasFormat4) {
+      paths.addAll(leaveFormat4(sample, recorded));
+    }
     if (sample.kind() == Kind.CLUSTER) {
       Stream.of(sample.names()).forEach(this::awaitCheckpoint);
     }
@@ -95,26 +99,44 @@ class SampleWriter {
     sample.start(cluster);
     try (Clients clients = clients()) {
       run("stay.transcript", clients);
-      record(sample, key, paths);
+      if (hasFormat4) {
+        DeclaredData.extend(cluster.api("n1"), recorded.withObject("/declaration"));
+        run("tenants-stay.transcript", clients);
+        run("format-4-stay.transcript", clients);
+        awaitTenantsOffline();
+      }
+      record(sample, recorded, paths);
       if (sample.kind() == Kind.BACKUP) {
-        cluster.run("store", "backup", sample.backup().toString(), "--url", cluster.url("n1"));
+        backUp(sample, hasFormat4);
       }
       Stream.of(sample.names()).forEach(cluster::kill);
     }
     if (sample.kind() == Kind.BACKUP) {
       DataDirectory.delete(data);
-      store("restore", sample.backup().toString(), data.toString());
+      Commands.run(
+          sample.withPassphrase(
+              LAUNCHER.toString(),
+              "store",
+              "restore",
+              sample.backup().toString(),
+              data.toString()));
     } else {
       sample.pack(cluster.home());
     }
     if (sample.kind() != Kind.CLUSTER) {
-      store("export", data.toString(), "--output=" + sample.export());
+      Commands.run(
+          LAUNCHER.toString(), "store", "export", data.toString(), "--output=" + sample.export());
     }
     return routes;
   }
 
-  private static void store(String command, String first, String second) {
-    Commands.run(LAUNCHER.toString(), "store", command, first, second);
+  private void backUp(Sample sample, boolean withPassphrase) throws IOException {
+    if (withPassphrase) {
+      Files.writeString(sample.passphraseFile(), "a passphrase of samples");
+    }
+    cluster.run(
+        sample.withPassphrase(
+            "store", "backup", sample.backup().toString(), "--url", cluster.url("n1")));
   }
 
   /// Nodes make one at an entry of the log, every few minutes.
@@ -172,6 +194,46 @@ class SampleWriter {
     return List.of("/boards", "/channels", "/retained?filter=$sparkplug/%23");
   }
 
+  /// What came with cluster format 4: a declaration with tenants and a secret, the data of those
+  /// tenants, discovered devices, the creator of an API key, and the time of the last backup.
+  ///
+  /// @param recorded gets what [StoredDataTest] needs to use this data
+  /// @return the paths that show it
+  private List<String> leaveFormat4(Sample sample, ObjectNode recorded) {
+    Api api = cluster.api("n1");
+    recorded.set("declaration", DeclaredData.write(api));
+    Stream.of(sample.names()).forEach(node -> awaitAnswer(node, "/tenants", "globex"));
+
+    try (Clients clients = clients()) {
+      run("tenants-leave.transcript", clients);
+      run("format-4-leave.transcript", clients);
+      DeviceData.write(api, clients);
+    }
+
+    Api.Answer creator = create(api, "keys", "'name': 'creator', 'role': 'administrator'");
+    try (Api asCreator = api.as(creator.text("key"))) {
+      String created = create(asCreator, "keys", "'name': 'created', 'role': 'viewer'").text("key");
+      recorded.put("creatorId", creator.text("id")).put("createdKey", created);
+    }
+    api.get("/api/v1/store/backup?withoutHistory=true").is(200);
+    return List.of("/tenants", "/declaration", DeviceData.SETTINGS);
+  }
+
+  /// The recorded usage of the tenants must not count a connection that is closing.
+  private void awaitTenantsOffline() {
+    await("no tenant has a connection")
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                cluster
+                    .api("n1")
+                    .whole("/api/v1/tenants")
+                    .content()
+                    .findValues("connections")
+                    .stream()
+                    .allMatch(connections -> connections.asInt() == 0));
+  }
+
   private void awaitAnswer(String node, String path, String words) {
     await(path + " has " + words)
         .atMost(PATIENCE)
@@ -197,7 +259,7 @@ class SampleWriter {
          {'effect': 'allow', 'action': 'all', 'filter': '#'}]
         """;
     api.put("/api/v1/authorization/rules", json(rules)).is(204);
-    // Only the first release lets the API set headers.
+    // Not every release lets the API set headers.
     String hook =
         "'webhooks': [{'name': 'pager', 'url': 'http://127.0.0.1:1', 'events': ['client.unsubscribed']%s}]";
     if (patch(api, hook.formatted(", 'headers': [{'name': 'X-Key', 'value': 'abc'}]")).status()
@@ -221,8 +283,7 @@ class SampleWriter {
     return api.send("PATCH", "/api/v1/configuration", json("{'changes': {" + settings + "}}"));
   }
 
-  private void record(Sample sample, String key, List<String> paths) throws IOException {
-    ObjectNode all = Json.MAPPER.createObjectNode().put("key", key);
+  private void record(Sample sample, ObjectNode all, List<String> paths) throws IOException {
     ObjectNode answers = all.putObject("paths");
     paths.forEach(path -> answers.set(path, cluster.api("n1").whole("/api/v1" + path).content()));
     Files.writeString(sample.answersFile(), all.toPrettyString() + "\n");

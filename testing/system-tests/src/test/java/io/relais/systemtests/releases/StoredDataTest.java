@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.relais.server.store.StoreFiles;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.Clients;
 import io.relais.testkit.Transcript;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +47,8 @@ class StoredDataTest {
   @ParameterizedTest
   @MethodSource(SAMPLES + "backups")
   void a_backup_is_restored(Sample sample) throws IOException {
-    cluster.run("store", "restore", sample.backup().toString(), data.toString());
+    cluster.run(
+        sample.withPassphrase("store", "restore", sample.backup().toString(), data.toString()));
 
     Contents.assertSame(data, sample);
     givesEverythingBack(sample, false);
@@ -56,6 +58,7 @@ class StoredDataTest {
   @MethodSource(SAMPLES + "nodes")
   void an_export_is_imported(Sample sample) throws IOException {
     cluster.run("store", "import", data.toString(), "--input", sample.export().toString());
+    sample.copySecretKey(data);
 
     Contents.assertSame(data, sample);
     givesEverythingBack(sample, false);
@@ -98,6 +101,9 @@ class StoredDataTest {
       if (recorded.toString().contains("streams.log")) {
         Transcript.resource(getClass(), "streams-come-back.transcript").run(clients, MQTT_5);
       }
+      if (recorded.has("declaration")) {
+        format4DataStillWorks(cluster.api(last), clients, recorded);
+      }
     }
 
     for (String node : sample.names()) {
@@ -107,6 +113,25 @@ class StoredDataTest {
         cluster.stop(node);
       }
       assertThat(StoreFiles.check(cluster.home().resolve(node)).damages()).isEmpty();
+    }
+  }
+
+  private void format4DataStillWorks(Api api, Clients clients, JsonNode recorded) {
+    Transcript.resource(getClass(), "tenants-come-back.transcript").run(clients, MQTT_5);
+    Transcript.resource(getClass(), "format-4-come-back.transcript").run(clients, MQTT_5);
+    DeviceData.assertStillWork(api, clients);
+    Api.Answer secrets = api.get("/api/v1/store/secrets").is(200);
+    assertThat(secrets.get("any").asBoolean()).as("has encrypted secrets").isTrue();
+    assertThat(secrets.get("missing")).as("secrets without their key").isEmpty();
+    DeclaredData.assertStillManaged(api, recorded.get("declaration"));
+
+    assertThat(api.get("/metrics").is(200).body())
+        .containsPattern("(?m)^relais_backup_last_timestamp_seconds [1-9]");
+    try (Api created = api.as(recorded.get("createdKey").asString())) {
+      created.get("/api/v1/metrics").is(200);
+      api.delete("/api/v1/keys/" + recorded.get("creatorId").asString() + "?revokeKeys=true")
+          .is(204);
+      created.get("/api/v1/metrics").is(401);
     }
   }
 
