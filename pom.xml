@@ -903,7 +903,7 @@
               <doclint>all,-missing</doclint>
               <quiet>true</quiet>
               <legacyMode>true</legacyMode>
-              <bottom>Later releases keep the packages io.relais.embedded, spi, junit, spring and api, and all that io.relais.server.Relais and ConfigurationLoader hand out or take. All other types of Relais are internal.</bottom>
+              <bottom>Later releases keep the packages io.relais.embedded, spi, junit, spring and api. They also keep the types listed in docs/frozen-types.md, with the members that those have in 1.1.0. All other types and members of Relais are internal.</bottom>
               <detectOfflineLinks>false</detectOfflineLinks>
               <additionalJOptions>
                 <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>

@@ -35,9 +35,7 @@ class InterfacesTest {
           requireNonNull(System.getProperty("relais.release"), "add -Drelais.release=NAME");
       Interfaces.of(Build.of(Path.of(checkout)), directory)
           .write(RELEASES.resolve(name).resolve(RECORDED));
-      Files.write(
-          RELEASES.resolve(name).resolve(JavaApi.RECORDED),
-          JavaApi.of(Build.classFolders(Path.of(checkout))).jar());
+      JavaApi.of(Build.classFolders(Path.of(checkout))).recordIn(RELEASES.resolve(name));
     }
   }
 

@@ -1,7 +1,5 @@
 package io.relais.systemtests.releases;
 
-import static java.util.Objects.requireNonNull;
-
 import io.relais.testkit.Commands;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,7 +10,10 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
+import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.reflect.AccessFlag;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -24,23 +25,26 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/// The types that a build promises to Java programs: the published packages, the two entry points,
-/// and all that those hand out or take.
+/// The classes of a build, or a selection of them. Java programs are promised the [#published]
+/// types, which may grow, and the [#frozen] types with the members that they have in 1.1.0.
 ///
 /// @param classes by names like `io/relais/spi/Sink`
 record JavaApi(SortedMap<String, byte[]> classes) {
   static final String RECORDED = "java-api.jar";
 
-  private static final Pattern ROOTS =
-      Pattern.compile(
-          "io/relais/((embedded|spi|junit|spring|api)/[\\w/]+"
-              + "|server/(Relais|config/(ConfigurationLoader|InvalidConfiguration)))");
+  /// Release 1.1.0. Its jar also has all types that `io.relais.server.Relais` and
+  /// `ConfigurationLoader` expose, directly or through other types.
+  static final Path FROZEN_RELEASE = InterfacesTest.RELEASES.resolve("f1594ca0");
+
+  private static final Pattern PUBLISHED =
+      Pattern.compile("io/relais/(embedded|spi|junit|spring|api)/.+");
   private static final Pattern NAME = Pattern.compile("io/relais/[\\w/$]+");
 
   static JavaApi today() throws IOException {
@@ -58,38 +62,95 @@ record JavaApi(SortedMap<String, byte[]> classes) {
     }
   }
 
+  /// All classes in these folders, including the internal ones.
   static JavaApi of(List<Path> classFolders) throws IOException {
-    Map<String, Path> all = new TreeMap<>();
+    SortedMap<String, byte[]> all = new TreeMap<>();
     for (Path folder : classFolders) {
-      try (Stream<Path> files = Files.walk(folder)) {
-        files
-            .filter(file -> file.toString().endsWith(".class"))
-            .forEach(
-                file -> all.put(folder.relativize(file).toString().replace(".class", ""), file));
+      addClasses(folder, all);
+    }
+    return new JavaApi(all);
+  }
+
+  static JavaApi frozen() throws IOException {
+    SortedMap<String, byte[]> all = new TreeMap<>();
+    try (FileSystem jar = FileSystems.newFileSystem(FROZEN_RELEASE.resolve(RECORDED))) {
+      addClasses(jar.getPath("/"), all);
+    }
+    return new JavaApi(all);
+  }
+
+  private static void addClasses(Path folder, Map<String, byte[]> classes) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+        String name = folder.relativize(file).toString().replace(".class", "");
+        classes.put(name, Files.readAllBytes(file));
       }
     }
-    SortedMap<String, byte[]> promised = new TreeMap<>();
-    Deque<String> open = new ArrayDeque<>();
-    all.keySet().stream().filter(ROOTS.asMatchPredicate()).forEach(open::add);
+  }
+
+  static boolean isPublished(String name) {
+    return PUBLISHED.matcher(name).matches();
+  }
+
+  /// The visible types of the published packages, which is all that a new release records. The
+  /// frozen types are left out, because their new members would join the promise.
+  JavaApi published() {
+    return select(
+        classes.keySet().stream().filter(name -> isPublished(name) && !name.contains("$")).toList(),
+        type -> mentionedBy(type).stream().filter(JavaApi::isPublished).toList());
+  }
+
+  /// The classes to compare with a release: the published ones, and the frozen ones by name,
+  /// whether or not anything still exposes them. Their supertypes are included, because a member
+  /// may move there, and a new abstract method there breaks a program's subclass.
+  JavaApi comparable(JavaApi frozen) {
+    List<String> names = new ArrayList<>(published().classes.keySet());
+    names.addAll(frozen.classes.keySet());
+    return select(names, JavaApi::supertypesOf);
+  }
+
+  /// Finds the types that a published type exposes, although they are neither published nor frozen.
+  ///
+  /// @return lines like `io/relais/spi/Sink exposes io/relais/broker/Outbox`
+  List<String> exposedInternalTypes(JavaApi frozen) {
+    List<String> found = new ArrayList<>();
+    for (Map.Entry<String, byte[]> type : published().classes.entrySet()) {
+      mentionedBy(ClassFile.of().parse(type.getValue())).stream()
+          .filter(name -> !isPublished(name) && !frozen.classes.containsKey(name))
+          .distinct()
+          .forEach(name -> found.add(type.getKey() + " exposes " + name));
+    }
+    return found;
+  }
+
+  /// Selects the visible classes among the roots, and those that `next` leads to from them.
+  private JavaApi select(List<String> roots, Function<ClassModel, List<String>> next) {
+    SortedMap<String, byte[]> selected = new TreeMap<>();
+    Deque<String> open = new ArrayDeque<>(roots);
     while (!open.isEmpty()) {
       String name = open.pop();
-      if (!promised.containsKey(name)) {
-        byte[] bytes = Files.readAllBytes(requireNonNull(all.get(name), name));
+      byte[] bytes = classes.get(name); // null: removed, or from a library
+      if (bytes != null && !selected.containsKey(name)) {
         ClassModel type = ClassFile.of().parse(bytes);
         if (isVisible(type.flags())) {
-          promised.put(name, bytes);
-          open.addAll(mentionedBy(type));
+          selected.put(name, bytes);
+          open.addAll(next.apply(type));
         }
       }
     }
-    return new JavaApi(promised);
+    return new JavaApi(selected);
+  }
+
+  private static List<String> supertypesOf(ClassModel type) {
+    return Stream.concat(type.superclass().stream(), type.interfaces().stream())
+        .map(ClassEntry::asInternalName)
+        .toList();
   }
 
   private static List<String> mentionedBy(ClassModel type) {
     var text = new StringJoiner(" ");
     List<AttributedElement> visible = new ArrayList<>(List.of(type));
-    Stream.concat(type.superclass().stream(), type.interfaces().stream())
-        .forEach(above -> text.add(above.asInternalName()));
+    supertypesOf(type).forEach(text::add);
     type.findAttributes(Attributes.innerClasses()).stream()
         .flatMap(nested -> nested.classes().stream())
         .filter(nested -> nested.outerClass().filter(type.thisClass()::equals).isPresent())
@@ -120,6 +181,11 @@ record JavaApi(SortedMap<String, byte[]> classes) {
   private static boolean isVisible(AccessFlags flags) {
     return (flags.flagsMask() & (ClassFile.ACC_PUBLIC | ClassFile.ACC_PROTECTED)) != 0
         && !flags.has(AccessFlag.SYNTHETIC);
+  }
+
+  /// Writes the [#RECORDED] file of a new release.
+  void recordIn(Path release) throws IOException {
+    Files.write(release.resolve(RECORDED), published().jar());
   }
 
   byte[] jar() throws IOException {

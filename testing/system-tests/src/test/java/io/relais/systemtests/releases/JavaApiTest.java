@@ -11,9 +11,16 @@ import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.MethodModel;
+import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -50,12 +57,7 @@ class JavaApiTest {
   void a_removed_method_and_a_new_abstract_one_are_breaks() throws IOException {
     var api = new JavaApi(new TreeMap<>(today.classes()));
 
-    change(
-        api,
-        "io/relais/broker/Messages",
-        ClassTransform.dropping(
-            part ->
-                part instanceof MethodModel method && method.methodName().equalsString("untap")));
+    change(api, "io/relais/broker/Messages", droppingMethod("untap"));
     change(
         api,
         "io/relais/spi/Sink",
@@ -71,6 +73,112 @@ class JavaApiTest {
         .contains(
             "java broker.Messages untap(String, Tap): METHOD_REMOVED",
             "java spi.Sink must(): METHOD_ADDED_TO_INTERFACE");
+  }
+
+  @Test
+  void a_removed_frozen_member_is_a_break_and_an_unreachable_frozen_type_is_still_compared()
+      throws IOException {
+    var api = new JavaApi(new TreeMap<>(today.classes()));
+
+    change(api, "io/relais/server/Relais", droppingMethod("broker"));
+    change(api, "io/relais/broker/Messages", droppingMethod("untap"));
+    api.classes().remove("io/relais/storage/Command$Renumber");
+
+    Set<String> breaks = JavaBreaks.between(JavaApi.FROZEN_RELEASE, api);
+    breaks.removeAll(InterfacesTest.withdrawnFrom(JavaApi.FROZEN_RELEASE));
+    assertThat(breaks)
+        .containsExactlyInAnyOrder(
+            "java server.Relais broker(): METHOD_REMOVED",
+            "java broker.Messages untap(String, Tap): METHOD_REMOVED",
+            "java storage.Command$Renumber: CLASS_REMOVED");
+  }
+
+  /// A later release has the additions, and this build stands for one that has removed them again.
+  @Test
+  void additions_join_the_promise_only_in_the_published_packages(@TempDir Path release)
+      throws IOException {
+    var later = new JavaApi(new TreeMap<>(today.classes()));
+    addClass(later, "io/relais/broker/Added");
+    addMethod(later, "io/relais/broker/Messages", "io/relais/broker/Added");
+    addMethod(later, "io/relais/server/Relais", "java/lang/String");
+    addClass(later, "io/relais/spi/Added");
+    addMethod(later, "io/relais/embedded/Relais", "java/lang/String");
+
+    later.recordIn(release);
+
+    assertThat(JavaBreaks.between(release, today))
+        .containsExactlyInAnyOrder(
+            "java spi.Added: CLASS_REMOVED", "java embedded.Relais added(): METHOD_REMOVED");
+  }
+
+  @Test
+  void published_types_expose_only_published_and_frozen_types() throws IOException {
+    assertThat(today.exposedInternalTypes(JavaApi.frozen()))
+        .as("Move the type to a published package; see Releases in CONTRIBUTING.md")
+        .isEmpty();
+  }
+
+  @Test
+  void a_published_member_that_exposes_an_internal_type_is_found() throws IOException {
+    var api = new JavaApi(new TreeMap<>(today.classes()));
+    addClass(api, "io/relais/broker/Added");
+
+    addMethod(api, "io/relais/embedded/Relais", "io/relais/broker/Added");
+    addMethod(api, "io/relais/embedded/RelaisBuilder", "io/relais/broker/Messages");
+    addMethod(api, "io/relais/embedded/Subscription", "io/relais/spi/Message");
+
+    assertThat(api.exposedInternalTypes(JavaApi.frozen()))
+        .containsExactly("io/relais/embedded/Relais exposes io/relais/broker/Added");
+  }
+
+  @Test
+  void the_manual_lists_the_frozen_types() throws IOException {
+    Set<String> frozen = JavaApi.frozen().classes().keySet();
+    Map<String, StringJoiner> packages = new TreeMap<>();
+    for (String name : frozen) {
+      if (!JavaApi.isPublished(name)) {
+        int slash = name.lastIndexOf('/');
+        packages
+            .computeIfAbsent(name.substring(0, slash), _ -> new StringJoiner(", "))
+            .add("`" + name.substring(slash + 1).replace('$', '.') + "`");
+      }
+    }
+    List<String> rows = new ArrayList<>();
+    packages.forEach(
+        (name, types) -> rows.add("| `%s` | %s |".formatted(name.replace('/', '.'), types)));
+
+    assertThat(frozen).hasSize(732);
+    assertThat(Files.readAllLines(Commands.inRepository("docs/frozen-types.md")))
+        .filteredOn(line -> line.startsWith("| `"))
+        .containsExactlyElementsOf(rows);
+  }
+
+  private static ClassTransform droppingMethod(String name) {
+    return ClassTransform.dropping(
+        part -> part instanceof MethodModel method && method.methodName().equalsString(name));
+  }
+
+  private static void addClass(JavaApi api, String name) {
+    api.classes()
+        .put(
+            name,
+            ClassFile.of()
+                .build(
+                    ClassDesc.ofInternalName(name), type -> type.withFlags(ClassFile.ACC_PUBLIC)));
+  }
+
+  /// Adds the public method `added`. It is native, so that it needs no code.
+  private static void addMethod(JavaApi api, String owner, String returnType) {
+    change(
+        api,
+        owner,
+        ClassTransform.endHandler(
+            type ->
+                type.withMethod(
+                    "added",
+                    MethodTypeDesc.of(ClassDesc.ofInternalName(returnType)),
+                    ClassFile.ACC_PUBLIC | ClassFile.ACC_NATIVE,
+                    _ -> {})));
   }
 
   private static void change(JavaApi api, String name, ClassTransform how) {

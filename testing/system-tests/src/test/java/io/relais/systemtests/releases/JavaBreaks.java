@@ -38,6 +38,7 @@ final class JavaBreaks {
 
   private JavaBreaks() {}
 
+  /// @param now all classes of a build
   /// @return lines like `java spi.Sink close(): METHOD_REMOVED`
   static SortedSet<String> between(Path release, JavaApi now) throws IOException {
     var options = new JarArchiveComparatorOptions();
@@ -50,7 +51,7 @@ final class JavaBreaks {
     options.setNewClassPath(libraries);
     var before =
         new JApiCmpArchive(Files.readAllBytes(release.resolve(JavaApi.RECORDED)), "1", "before");
-    var after = new JApiCmpArchive(now.jar(), "2", "after");
+    var after = new JApiCmpArchive(now.comparable(JavaApi.frozen()).jar(), "2", "after");
 
     SortedSet<String> breaks = new TreeSet<>();
     for (JApiClass type : new JarArchiveComparator(options).compare(before, after)) {
