@@ -11,6 +11,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ class CertsCommandTest {
   }
 
   @Test
+  @Tag("modules")
   void with_rsa_all_keys_and_signatures_are_rsa() throws IOException, GeneralSecurityException {
     assertThat(Ran.relais("certs", "--dir", folder.toString(), "--rsa", "--client", "ann").code())
         .isZero();

@@ -3,12 +3,14 @@ package io.relais.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Adding and removing instances, and the end of a group.
+@Tag("modules")
 class MembersTest {
   @RegisterExtension final User user = new User();
 

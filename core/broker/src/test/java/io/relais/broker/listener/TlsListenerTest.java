@@ -61,6 +61,7 @@ class TlsListenerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"RSA", "EC", "Ed25519"})
+  @Tag("modules")
   void every_kind_of_key_serves(String kind) throws IOException {
     authority.issue("localhost", kind).write(certificate(), key());
 

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// See docs/internals/simulation.md.
+@Tag("modules")
 class SimulationTest {
   private static final int SEEDS = 500;
   private static final String CLASS_PATH = System.getProperty("java.class.path");

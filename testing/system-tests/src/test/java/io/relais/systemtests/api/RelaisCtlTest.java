@@ -36,6 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands of `relais ctl`. Those of a test with the same environment share a process.
+@Tag("tools")
 class RelaisCtlTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
@@ -93,7 +94,6 @@ class RelaisCtlTest {
   }
 
   @Test
-  @Tag("tools")
   void an_administrator_goes_from_the_first_password_to_rules_and_explanations() throws Exception {
     var first = Map.of("RELAIS_PASSWORD", "public", "RELAIS_NEW_PASSWORD", "another password");
     var admin =
@@ -135,7 +135,6 @@ class RelaisCtlTest {
   }
 
   @Test
-  @Tag("tools")
   void a_fleet_gets_generated_passwords_as_a_table() throws IOException {
     var key = Map.of("RELAIS_KEY", String.valueOf(Api.ready(relais).token()));
 
@@ -169,7 +168,6 @@ class RelaisCtlTest {
   }
 
   @Test
-  @Tag("tools")
   void a_rule_is_tried_and_set_and_its_values_are_queried_exported_and_deleted() throws Exception {
     Api api = Api.ready(relais);
     var key = Map.of("RELAIS_KEY", String.valueOf(api.token()));
@@ -321,7 +319,6 @@ class RelaisCtlTest {
   }
 
   @Test
-  @Tag("tools")
   void an_operator_bans_a_client_and_lets_it_in_again() throws Exception {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
@@ -339,7 +336,6 @@ class RelaisCtlTest {
   }
 
   @Test
-  @Tag("tools")
   void an_operator_sees_what_is_subscribed_counted_and_waiting() throws Exception {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
@@ -363,7 +359,6 @@ class RelaisCtlTest {
   }
 
   @Test
-  @Tag("tools")
   void the_configuration_is_changed_shown_and_taken_back() throws Exception {
     Api.ready(relais).close();
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
@@ -413,7 +408,6 @@ class RelaisCtlTest {
   }
 
   @Test
-  @Tag("tools")
   void the_status_gives_up_on_a_frozen_node() throws Exception {
     try (var frozen = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       String url = "http://127.0.0.1:" + frozen.getLocalPort();
@@ -447,7 +441,6 @@ class RelaisCtlTest {
   }
 
   @Test
-  @Tag("tools")
   void a_maker_takes_a_proposal_moves_a_history_and_decodes_a_payload() throws Exception {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
@@ -495,7 +488,6 @@ class RelaisCtlTest {
   }
 
   @Test
-  @Tag("tools")
   void sub_escapes_commands_for_a_terminal_but_not_for_a_pipe() throws IOException {
     String where = " -h 127.0.0.1 -t kept -p " + relais.tcp().getPort();
     Commands.run(("mosquitto_pub -q 1 -r -m \033[2J" + where).split(" "));
@@ -507,7 +499,6 @@ class RelaisCtlTest {
   }
 
   @Test
-  @Tag("tools")
   void removing_a_key_names_those_that_it_has_created() throws IOException {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_KEY", String.valueOf(api.token()));

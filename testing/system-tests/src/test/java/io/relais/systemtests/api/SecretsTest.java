@@ -118,6 +118,7 @@ class SecretsTest {
   }
 
   @Test
+  @Tag("tools")
   void a_backup_has_no_secret_and_is_whole_with_the_key_or_a_passphrase() throws IOException {
     Api api;
     Path plain;

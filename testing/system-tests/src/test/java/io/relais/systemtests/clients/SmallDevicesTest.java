@@ -24,6 +24,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class SmallDevicesTest {
   /// PubSubClient ignores a message that is larger than its buffer.
   @ParameterizedTest
   @CsvSource({"false, 1, ''", "true, 1, ''", "true, 2, ''", "true, 1, $share/g/"})
+  @Tag("faults")
   void a_message_that_is_never_acknowledged_holds_up_no_other(
       boolean persistent, int qos, String prefix) {
     MqttSocket device = clients.open(MQTT_3_1_1);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -48,6 +49,7 @@ class DeviceHistoryTest {
   }
 
   @Test
+  @Tag("faults")
   void each_device_has_one_measurement_through_a_restart_a_new_value_and_a_new_name(
       @TempDir Path data) {
     try (var relais = EmbeddedRelais.start("store=disk", "data=" + data);

@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -189,6 +190,7 @@ class HomeHistoryTest {
   }
 
   @Test
+  @Tag("faults")
   void wide_rules_leave_columns_for_the_others() {
     try (var small = EmbeddedRelais.start()) {
       Api api = Api.ready(small);

@@ -15,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ class WindowsTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("faults")
   void an_embedded_broker_starts_restarts_and_is_restored_from_its_backup() {
     List<String> command =
         List.of(
