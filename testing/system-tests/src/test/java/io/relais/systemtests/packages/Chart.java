@@ -1,16 +1,23 @@
 package io.relais.systemtests.packages;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpHandlers;
 import com.sun.net.httpserver.HttpServer;
 import io.relais.testkit.Commands;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
@@ -18,18 +25,50 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 /// Renders and lints the chart with the real Helm.
 ///
 /// Helm runs in a JVM of its own. It is a Go library, and would otherwise take over the signal
-/// handlers of all later tests.
-final class Chart {
+/// handlers of all later tests. That JVM serves all calls of [#render], because starting it costs
+/// far more than rendering.
+///
+/// Owner: the thread of the test.
+///
+/// Limits: five minutes for each call.
+final class Chart implements AutoCloseable {
   private static final Path SOURCE = Path.of("../../dist/deploy/helm/relais");
+  private static final String SUCCEEDED = "\0succeeded";
+  private static final String FAILED = "\0failed";
+  private static final int MINUTES_MAX = 5;
 
-  private Chart() {}
+  private final Path folder;
+  private final Process helm;
+
+  /// @param folder for the files of Helm. It must exist until [#close()] has returned
+  Chart(Path folder) throws IOException {
+    this.folder = folder;
+    Path options =
+        Files.writeString(
+            folder.resolve("options"), "-cp '" + System.getProperty("java.class.path") + "'");
+    helm =
+        new ProcessBuilder(
+                "env",
+                "-i",
+                "HOME=" + folder,
+                "KUBECONFIG=" + folder.resolve("kubeconfig"),
+                System.getProperty("java.home") + "/bin/java",
+                "--enable-native-access=ALL-UNNAMED",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + folder,
+                "@" + options,
+                Chart.class.getName())
+            .redirectErrorStream(true)
+            .start();
+  }
 
   /// Returns the manifests of the release `relais` in the namespace `relais`.
   ///
   /// @param secrets those that exist already
-  static String render(Path folder, String values, JsonNode... secrets) throws IOException {
+  String render(String values, JsonNode... secrets) throws IOException {
     // This binding cannot pass values to the linter, so they become the defaults of a copy.
-    Path copy = folder.resolve("relais");
+    Path copy = Files.createTempDirectory(folder, "chart").resolve("relais");
     Commands.run("cp", "-rT", SOURCE.toString(), copy.toString());
     var yaml = new YAMLMapper();
     JsonNode merged = yaml.readTree(SOURCE.resolve("values.yaml"));
@@ -37,7 +76,6 @@ final class Chart {
     yaml.writeValue(
         copy.resolve("values.yaml"),
         withoutNulls(yaml.readerForUpdating(merged).readValue(values)));
-    Path manifests = folder.resolve("manifests.yaml");
     HttpServer api = api(secrets);
     try {
       String kubeconfig =
@@ -47,25 +85,12 @@ final class Chart {
           clusters: [{ name: a, cluster: { server: "http://127.0.0.1:%d" } }]
           """
               .formatted(api.getAddress().getPort());
-      Commands.run(
-          "env",
-          "-i",
-          "HOME=" + folder,
-          "KUBECONFIG=" + Files.writeString(folder.resolve("kubeconfig"), kubeconfig),
-          System.getProperty("java.home") + "/bin/java",
-          "--enable-native-access=ALL-UNNAMED",
-          "-XX:TieredStopAtLevel=1",
-          "-Djava.io.tmpdir=" + folder,
-          "@"
-              + Files.writeString(
-                  folder.resolve("options"), "-cp '" + System.getProperty("java.class.path") + "'"),
-          Chart.class.getName(),
-          copy.toString(),
-          manifests.toString());
+      Files.writeString(folder.resolve("kubeconfig"), kubeconfig);
+      runHelm(copy);
     } finally {
       api.stop(0);
     }
-    return Files.readString(manifests);
+    return Files.readString(manifestsOf(copy));
   }
 
   /// For Helm, null deletes a value.
@@ -96,10 +121,57 @@ final class Chart {
     return api;
   }
 
+  private void runHelm(Path chart) throws IOException {
+    helm.outputWriter(UTF_8).append(chart + "\n").flush();
+    CompletableFuture<Void> timeout =
+        CompletableFuture.runAsync(
+            helm.toHandle()::destroyForcibly,
+            CompletableFuture.delayedExecutor(MINUTES_MAX, TimeUnit.MINUTES));
+    try {
+      var output = new StringJoiner("\n");
+      BufferedReader lines = helm.inputReader(UTF_8);
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.equals(SUCCEEDED)) {
+          return;
+        }
+        if (line.equals(FAILED)) {
+          throw new AssertionError("Helm rejected the chart:\n" + output);
+        }
+        output.add(line);
+      }
+      throw new AssertionError("Helm exited or timed out; its output:\n" + output);
+    } finally {
+      timeout.cancel(false);
+    }
+  }
+
+  private static Path manifestsOf(Path chart) {
+    return chart.resolveSibling("manifests.yaml");
+  }
+
+  @Override
+  public void close() {
+    helm.destroyForcibly().onExit().join();
+  }
+
+  /// The JVM of Helm. Each line of its input is the folder of a chart.
   public static void main(String[] arguments) throws IOException {
-    var helm = new Helm(Path.of(arguments[0]));
+    var lines = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+      try {
+        renderAndLint(Path.of(line));
+        System.out.println("\n" + SUCCEEDED);
+      } catch (RuntimeException e) {
+        e.printStackTrace(System.out);
+        System.out.println(FAILED);
+      }
+    }
+  }
+
+  private static void renderAndLint(Path chart) throws IOException {
+    var helm = new Helm(chart);
     Files.writeString(
-        Path.of(arguments[1]),
+        manifestsOf(chart),
         helm.template()
             .withName("relais")
             .withNamespace("relais")
@@ -107,7 +179,7 @@ final class Chart {
             .call());
     LintResult lint = helm.lint().strict().call();
     if (lint.isFailed()) {
-      throw new AssertionError(lint.getMessages());
+      throw new IllegalArgumentException(String.join("\n", lint.getMessages()));
     }
   }
 }

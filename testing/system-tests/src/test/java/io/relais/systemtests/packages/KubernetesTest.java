@@ -23,6 +23,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,13 +64,20 @@ class KubernetesTest {
                 }
               });
 
+  @AutoClose private static Chart chart;
+
   @TempDir private Path folder;
+
+  @BeforeAll
+  static void startHelm(@TempDir Path home) throws IOException {
+    chart = new Chart(home);
+  }
 
   @Test
   void the_plain_manifests_are_the_output_of_the_chart_and_have_no_secrets() throws IOException {
     String manifests =
         "# Generated from dist/deploy/helm/relais. See docs/kubernetes.md.\n"
-            + Chart.render(folder, OWN_SECRETS).strip()
+            + chart.render(OWN_SECRETS).strip()
             + "\n";
     if (Boolean.getBoolean("relais.write")) {
       Files.writeString(PLAIN, manifests);
@@ -89,7 +98,7 @@ class KubernetesTest {
       before.required("Secret relais-admin"), before.required("Secret relais-cluster")
     };
 
-    JsonNode scaled = checked(Chart.render(folder, "replicas: 5", secrets));
+    JsonNode scaled = checked(chart.render("replicas: 5", secrets));
     JsonNode configured = render(OWN_SECRETS + "config: { log: { level: debug } }");
 
     assertThat(scaled).contains(secrets);
@@ -233,7 +242,7 @@ class KubernetesTest {
   }
 
   private JsonNode render(String values) throws IOException {
-    return checked(Chart.render(folder, values));
+    return checked(chart.render(values));
   }
 
   /// Checks each object against the model of the API. Returns them by kind and name.

@@ -91,11 +91,11 @@ class PodmanTest {
   @Test
   void the_pod_runs_under_podman_with_the_generated_secrets(@TempDir Path folder)
       throws IOException {
-    JsonNode all =
-        KubernetesTest.checked(
-            Chart.render(
-                folder,
-                "{ replicas: 1, memory: 1Gi, image: { repository: relais, pullPolicy: Never } }"));
+    String values = "{ replicas: 1, memory: 1Gi, image: { repository: relais, pullPolicy: Never } }";
+    JsonNode all;
+    try (var chart = new Chart(folder)) {
+      all = KubernetesTest.checked(chart.render(values));
+    }
     String password =
         new String(
             Base64.getDecoder().decode(all.at("/Secret relais-admin/data/password").asString()),
