@@ -89,9 +89,10 @@ public final class Packages {
 
   /// Builds one package. It reuses only the results of earlier builds in the same folder.
   public static Path build(Path folder, String options) {
-
     String output =
         Commands.run(
+            "env",
+            "PATH=" + fastPath(),
             "sh",
             "-c",
             "exec \"$0\" \"$@\" " + options,
@@ -103,6 +104,12 @@ public final class Packages {
             "--output",
             folder.toString());
     return Path.of(output.lines().toList().getLast());
+  }
+
+  /// A `PATH` for programs that build or read packages. It has faster substitutes for `gzip` and
+  /// `sha256sum`, which would otherwise take much of the CPU time of a build.
+  public static String fastPath() {
+    return Commands.inRepository("testing/system-tests/fast-tools") + ":" + System.getenv("PATH");
   }
 
   private static String read(String file) {

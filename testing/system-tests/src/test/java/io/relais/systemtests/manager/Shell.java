@@ -9,6 +9,7 @@ import io.relais.systemtests.WarmProgram;
 import io.relais.testkit.Commands;
 import io.relais.testkit.Link;
 import io.relais.testkit.MqttSocket;
+import io.relais.testkit.Packages;
 import io.relais.testkit.RelaisProcess;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
@@ -51,7 +52,10 @@ final class Shell implements AutoCloseable {
             "XDG_CACHE_HOME",
             home.resolve("cache").toString(),
             "BROWSER",
-            "true"));
+            "true",
+            // The manager decompresses a whole archive to read its version.
+            "PATH",
+            Packages.fastPath()));
   }
 
   /// In a process of its own, which a test can watch and kill.
