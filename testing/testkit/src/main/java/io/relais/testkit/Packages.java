@@ -12,6 +12,10 @@ import java.util.Map;
 ///
 /// Owner: any thread.
 public final class Packages {
+  /// A value of `RELAIS_JVM_OPTIONS` for processes that exit before optimized code would pay off.
+  /// It also skips bytecode verification, which `ArchiveTest` covers.
+  public static final String QUICK_JVM_OPTIONS =
+      "-XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote -XX:-AOTReplayTraining";
 
   private static final String CPU = System.getProperty("os.arch").replace("aarch64", "arm64");
   private static final Path FOLDER = Commands.inRepository("target/test-packages");

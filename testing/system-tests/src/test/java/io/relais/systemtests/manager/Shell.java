@@ -32,10 +32,8 @@ import org.junit.jupiter.api.Assumptions;
 final class Shell implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(6);
 
-  /// For a group whose nodes share the processors of this machine, and end soon. The tests of
-  /// packages verify the classes.
-  static final String QUICK =
-      "jvm-options: -XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote -XX:-AOTReplayTraining\n";
+  /// For a group whose nodes share the processors of this machine, and end soon.
+  static final String QUICK = "jvm-options: " + Packages.QUICK_JVM_OPTIONS + "\n";
 
   final Path state;
   final Map<String, String> environment = new HashMap<>();

@@ -28,6 +28,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerTest {
   private static final String PASSWORD = "secret-of-the-test";
+  private static final String QUICK = "-e RELAIS_JVM_OPTIONS='" + Packages.QUICK_JVM_OPTIONS + "'";
 
   private final Path compose = CondaTool.require("docker-compose");
   @AutoClose private final Hosts hosts = Hosts.start(1);
@@ -43,9 +44,9 @@ class DockerTest {
         List.of("compose.yaml", "compose.cluster.yaml", "dist/packaging/Dockerfile")) {
       host.put(Commands.inRepository(file), "/" + file);
     }
-    // These nodes end before optimized code would pay off. ArchiveTest verifies their classes.
     host.run(
-        "sed -i '/^x-cluster:/a\\  RELAIS_JVM_OPTIONS: -XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote' compose.cluster.yaml");
+        "sed -i '/^x-cluster:/a\\  RELAIS_JVM_OPTIONS: %s' compose.cluster.yaml"
+            .formatted(Packages.QUICK_JVM_OPTIONS));
     InstallTest.download(host, Packages.image());
     host.run(documented("install", "Docker and Podman"));
   }
@@ -154,15 +155,14 @@ class DockerTest {
   }
 
   private void startApp() {
-    host.run(
-        "docker run -d --init --name app -e RELAIS_JVM_OPTIONS=-XX:TieredStopAtLevel=1 -v /app:/data -p 1883:1883 app");
+    host.run("docker run -d --init --name app " + QUICK + " -v /app:/data -p 1883:1883 app");
     awaitOutput(host, "docker ps", "(healthy)");
   }
 
   private String ctl(String container, String password, String arguments) {
     return host.run(
-        "docker exec -e RELAIS_PASSWORD='%s' -e RELAIS_NEW_PASSWORD=%s %s relais ctl %s"
-            .formatted(password, PASSWORD, container, arguments));
+        "docker exec %s -e RELAIS_PASSWORD='%s' -e RELAIS_NEW_PASSWORD=%s %s relais ctl %s"
+            .formatted(QUICK, password, PASSWORD, container, arguments));
   }
 
   private String device(String command) {

@@ -55,10 +55,10 @@ class PodmanTest {
 
   @Test
   void the_image_runs_under_podman_without_root_and_writes_only_to_its_volume() {
-
     host.run(
         PODMAN
             + "run -d --name relais --network host --ulimit host --cap-drop all"
+            + " -e RELAIS_JVM_OPTIONS='%s'".formatted(Packages.QUICK_JVM_OPTIONS)
             + " --read-only --read-only-tmpfs=false relais:"
             + Packages.version());
     awaitOutput(host, PODMAN + "logs relais", "/var/lib/relais/admin-password");
@@ -91,7 +91,8 @@ class PodmanTest {
   @Test
   void the_pod_runs_under_podman_with_the_generated_secrets(@TempDir Path folder)
       throws IOException {
-    String values = "{ replicas: 1, memory: 1Gi, image: { repository: relais, pullPolicy: Never } }";
+    String values =
+        "{ replicas: 1, memory: 1Gi, image: { repository: relais, pullPolicy: Never } }";
     JsonNode all;
     try (var chart = new Chart(folder)) {
       all = KubernetesTest.checked(chart.render(values));
