@@ -369,6 +369,8 @@
                   <groups>install</groups>
                   <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
                   <reportsDirectory>${project.build.directory}/failsafe-reports/install</reportsDirectory>
+                  <!-- Classes that need no package then run while the packages are built, and the short ones come last. -->
+                  <runOrder>alphabetical</runOrder>
                 </configuration>
               </execution>
             </executions>
