@@ -3,7 +3,6 @@ package io.relais.node;
 import static java.util.stream.Collectors.joining;
 
 import io.relais.runtime.Ports;
-import io.relais.server.config.AcmeConfiguration;
 import io.relais.server.config.ClusterConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.DiscoveryConfiguration;
@@ -25,7 +24,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Explains a start that failed because a port is in use: names the likely cause, and the settings
-/// that select free ports. It checks all ports of the node, so that the next start succeeds.
+/// that select free ports. It checks the listeners, the API and the cluster together, so that one
+/// message covers them all. A feature explains its own ports.
 ///
 /// Owner: the thread that starts the node, after it has closed the node's own ports.
 final class PortAdvice {
@@ -77,10 +77,6 @@ final class PortAdvice {
     }
     if (hasAdmin) {
       addresses.put("admin.bind", configuration.admin().bind());
-    }
-    AcmeConfiguration acme = configuration.acme();
-    if (acme != null && acme.dnsHook() == null) {
-      addresses.put("acme.bind", acme.bind());
     }
     ClusterConfiguration cluster = configuration.cluster();
     if (cluster != null) {
@@ -168,10 +164,9 @@ final class PortAdvice {
   }
 
   private String likelyCause() {
-    if (changes.keySet().stream().anyMatch(setting -> setting.startsWith("listeners."))) {
-      return "a running mosquitto or another Relais";
-    }
-    return changes.containsKey("acme.bind") ? "a web server" : "another Relais, perhaps a service";
+    return changes.keySet().stream().anyMatch(setting -> setting.startsWith("listeners."))
+        ? "a running mosquitto or another Relais"
+        : "another Relais, perhaps a service";
   }
 
   private String builderCalls() {
