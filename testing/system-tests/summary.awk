@@ -43,6 +43,9 @@ FILENAME == log_file {
 }
 
 END {
+  # A step that failed has no successor.
+  for (module in running) if (running[module] != "") ended[running[module]] = elapsed
+
   for (rank = 1; rank <= 10; rank++) {
     slowest = ""
     for (class in seconds) if (slowest == "" || seconds[class] > seconds[slowest]) slowest = class

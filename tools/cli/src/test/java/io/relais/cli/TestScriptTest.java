@@ -176,6 +176,8 @@ class TestScriptTest {
         63000 [ERROR] BTest.it_works
         expected: 1 [but was 2]
         64000 [INFO] Results:
+        65000 [ERROR] Failed to execute goal -> [Help 1]
+        65000 [ERROR] Re-run Maven using the -X switch
         """);
 
     Ran ran = checkout.launch(repository, "./relais", "test");
@@ -185,9 +187,10 @@ class TestScriptTest {
             "0:21  module 9/47, 10 tests passed",
             "1:02  system tests of the browser suite, 10 tests passed",
             "[ERROR] BTest.it_works",
-            "expected: 1 [but was 2]");
-    assertThat(ran.out()).doesNotContain("complains", "at length", "Results");
-    assertThat(repository.resolve("target/test.log")).content().contains("at length");
+            "expected: 1 [but was 2]",
+            "[ERROR] Failed to execute goal ");
+    assertThat(ran.out()).doesNotContain("complains", "at length", "Results", "Re-run");
+    assertThat(repository.resolve("target/test.log")).content().contains("at length", "Re-run");
   }
 
   @Test
@@ -201,7 +204,7 @@ class TestScriptTest {
         6000 [INFO] --- jar:3.5.0:jar (default-jar) @ relais-cli ---
         10000 [INFO] --- failsafe:3.6.1:integration-test (browser) @ relais-system-tests ---
         20000 [INFO] --- jar:3.5.0:jar (default-jar) @ relais-benchmarks ---
-        135000 [INFO] --- failsafe:3.6.1:verify (browser) @ relais-system-tests ---
+        135000 [INFO] BUILD FAILURE
         """);
     inTheFuture(report("tests/surefire-reports", "tests=\"7\""));
     inTheFuture(
