@@ -64,7 +64,7 @@ class LauncherTest {
   })
   void it_prefers_jdk_25_and_otherwise_takes_the_oldest_newer_one(String installed, String chosen)
       throws IOException, InterruptedException {
-    String[] versions = installed.split(" ");
+    String[] versions = installed.split(" ", -1);
     for (String version : versions) {
       checkout.jdk(version, version);
     }
@@ -122,7 +122,7 @@ class LauncherTest {
   @CsvSource({"26 25.0.1, 25.0.1", "21.0.4 26, 26"})
   void the_archive_without_a_runtime_also_prefers_java_25(String installed, String chosen)
       throws IOException, InterruptedException {
-    for (String version : installed.split(" ")) {
+    for (String version : installed.split(" ", -1)) {
       checkout.jdk(version, version);
     }
 

@@ -439,7 +439,7 @@ class TestScriptTest {
         repository.resolve("testing/system-tests/packages.txt"),
         Stream.concat(Stream.of("# What the tests use.", ""), Stream.of(lines)).toList());
     String names =
-        Stream.of(lines).map(line -> line.split(" ")[0]).collect(Collectors.joining(" "));
+        Stream.of(lines).map(line -> line.split(" ", 2)[0]).collect(Collectors.joining(" "));
     Files.writeString(
         repository.resolve("testing/suites.txt"),
         """

@@ -50,9 +50,9 @@ class SuitesTest {
   private final Map<String, String> sources = new TreeMap<>();
 
   SuitesTest() throws IOException {
-    for (String line : read("testing/suites.txt").split("\n")) {
+    for (String line : read("testing/suites.txt").lines().toList()) {
       if (!line.startsWith("#")) {
-        String[] columns = line.split(" *\\| *");
+        String[] columns = line.split(" *\\| *", -1);
         suites.put(columns[0], List.of(columns[2].split(" ")));
       }
     }
