@@ -236,6 +236,7 @@ class RaftLogTest {
     byte[] bytes = entry.getBytes(StandardCharsets.UTF_8);
     String some = logs.keySet().iterator().next();
     while (!entries(some).contains(entry)) {
+      assertThat(log(some).hasClosed()).as("the log of %s has closed itself", some).isFalse();
       log(leader()).propose(bytes);
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
       await(() -> entries(some).contains(entry) || System.nanoTime() > end);
