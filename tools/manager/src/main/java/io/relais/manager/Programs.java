@@ -53,7 +53,7 @@ public final class Programs {
   static Result run(
       ProcessBuilder program, InputStream input, Duration limit, Consumer<String> lines)
       throws IOException {
-    Process process = program.start();
+    Process process = start(program);
     Thread.ofPlatform().daemon().start(() -> feed(input, process));
     Future<String> out = collect(process.getInputStream(), lines);
     Future<String> err = collect(process.getErrorStream(), lines);
@@ -73,6 +73,17 @@ public final class Programs {
         process.descendants().forEach(ProcessHandle::destroy);
         process.toHandle().destroy();
       }
+    }
+  }
+
+  private static Process start(ProcessBuilder program) throws IOException {
+    try {
+      return program.start();
+    } catch (IOException e) {
+      throw new IOException(
+          "the manager needs the program %s on this machine; check that it is installed and on the PATH (%s)"
+              .formatted(program.command().getFirst(), String.valueOf(e.getMessage()).strip()),
+          e);
     }
   }
 

@@ -498,7 +498,7 @@ public final class ManagerCommand implements Callable<Integer> {
         .addShutdownHook(
             new Thread(
                 () -> {
-                  if (resume != null) {
+                  if (resume != null && !options.dryRun) {
                     terminal.endWith("\nInterrupted." + advice());
                   }
                 }));
@@ -518,8 +518,11 @@ public final class ManagerCommand implements Callable<Integer> {
     } catch (GroupBusy | FileSystemException e) {
       throw e;
     } catch (IOException | ApiFailure e) {
+      if (options.dryRun) {
+        throw new IOException(e.getMessage(), e); // nothing was begun, so nothing can continue
+      }
       String done =
-          terminal.steps() == 0 || options.dryRun
+          terminal.steps() == 0
               ? ""
               : "\nThe steps above with 'done' are finished. The log is " + files.log();
       throw new IOException(e.getMessage() + done + advice(), e);

@@ -1,0 +1,45 @@
+package io.relais.systemtests.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The README's command for the manager, when this machine or the host is not ready for it.
+class FirstAttemptTest {
+  @TempDir private Path home;
+
+  @Test
+  void a_missing_ssh_client_is_named() {
+    assertThat(failedDryRun(home.toString()))
+        .contains("the manager needs the program ssh on this machine");
+  }
+
+  @Test
+  void a_failed_dry_run_does_not_suggest_a_real_installation() throws IOException {
+    Path ssh =
+        Files.writeString(
+            home.resolve("ssh"),
+            """
+            #!/bin/sh
+            case " $* " in *" -G "*) echo 'hostname 127.0.0.1' && exit ;; esac
+            echo 'Connection refused' >&2
+            exit 255
+            """);
+    assertThat(ssh.toFile().setExecutable(true)).isTrue();
+
+    assertThat(failedDryRun(home + ":" + System.getenv("PATH")))
+        .contains("Connection refused")
+        .doesNotContain("To continue");
+  }
+
+  private String failedDryRun(String path) {
+    try (var shell = new Shell(home)) {
+      shell.environment.put("PATH", path);
+      return shell.fails("create", "--hosts", "admin@127.0.0.1", "--install", "--dry-run");
+    }
+  }
+}
