@@ -226,6 +226,22 @@ class TestScriptTest {
             """);
   }
 
+  @Test
+  void an_unknown_option_is_not_buried_under_the_usage_of_maven()
+      throws IOException, InterruptedException {
+    checkout.jdk("new", "25.0.1");
+    Files.writeString(repository.resolve("result"), "1");
+    Files.writeString(
+        repository.resolve("maven-output"),
+        "Unrecognized option: --al\n\nusage: mvn [options]\n -am,--also-make\n");
+
+    Ran ran = checkout.launch(repository, "./relais", "test", "--al");
+
+    assertThat(ran.out())
+        .contains("Unrecognized option: --al", "./relais test --help")
+        .doesNotContain("--also-make");
+  }
+
   private Path report(String reports, String attributes) throws IOException {
     return Files.writeString(
         Files.createDirectories(repository.resolve("tools/cli/target/" + reports))
@@ -273,6 +289,7 @@ class TestScriptTest {
           --suite            | --suite needs the name of a suite: default servers
           --suite --all      | --suite needs the name of a suite
           --skip default     | leaves no suite to run
+          browser            | to run a suite, write --suite browser
           --crashes --all    | but not both
           """)
   void relais_test_runs_nothing_if_it_cannot_run_what_was_asked(String arguments, String reason)
