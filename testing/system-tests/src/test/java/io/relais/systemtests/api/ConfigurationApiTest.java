@@ -64,13 +64,26 @@ class ConfigurationApiTest {
 
   /// A node with this file, and with `store: disk`.
   private Relais start(String yaml) throws IOException {
+    return start(yaml, false);
+  }
+
+  /// The API can replace the listeners only if the file does not set them. The default of an
+  /// embedded node is a free port, and not 1883, which a broker on this machine may be using.
+  private Relais startWithDefaultListeners() throws IOException {
+    return start("", true);
+  }
+
+  private Relais start(String yaml, boolean isEmbedded) throws IOException {
     Files.writeString(file(), yaml);
     var sources =
         new Sources(
             file(),
             Map.of("RELAIS_ADMIN_PASSWORD", Api.PASSWORD),
             List.of(),
-            List.of("admin.bind=127.0.0.1:0", "threads.loops=2", "data=" + folder.resolve("data")));
+            List.of("admin.bind=127.0.0.1:0", "threads.loops=2", "data=" + folder.resolve("data")),
+            false,
+            null,
+            isEmbedded);
     Relais started =
         Relais.start(
             ConfigurationLoader.load(sources),
@@ -224,7 +237,7 @@ class ConfigurationApiTest {
 
   @Test
   void listeners_come_go_and_change_and_clients_of_others_notice_nothing() throws IOException {
-    Relais relais = start("");
+    Relais relais = startWithDefaultListeners();
     Api api = api(relais);
     int stays = free();
     int changes = free();
@@ -253,7 +266,7 @@ class ConfigurationApiTest {
 
   @Test
   void a_listener_that_cannot_open_changes_nothing() throws IOException {
-    Relais relais = start("");
+    Relais relais = startWithDefaultListeners();
     Api api = api(relais);
     int port = free();
     patch(api, "{'listeners': [{'bind': '127.0.0.1:%d'}]}".formatted(port)).is(200);

@@ -131,6 +131,7 @@ class SmallDevicesTest {
 
   @ParameterizedTest
   @CsvSource({"64800, false", "0, true"})
+  @Tag("servers")
   void the_system_probes_only_a_client_without_a_keep_alive(int keepAlive, boolean isProbed) {
     clients.open(MQTT_3_1_1).connect(id, how -> how.keepAlive(keepAlive));
     var from =
