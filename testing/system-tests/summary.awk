@@ -42,6 +42,16 @@ FILENAME == log_file {
   print "Skipped: " test
 }
 
+/\.xml:    <(failure|error)/ {
+  name = test
+  sub(/^[^ ]*\./, "", name)
+  sub(/\$[^ ]*/, "", name)
+  sub(/ /, "#", name)
+  sub(/[([].*/, "", name)
+  if (!(name in has_failed)) reruns = reruns "  ./relais test " name "\n"
+  has_failed[name] = 1
+}
+
 END {
   # A step that failed has no successor.
   for (module in running) if (running[module] != "") ended[running[module]] = elapsed
@@ -53,6 +63,8 @@ END {
     printf "%s%6d s  %s\n", rank == 1 ? "\nThe slowest classes:\n" : "", seconds[slowest], slowest
     delete seconds[slowest]
   }
+
+  if (reruns != "") printf "\nThese tests failed. To run one again:\n%s", reruns
 
   print ""
   for (i = 1; i <= suite_count; i++) {

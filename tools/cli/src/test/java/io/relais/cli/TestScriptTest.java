@@ -227,6 +227,27 @@ class TestScriptTest {
   }
 
   @Test
+  void a_failed_run_ends_with_a_command_for_each_failed_test()
+      throws IOException, InterruptedException {
+    checkout.jdk("new", "25.0.1");
+    String failures =
+        """
+        <testsuite name="a.ATest" tests="3" failures="1" errors="1">
+          <testcase name="passes" classname="a.ATest"/>
+          <testcase name="it_works(int)[1]" classname="a.ATest">
+            <failure message="expected 1"/>
+          <testcase name="it_works(int)[2]" classname="a.ATest">
+            <error message="no file"/>
+        """;
+    inTheFuture(Files.writeString(report("surefire-reports", ""), failures));
+
+    Ran ran = checkout.launch(repository, "./relais", "test");
+
+    assertThat(ran.out().lines().filter(line -> line.startsWith("  ./relais")))
+        .containsExactly("  ./relais test ATest#it_works");
+  }
+
+  @Test
   void an_unknown_option_is_not_buried_under_the_usage_of_maven()
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
