@@ -195,18 +195,15 @@ final class Inbound {
   }
 
   private void checkQos(int qos) throws MalformedPacket {
-
     if (qos > settings.mqtt().maxQos()) { // [MQTT-3.2.2-11]
       throw new MalformedPacket(
           ReasonCode.QOS_NOT_SUPPORTED,
           "QoS " + qos + " is above the maximum " + settings.mqtt().maxQos());
     }
-    // 3.x has no such limit. For these clients, we stop reading when too many acknowledgements are
-    // waiting.
-    if (v5 && qos > 0 && acks.isAtReceiveMaximum()) { // [MQTT-3.3.4-7]
+    if (v5 && qos > 0 && acks.isFullOfUnreleased()) { // [MQTT-3.3.4-7]
       throw new MalformedPacket(
           ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
-          "More than %d messages are not acknowledged"
+          "The client has not released %d QoS 2 messages (limits.receive-maximum)"
               .formatted(settings.limits().receiveMaximum()));
     }
   }

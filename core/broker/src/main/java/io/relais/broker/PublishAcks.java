@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// The acknowledgements for a publisher, which are sent in the order of its packets, and its
 /// unfinished QoS 2 messages.
 ///
-/// Owner: the session's loop. Limits: the receive maximum. 3.x clients do not know it, so the
-/// broker stops reading if so many acknowledgements wait for the store. For all clients, it also
-/// stops if so many messages were acknowledged before the store has answered.
+/// Owner: the session's loop. Limits: the receive maximum. 3.x clients do not know it, and some
+/// MQTT 5 clients ignore it, so the broker stops reading if more acknowledgements wait for the
+/// store. It also stops if that many messages were acknowledged before the store has answered.
 final class PublishAcks {
   /// The acknowledgement for a message that was sent to the store.
   ///
@@ -53,7 +53,7 @@ final class PublishAcks {
   private final BitSet openIds = new BitSet(); // QoS 2, between PUBLISH and PUBCOMP
   private @Nullable String undecided; // why the connection ends after the waiting ones
   private @Nullable Runnable whenNext;
-  private int unacknowledged; // QoS 1 and 2 whose exchange is not over
+  private int unreleased; // QoS 2 messages of this connection
   private int ahead; // acknowledged, and the store has not answered
 
   PublishAcks(SessionStatus session, ConnectionControl connection, int receiveMaximum) {
@@ -83,15 +83,16 @@ final class PublishAcks {
     return waiting.isEmpty();
   }
 
-  /// Whether the client must wait for acknowledgements before it may publish more.
-  boolean isAtReceiveMaximum() {
-    return unacknowledged >= receiveMaximum;
+  /// Whether unreleased QoS 2 messages fill the receive maximum. Pausing cannot relieve that,
+  /// because their PUBREL packets would have to be read.
+  boolean isFullOfUnreleased() {
+    return unreleased >= receiveMaximum;
   }
 
   /// A QoS 2 message was accepted.
   void begin(int packetId) {
     openIds.set(packetId);
-    unacknowledged++;
+    unreleased++;
   }
 
   // ---- acknowledgements that do not wait for the store
@@ -149,7 +150,7 @@ final class PublishAcks {
   }
 
   private void send(Packet ack) {
-    waiting.complete(reserve(ack instanceof Packet.Puback), ack);
+    waiting.complete(reserve(), ack);
     sendAcks();
   }
 
@@ -164,7 +165,7 @@ final class PublishAcks {
       boolean survives,
       @Nullable MessageTrace trace) {
     boolean waits = qos > 0 && required != AckLevel.RECEIVED;
-    long ticket = waits ? reserve(qos == 1) : Owed.NO_TICKET;
+    long ticket = waits ? reserve() : Owed.NO_TICKET;
     long sinceNanos = waits ? loop.ackSinceNanos() : 0;
     return new Owed(qos, packetId, ticket, asked, survives, sinceNanos, trace);
   }
@@ -199,12 +200,9 @@ final class PublishAcks {
     sendAcks();
   }
 
-  /// Reserves a place in the order. A QoS 1 message counts as unacknowledged until PUBACK is sent.
-  private long reserve(boolean puback) {
-    if (puback) {
-      unacknowledged++;
-    }
-    if (!v5 && waiting.size() >= receiveMaximum) {
+  /// Reserves a place in the order.
+  private long reserve() {
+    if (waiting.size() >= receiveMaximum) {
       connection.pause(PauseReason.ACKS);
     }
     return waiting.reserve();
@@ -212,9 +210,6 @@ final class PublishAcks {
 
   private void sendAcks() {
     for (Packet ack; (ack = waiting.poll()) != null; ) {
-      if (ack instanceof Packet.Puback) {
-        unacknowledged--;
-      }
       connection.send(ack);
     }
     if (whenNext != null && waiting.size() == 1) {
@@ -294,7 +289,7 @@ final class PublishAcks {
   private void closeId(int packetId) {
     if (openIds.get(packetId)) {
       openIds.clear(packetId);
-      unacknowledged = Math.max(0, unacknowledged - 1);
+      unreleased = Math.max(0, unreleased - 1);
     }
   }
 }

@@ -193,12 +193,32 @@ class InboundTest {
   }
 
   @Test
-  void more_than_the_receive_maximum_breaks_the_protocol() throws MalformedPacket {
+  void a_burst_beyond_the_receive_maximum_pauses_reading_until_the_store_has_caught_up()
+      throws MalformedPacket {
     for (int id = 1; id <= OneLoop.RECEIVE_MAXIMUM; id++) {
       publish(inbound, retained(1, id, "a"));
     }
+    assertThat(publisher.connection.pauses).isEmpty();
 
-    assertThatThrownBy(() -> publish(inbound, plain(1, 9, "b")))
+    publish(inbound, retained(1, 9, "b"));
+    assertThat(publisher.connection.pauses).containsExactly(PauseReason.ACKS);
+
+    while (!node.lane.commands().isEmpty()) {
+      node.lane.answer(STORED);
+    }
+    assertThat(publisher.connection.pauses).isEmpty();
+    assertThat(publisher.received()).hasSize(OneLoop.RECEIVE_MAXIMUM + 1);
+  }
+
+  @Test
+  void only_unreleased_qos_2_messages_count_towards_a_disconnect() throws MalformedPacket {
+    for (int id = 1; id < OneLoop.RECEIVE_MAXIMUM; id++) {
+      publish(inbound, plain(2, id, "a"));
+    }
+    publish(inbound, retained(1, 7, "a"));
+    publish(inbound, plain(2, 8, "a"));
+
+    assertThatThrownBy(() -> publish(inbound, plain(2, 9, "b")))
         .isInstanceOfSatisfying(
             MalformedPacket.class,
             e -> assertThat(e.reason()).isEqualTo(ReasonCode.RECEIVE_MAXIMUM_EXCEEDED));

@@ -334,7 +334,7 @@ class AckLevelTest {
   }
 
   @Test
-  void acks_that_wait_behind_another_count_against_the_receive_maximum() {
+  void a_burst_beyond_the_receive_maximum_is_acknowledged_in_order() {
     MqttSocket publisher = clients.connected(MQTT_5);
     String strict = clients.topic();
     String loose = "loose/" + strict;
@@ -346,7 +346,9 @@ class AckLevelTest {
         retained(loose, 1, 4),
         retained(loose, 1, 5));
 
-    publisher.expectRefused(ReasonCode.RECEIVE_MAXIMUM_EXCEEDED);
+    for (int id = 1; id <= 5; id++) {
+      publisher.expectAck(PacketType.PUBACK, id);
+    }
   }
 
   @Test
