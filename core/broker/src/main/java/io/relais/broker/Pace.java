@@ -1,8 +1,13 @@
 package io.relais.broker;
 
-/// How many QoS 1 and 2 messages may be on their way to a client: about what it reads in half a
-/// second, or in two round trips. An answer to the client cannot overtake what was written before,
-/// so more would only delay its SUBACK and PINGRESP.
+/// Limits the QoS 1 and 2 messages in flight to about what a client reads in half a second, or in
+/// twice its latency. SUBACK and PINGRESP cannot overtake what was written before, so more messages
+/// would only delay them.
+///
+/// The *latency* is how long the client takes to acknowledge a message that has no others in front
+/// of it. It is short for a slow reader, whose acknowledgements are late only because of a queue.
+/// It is long for a distant client, and for a consumer that acknowledges after its work. These two
+/// need many messages in flight to keep up.
 ///
 /// Only messages after the latest answered one count. The client has read the others, even if it
 /// never acknowledges them.
@@ -17,6 +22,9 @@ final class Pace {
   private static final long INTERVAL_MILLIS_MIN = 250;
   private static final long HEAD_BYTES = 32; // of a usual PUBLISH
 
+  /// A probe stops the flow for one round trip, so the next one waits for this many.
+  private static final int ROUND_TRIPS_PER_PROBE = 10;
+
   private int sent; // these two may overflow, because only their difference counts
   private int answered;
   private long sentBytes;
@@ -24,11 +32,16 @@ final class Pace {
   private int limit = LEAST;
   private long limitBytes; // beyond the least number
   private int granted; // to a silent client
+  private long silentSinceMillis;
+
   private int answersInInterval;
   private long intervalBeginBytes;
-  private long intervalEndMillis;
-  private long roundTripMillis = Long.MAX_VALUE; // the shortest
-  private long silentSinceMillis;
+  private long intervalBeginMillis;
+
+  private long lastAnswerMillis;
+  private long latencyMillis;
+  private boolean isProbing; // the next message waits until it has no others in front of it
+  private long nextProbeMillis;
 
   /// How many more may be sent, if they are small.
   int room() {
@@ -41,12 +54,16 @@ final class Pace {
   }
 
   private int measuredLimit() {
+    if (isProbing) {
+      return 1;
+    }
     return sentBytes - answeredBytes < limitBytes ? limit : LEAST;
   }
 
   void onSent(Window.Sent message) {
     if (sent == answered) {
       silentSinceMillis = message.millis;
+      isProbing = false;
     }
     sentBytes += HEAD_BYTES + message.payloadBytes;
     message.number = ++sent;
@@ -55,22 +72,43 @@ final class Pace {
 
   /// The client has sent its first answer to a message.
   void onAnswer(Window.Sent message, long nowMillis) {
-    roundTripMillis = Math.min(roundTripMillis, nowMillis - message.millis);
-    if (nowMillis >= intervalEndMillis) {
-      intervalEndMillis = nowMillis + Math.max(INTERVAL_MILLIS_MIN, roundTripMillis);
-      intervalBeginBytes = answeredBytes;
-      answersInInterval = 0;
-      limit = Math.max(LEAST, limit - limit / 4);
-      limitBytes -= limitBytes / 4;
+    if (nowMillis != lastAnswerMillis) { // a fast client sends hundreds of answers at once
+      measure(message, nowMillis);
     }
     if (message.bytesSoFar > answeredBytes) {
       answered = message.number;
       answeredBytes = message.bytesSoFar;
     }
-    limit = Math.clamp(2L * ++answersInInterval, limit, Window.IDS);
+    limit = Math.max(limit, Math.min(2 * ++answersInInterval, Window.IDS));
     limitBytes = Math.max(limitBytes, 2 * (answeredBytes - intervalBeginBytes));
-    granted = 0;
+  }
+
+  private void measure(Window.Sent message, long nowMillis) {
+    // The latency is at least the time for which this answer was the next one due, and at most the
+    // round trip. The two are equal for a message that had no others in front of it.
+    long roundTripMillis = nowMillis - message.millis;
+    long dueMillis = nowMillis - Math.max(message.millis, lastAnswerMillis);
+    latencyMillis = Math.max(latencyMillis, dueMillis);
+    if (message.number == answered + 1) { // a message that overtakes others needed less work
+      latencyMillis = Math.min(latencyMillis, roundTripMillis);
+    }
+    long intervalMillis = Math.max(INTERVAL_MILLIS_MIN, latencyMillis);
+    lastAnswerMillis = nowMillis;
     silentSinceMillis = nowMillis;
+    granted = 0;
+
+    // A much longer round trip comes from a queue or from an outdated latency. A probe tells which.
+    if (2 * roundTripMillis > 3 * intervalMillis && nowMillis >= nextProbeMillis && room() == 0) {
+      isProbing = true;
+      nextProbeMillis = nowMillis + ROUND_TRIPS_PER_PROBE * roundTripMillis;
+    }
+    if (nowMillis - intervalBeginMillis >= intervalMillis) {
+      intervalBeginMillis = nowMillis;
+      intervalBeginBytes = answeredBytes;
+      answersInInterval = 0;
+      limit = Math.max(LEAST, limit - limit / 4);
+      limitBytes -= limitBytes / 4;
+    }
   }
 
   /// Messages wait, and the client has taken all that was sent. It may collect a batch before it
@@ -78,6 +116,7 @@ final class Pace {
   void onWaited(long nowMillis) {
     if (room() == 0 && nowMillis - silentSinceMillis >= SILENCE_MILLIS) {
       silentSinceMillis = nowMillis;
+      isProbing = false;
       granted = Math.min(Window.IDS, 2 * Math.max(measuredLimit(), granted));
     }
   }
