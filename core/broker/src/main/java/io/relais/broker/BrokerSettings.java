@@ -30,8 +30,18 @@ public record BrokerSettings(
     /// Unacknowledged messages to a client, unless it allows fewer.
     int maxInflight();
 
+    /// Whether clients without a Receive Maximum get fewer messages in flight if they read slowly.
+    default boolean inflightPacing() {
+      return true;
+    }
+
     /// Topic aliases that a client may use.
     int topicAlias();
+
+    /// Topic aliases that the broker may use towards a client.
+    default int topicAliasOutbound() {
+      return topicAlias();
+    }
 
     /// Levels of a topic or filter.
     int topicLevels();

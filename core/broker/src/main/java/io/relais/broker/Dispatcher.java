@@ -42,12 +42,11 @@ import org.jspecify.annotations.Nullable;
 /// the way to a member, or finished. If it is *behind*, the store has more entries from `next` on.
 /// So it can drop the last entries from memory at any time, and read them again later.
 ///
-/// Owner: its loop. Any thread may call the methods under *any thread*. Limits: [#CREDIT_MAX]
-/// entries on the way to a member; [#HELD_MAX] entries and [#HELD_BYTES_MAX] in memory, and none if
-/// no member is connected.
+/// Owner: its loop. Any thread may call the methods under *any thread*. Limits: a member's
+/// [Outbound#credit()]; [#HELD_MAX] entries and [#HELD_BYTES_MAX] in memory, and none if no member
+/// is connected.
 final class Dispatcher {
   private static final long NONE = Long.MAX_VALUE;
-  private static final int CREDIT_MAX = 256;
   private static final int HELD_MAX = 1_024;
   private static final long HELD_BYTES_MAX = 1 << 20;
   private static final int PAGE_ENTRIES = 256;
@@ -378,7 +377,7 @@ final class Dispatcher {
         && (!member.isAnswered || outbound.isBusy())) {
       return false; // another member can begin sooner
     }
-    return outbound.load() + member.onTheWay < Math.min(outbound.windowMax(), CREDIT_MAX);
+    return member.onTheWay < outbound.credit();
   }
 
   private void give(Subscription member, QueueEntry entry) {

@@ -56,6 +56,11 @@ record GivenEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, 
       long moved,
       @Nullable Message message) {
 
+    /// The memory of the message that this ticket keeps.
+    int heldBytes() {
+      return message == null ? 0 : message.bytes();
+    }
+
     /// The member has finished with the entry, so it is deleted.
     void acknowledge() {
       if (moved == NOT_MOVED) {

@@ -33,13 +33,16 @@ import org.jspecify.annotations.Nullable;
 /// Persistent sessions get only QoS 0 messages through *offer*, because QoS 1 and 2 come from their
 /// queue.
 ///
-/// Owner: the session's loop. Any thread may call [#load()], [#isBusy()], [#accepts] and
-/// [#holdsBack]. Limits: the client's receive maximum, and those of the types above.
+/// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()], [#accepts]
+/// and [#holdsBack]. Limits: the client's receive maximum, and those of the types above.
 final class Outbound {
   /// A message counts as stuck after this time, or when so many later ones were acknowledged.
   private static final long STUCK_MILLIS = 30_000;
 
   private static final int STUCK_MESSAGES = 100;
+
+  /// So many messages from shared queues may wait for one member, in addition to those in flight.
+  private static final int MEMBER_WAITING_MAX = 256;
 
   private final SessionStatus session;
   private final ConnectionControl connection;
@@ -70,6 +73,7 @@ final class Outbound {
   private @Nullable Runnable wakeReplays; // null: the session has none
 
   private volatile int load;
+  private volatile int credit;
   private volatile boolean isBusy;
   private List<SubscriptionFilter> shared = List.of(); // groups it is a member of
   private @Nullable Map<Long, GivenEntry.Ticket> given; // in flight, by sequence
@@ -104,7 +108,8 @@ final class Outbound {
     boolean isBridge = clientId.startsWith(Opening.BRIDGE_PREFIX);
     // A bridge keeps to the limit itself, except to look past refused messages.
     this.windowMax = isBridge ? theirs : Math.min(theirs, settings.limits().maxInflight());
-    this.isPaced = !isBridge && !connect.has(Property.RECEIVE_MAXIMUM);
+    this.isPaced =
+        settings.limits().inflightPacing() && !isBridge && !connect.has(Property.RECEIVE_MAXIMUM);
     this.separateCopies =
         v5
             && !isBridge
@@ -116,7 +121,9 @@ final class Outbound {
     this.window = new Window(budgets);
     this.timer = new SendTimer(loop, this, slow);
     this.backlog = new Backlog(session, settings, budgets);
-    this.queue = new QueueSender(session, this, out, window, timer, budgets.readingTurns());
+    this.queue =
+        new QueueSender(
+            session, this, out, window, timer, budgets.readingTurns(), settings.limits());
     this.retained = new RetainedSender(session, this, remote);
   }
 
@@ -139,7 +146,10 @@ final class Outbound {
     rights.end();
     window.end();
     if (given != null) { // the oldest first, so that other members get them in order
-      given.values().forEach(GivenEntry.Ticket::giveBack);
+      for (GivenEntry.Ticket ticket : given.values()) {
+        budgets.chargeWindow(-ticket.heldBytes());
+        ticket.giveBack();
+      }
       given = null;
     }
     return backlog.end();
@@ -537,7 +547,9 @@ final class Outbound {
           all = new LinkedHashMap<>();
           given = all;
         }
-        all.put(sequence, from.ticket());
+        GivenEntry.Ticket ticket = from.ticket();
+        all.put(sequence, ticket);
+        budgets.chargeWindow(ticket.heldBytes());
       } else if (member != null && qos == 1) { // never QoS 2 [MQTT-4.8.2-5]
         backlog.keep(
             sequence, new Waiting(delivery.message(), qos, retain, ids, member, null, sinceMillis));
@@ -641,6 +653,7 @@ final class Outbound {
       backlog.onAcknowledged(sequence);
       GivenEntry.Ticket from = given == null ? null : given.remove(sequence);
       if (from != null) {
+        budgets.chargeWindow(-from.heldBytes());
         from.acknowledge();
       }
     }
@@ -747,6 +760,11 @@ final class Outbound {
     return load;
   }
 
+  /// How many more entries of shared queues this client can take. Any thread.
+  int credit() {
+    return credit;
+  }
+
   /// Whether a QoS 1 or 2 message would have to wait, for members of shared groups. Any thread.
   boolean isBusy() {
     return isBusy;
@@ -769,6 +787,8 @@ final class Outbound {
     }
     isBusy = !isReadyFor(1);
     load = (int) Math.min(Integer.MAX_VALUE, window.inFlight() + laggingMessages());
+    int waiting = budgets.hasWindowRoom() ? load - window.inFlight() : load;
+    credit = Math.min(windowMax - load, MEMBER_WAITING_MAX - waiting);
     for (int i = 0; i < shared.size(); i++) {
       dispatchers.onLoad(shared.get(i));
     }

@@ -30,8 +30,7 @@ final class PublishWriter {
   private final boolean v5;
   private final boolean separateCopies;
   private final int packetBytesMax;
-  private final int aliasesMax; // that the client allows
-  private final int ownAliasesMax;
+  private final int aliasesMax;
   private @Nullable Map<String, Integer> aliases;
   private boolean hasNotedIds;
 
@@ -53,8 +52,10 @@ final class PublishWriter {
             Math.min(
                 connect.longValue(Property.MAXIMUM_PACKET_SIZE, Integer.MAX_VALUE),
                 Integer.MAX_VALUE);
-    this.aliasesMax = connect.intValue(Property.TOPIC_ALIAS_MAXIMUM, 0);
-    this.ownAliasesMax = Math.min(aliasesMax, settings.limits().topicAlias());
+    this.aliasesMax =
+        Math.min(
+            connect.intValue(Property.TOPIC_ALIAS_MAXIMUM, 0),
+            settings.limits().topicAliasOutbound());
   }
 
   /// Whether a QoS 1 or 2 message is not too large for the client.
@@ -154,7 +155,7 @@ final class PublishWriter {
     if (known != null) {
       return known;
     }
-    if (table.size() >= ownAliasesMax) {
+    if (table.size() >= aliasesMax) {
       return 0;
     }
     int made = table.size() + 1;

@@ -24,7 +24,7 @@ import java.util.List;
 final class QueueSender implements Loop.Buffered {
   private static final int PAGE_ENTRIES = 128;
   private static final long PAGE_BYTES = Outbox.ARRAY_MAX / 2; // see Outbox.isBlocked
-  private static final long AHEAD_BYTES = 4 << 20;
+  private static final long AHEAD_BYTES_PACED = 4 << 20;
 
   private final SessionStatus session;
   private final Loop loop;
@@ -33,6 +33,7 @@ final class QueueSender implements Loop.Buffered {
   private final ReadingTurns readingTurns;
   private final Window window;
   private final SendTimer timer;
+  private final long aheadBytesMax;
   private long next; // sequence of the entry that is sent next
   private long knownEnd; // one past the newest entry that we know of
   private long sentBelow; // an earlier connection sent these
@@ -52,7 +53,8 @@ final class QueueSender implements Loop.Buffered {
       Outbox out,
       Window window,
       SendTimer timer,
-      ReadingTurns readingTurns) {
+      ReadingTurns readingTurns,
+      BrokerSettings.Limits limits) {
     this.session = session;
     this.loop = session.loop();
     this.outbound = outbound;
@@ -60,6 +62,10 @@ final class QueueSender implements Loop.Buffered {
     this.readingTurns = readingTurns;
     this.window = window;
     this.timer = timer;
+    this.aheadBytesMax =
+        limits.inflightPacing()
+            ? AHEAD_BYTES_PACED
+            : Math.max(AHEAD_BYTES_PACED, limits.queueBytes() / 2);
   }
 
   /// Starts where the store says that the queue begins.
@@ -92,11 +98,10 @@ final class QueueSender implements Loop.Buffered {
     return Math.max(0, knownEnd - next);
   }
 
-  /// Whether [#AHEAD_BYTES] are in flight. Replays wait then, because each of them makes its own
-  /// copies in the store.
+  /// Whether so many bytes are in flight that replays must wait. Each replay makes its own copies
+  /// in the store, and must leave room in the queue for other messages.
   boolean isFarAhead() {
-
-    return aheadBytes >= AHEAD_BYTES;
+    return aheadBytes >= aheadBytesMax;
   }
 
   // ---- new entries

@@ -15,14 +15,17 @@ import io.relais.storage.QueueEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DispatcherTest {
   private static final String GROUP = "$share/g/t";
   private static final String NAMED = "$queue/q/t";
 
-  private final OneLoop node = new OneLoop();
+  private OneLoop node = new OneLoop();
   private final List<QueueEntry> queue = new ArrayList<>();
 
   @AfterEach
@@ -70,6 +73,33 @@ class DispatcherTest {
 
     assertThat(one.payloads()).containsExactly("a", "c");
     assertThat(other.payloads()).containsExactly("b", "d");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {GROUP, NAMED})
+  void a_member_gets_its_whole_window(String filter) throws MalformedPacket {
+    node.close();
+    node = new OneLoop(new OneLoop.Options(1_000, false, 1_000, 0));
+    var member = node.connect("member");
+    member.subscribe(filter, 1);
+    IntStream.range(0, 1_020).forEach(_ -> enqueue(1, "a"));
+
+    begin(filter);
+
+    assertThat(member.payloads().size()).isEqualTo(1_000);
+  }
+
+  @Test
+  void few_entries_wait_for_a_paced_member() throws MalformedPacket {
+    node.close();
+    node = new OneLoop(new OneLoop.Options(1_000, true, 1_000, 0));
+    var member = node.connect("member");
+    member.subscribe(GROUP, 1);
+    IntStream.range(0, 1_020).forEach(_ -> enqueue(1, "a"));
+
+    begin(GROUP);
+
+    assertThat(member.outbound.waitingMessages()).isEqualTo(256);
   }
 
   @Test

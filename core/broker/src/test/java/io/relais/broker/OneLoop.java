@@ -38,17 +38,24 @@ final class OneLoop implements AutoCloseable {
   static final int RECEIVE_MAXIMUM = 3;
   static final int BACKLOG_MESSAGES_MAX = 2;
 
-  private static final BrokerSettings SETTINGS =
-      new BrokerSettings(
+  /// The limits that tests vary.
+  record Options(
+      int maxInflight, boolean inflightPacing, int queueMessages, int topicAliasOutbound) {
+    static final Options DEFAULT = new Options(100, true, BACKLOG_MESSAGES_MAX, 10);
+
+    private BrokerSettings settings() {
+      return new BrokerSettings(
           new Limits(
               RECEIVE_MAXIMUM,
+              maxInflight,
+              inflightPacing,
+              10,
+              topicAliasOutbound,
+              10,
+              100,
               100,
               10,
-              10,
-              100,
-              100,
-              10,
-              BACKLOG_MESSAGES_MAX,
+              queueMessages,
               1 << 20,
               Duration.ofHours(1),
               Duration.ZERO,
@@ -58,11 +65,15 @@ final class OneLoop implements AutoCloseable {
           false,
           false,
           false);
+    }
+  }
 
   private record Limits(
       int receiveMaximum,
       int maxInflight,
+      boolean inflightPacing,
       int topicAlias,
+      int topicAliasOutbound,
       int topicLevels,
       int clientIdBytes,
       int subscriptions,
@@ -99,6 +110,7 @@ final class OneLoop implements AutoCloseable {
             throw new IllegalStateException(failure);
           });
   private final SubscriptionTree tree = new SubscriptionTree(1, SharedPolicy.ROUND_ROBIN);
+  private final BrokerSettings settings;
   private final Loop loop;
   private final LoopParts parts;
   private final RemoteNodes remote;
@@ -109,8 +121,17 @@ final class OneLoop implements AutoCloseable {
     this(null, 1 << 30);
   }
 
-  /// @param owner the thread that owns the parts; null: that of the test
+  OneLoop(Options options) {
+    this(null, 1 << 30, options);
+  }
+
   OneLoop(@Nullable EventLoop owner, long memoryBytes) {
+    this(owner, memoryBytes, Options.DEFAULT);
+  }
+
+  /// @param owner the thread that owns the parts; null: that of the test
+  OneLoop(@Nullable EventLoop owner, long memoryBytes, Options options) {
+    settings = options.settings();
     tasks.freezeTime();
     var node =
         new NodeSettings(
@@ -163,7 +184,7 @@ final class OneLoop implements AutoCloseable {
               session,
               connection,
               connect,
-              SETTINGS,
+              settings,
               parts.distributor(),
               dispatchers,
               remote,
@@ -186,12 +207,12 @@ final class OneLoop implements AutoCloseable {
       var topics =
           new PublishedTopics(
               session,
-              SETTINGS,
+              settings,
               rules.rewrites(),
               parts.distributor().routes(),
               parts.budgets().longNames());
       return new Inbound(
-          session, connection, SETTINGS, topics, paths, parts, rules.interception().get());
+          session, connection, settings, topics, paths, parts, rules.interception().get());
     }
 
     Subscription subscribe(String text, int qos) throws MalformedPacket {

@@ -225,6 +225,38 @@ class OutboundTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"MQTT_3_1_1", "MQTT_5"})
+  void without_pacing_a_silent_client_gets_the_whole_window_at_once(ProtocolVersion version)
+      throws MalformedPacket {
+    try (var unpaced = new OneLoop(new OneLoop.Options(500, false, 1_000, 0))) {
+      var client = unpaced.connect("c", version, false, Properties.NONE);
+      Subscription subscription = client.subscribe("t", 1);
+
+      IntStream.range(0, 600).forEach(_ -> offer(subscription, "a", 1));
+
+      assertThat(client.received()).hasSize(500);
+    }
+  }
+
+  @Test
+  void topic_aliases_towards_the_client_can_be_turned_off() throws MalformedPacket {
+    try (var other = new OneLoop(new OneLoop.Options(100, true, 2, 0))) {
+      Properties connect = Properties.builder().add(Property.TOPIC_ALIAS_MAXIMUM, 5).build();
+      var client = other.connect("c", ProtocolVersion.MQTT_5, false, connect);
+      Subscription subscription = client.subscribe("t", 0);
+
+      offer(subscription, "a", 0);
+      offer(subscription, "b", 0);
+
+      assertThat(client.received())
+          .map(Packet.Publish.class::cast)
+          .hasSize(2)
+          .allMatch(publish -> publish.topic().equals("t"))
+          .noneMatch(publish -> publish.properties().has(Property.TOPIC_ALIAS));
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource({"1000000, 70", "1000, 20"})
   void a_receive_maximum_holds_at_once_while_windows_have_memory(long memoryBytes, int expected)
       throws MalformedPacket {

@@ -29,6 +29,8 @@ final class DerivedDefaults {
       // loop costs less for each message than two that hand them to each other.
       case "ThreadsConfiguration.loops" ->
           Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
+      case "LimitsConfiguration.inflight-pacing" -> !written.contains("max-inflight");
+      case "LimitsConfiguration.topic-alias-outbound" -> others.getOrDefault("topic-alias", 0);
       case "ListenerConfiguration.path" ->
           others.get("transport") instanceof Transport transport && transport.isWebSocket()
               ? "/mqtt"

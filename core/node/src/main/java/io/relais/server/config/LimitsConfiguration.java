@@ -96,7 +96,7 @@ public record LimitsConfiguration(
     @Key(
             value =
                 "Unacknowledged QoS 1 and 2 messages that Relais sends to a client. An MQTT 5"
-                    + " client can ask for fewer. 1 to 65535.",
+                    + " client can ask for fewer. Setting it turns `inflight-pacing` off. 1 to 65535.",
             defaultValue = "1024",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
@@ -162,7 +162,21 @@ public record LimitsConfiguration(
     @Key("Bans client IDs that connect too often.") @Applies(Effect.NOW)
         FlappingConfiguration flapping,
     @Key("How fast clients may connect, publish and subscribe. By default there is no limit.")
-        RatesConfiguration rates)
+        RatesConfiguration rates,
+    @Key(
+            value =
+                "Sends fewer messages than `max-inflight` to a client that [reads slowly](protocol.md#messages-in-flight) and has no Receive Maximum.",
+            setBy = SetBy.FILE)
+        @Derived("false where max-inflight is set, else true")
+        @Applies(Effect.CONNECT)
+        boolean inflightPacing,
+    @Key(
+            value =
+                "Topic aliases that Relais uses in messages to a client that accepts them, 0 to 65535. `0` turns them off.",
+            setBy = SetBy.FILE)
+        @Derived("same as topic-alias")
+        @Applies(Effect.CONNECT)
+        int topicAliasOutbound)
     implements BrokerSettings.Limits {
 
   /// A session that never expires, as MQTT 5 writes it: [MQTT 5.0, 3.1.2.11.2].
@@ -173,6 +187,7 @@ public record LimitsConfiguration(
 
   private static final int HEADROOM_BYTES = 192 * 1024;
   private static final int MANY = 100_000_000;
+  private static final int DEFAULT_MAX_INFLIGHT = 1_024;
 
   public LimitsConfiguration {
     Violations violations = new Violations();
@@ -184,6 +199,9 @@ public record LimitsConfiguration(
     violations.size("client-id-bytes", clientIdBytes, 23, 65_535); // v3: [MQTT-3.1.3-5]
     violations.range("topic-levels", topicLevels, 8, 1024);
     violations.range("topic-alias", topicAlias, 0, 65_535);
+    if (topicAliasOutbound != topicAlias) {
+      violations.range("topic-alias-outbound", topicAliasOutbound, 0, 65_535);
+    }
     violations.range("receive-maximum", receiveMaximum, 1, 65_535);
     violations.range("max-inflight", maxInflight, 1, 65_535);
     violations.range("session-expiry", sessionExpiry, Duration.ZERO, NEVER);
@@ -205,6 +223,61 @@ public record LimitsConfiguration(
     violations.range("queues", queues, 0, 10_000);
     violations.size("stream-bytes", streamBytes, 1 << 10, 1L << 50);
     violations.throwIfAny();
+  }
+
+  /// As in release 1.1.0.
+  public LimitsConfiguration(
+      int payloadBytes,
+      int queueMessages,
+      long queueBytes,
+      QueueFull queueFull,
+      int queues,
+      long streamBytes,
+      int subscriptions,
+      int sessions,
+      int clientIdBytes,
+      int topicLevels,
+      int topicAlias,
+      int receiveMaximum,
+      int maxInflight,
+      Duration sessionExpiry,
+      Duration keepAlive,
+      int delayedMessages,
+      int retainedMessages,
+      long storeBytes,
+      long diskReserveBytes,
+      long storeCacheBytes,
+      int connections,
+      Duration pluginTimeout,
+      FlappingConfiguration flapping,
+      RatesConfiguration rates) {
+    this(
+        payloadBytes,
+        queueMessages,
+        queueBytes,
+        queueFull,
+        queues,
+        streamBytes,
+        subscriptions,
+        sessions,
+        clientIdBytes,
+        topicLevels,
+        topicAlias,
+        receiveMaximum,
+        maxInflight,
+        sessionExpiry,
+        keepAlive,
+        delayedMessages,
+        retainedMessages,
+        storeBytes,
+        diskReserveBytes,
+        storeCacheBytes,
+        connections,
+        pluginTimeout,
+        flapping,
+        rates,
+        maxInflight == DEFAULT_MAX_INFLIGHT,
+        topicAlias);
   }
 
   /// As in release 5b12257.

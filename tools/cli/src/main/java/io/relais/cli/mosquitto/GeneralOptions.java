@@ -135,6 +135,10 @@ final class GeneralOptions {
     aliases.stream()
         .max(Long::compare)
         .ifPresent(most -> limits.put("topic-alias", Math.clamp(most, 0, 65_535)));
+    // mosquitto 2.0 sends no aliases, so its clients may never have met one.
+    long outbound =
+        numbers(listeners, "max_topic_alias_broker").stream().min(Long::compare).orElse(0L);
+    limits.put("topic-alias-outbound", Math.clamp(outbound, 0, 65_535));
     Line keepAlive = options.get("max_keepalive");
     if (keepAlive != null) {
       limits.put("keep-alive", Math.clamp(keepAlive.integer(), 0, 65_535) + "s");

@@ -35,6 +35,7 @@ final class ListenerSection {
           "max_connections",
           "max_qos",
           "max_topic_alias",
+          "max_topic_alias_broker",
           "mount_point",
           "protocol",
           "proxy_protocol_v2_require_tls",
