@@ -52,6 +52,7 @@ final class Backlog {
   private final ArrayDeque<Waiting> ofQos1And2 = new ArrayDeque<>(0);
   private Map<Long, Waiting> unacknowledged = NONE_KEPT; // by sequence
   private long bytes;
+  private long endPosition;
 
   Backlog(SessionStatus session, BrokerSettings settings, LoopBudgets budgets) {
     this.settings = settings;
@@ -67,6 +68,16 @@ final class Backlog {
   /// Whether a message with this QoS can be sent without overtaking others.
   boolean isEmpty(int qos) {
     return of(qos).isEmpty();
+  }
+
+  /// The position of the oldest QoS 1 or 2 message. Positions count these messages as they arrive.
+  long firstPosition() {
+    return endPosition - ofQos1And2.size();
+  }
+
+  /// The position that the next QoS 1 or 2 message gets.
+  long endPosition() {
+    return endPosition;
   }
 
   private ArrayDeque<Waiting> of(int qos) {
@@ -90,6 +101,9 @@ final class Backlog {
       countDrop(oldest, oldest.qos == 0 ? DropReason.SLOW_CONSUMER : DropReason.QUEUE_FULL);
     }
     of(waiting.qos).add(waiting);
+    if (waiting.qos > 0) {
+      endPosition++;
+    }
     charge(waiting.bytes());
     return true;
   }

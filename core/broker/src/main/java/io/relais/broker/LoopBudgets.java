@@ -15,6 +15,7 @@ final class LoopBudgets {
   private final HeldMemory strangers;
   private final HeldMemory unfinished;
   private final ByteBudget longNames;
+  private final ByteBudget newerRetained;
   private final ReadingTurns readingTurns = new ReadingTurns();
   private final long backlogBytesMax;
   private long windowBytesLeft;
@@ -26,6 +27,7 @@ final class LoopBudgets {
     this.strangers = held(memoryBytes / 8 / loops, STRANGERS_BYTES_MIN);
     this.unfinished = held(memoryBytes / 8 / loops, UNFINISHED_BYTES_MIN);
     this.longNames = new ByteBudget(Math.max(memoryBytes / 16 / loops, LONG_NAMES_BYTES_MIN));
+    this.newerRetained = new ByteBudget(Math.max(memoryBytes / 32 / loops, 1));
     this.backlogBytesMax = memoryBytes / 4 / loops;
     this.windowBytesLeft = memoryBytes / 16 / loops;
     this.spareBytesLeft = memoryBytes / 128 / loops;
@@ -48,6 +50,11 @@ final class LoopBudgets {
   /// Memory for long filters and topic aliases, see [LongNames].
   ByteBudget longNames() {
     return longNames;
+  }
+
+  /// Memory for the messages that [RetainedOrder] keeps.
+  ByteBudget newerRetained() {
+    return newerRetained;
   }
 
   /// Limits the pages that are read from queues at a time.

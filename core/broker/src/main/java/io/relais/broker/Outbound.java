@@ -124,7 +124,7 @@ final class Outbound {
     this.queue =
         new QueueSender(
             session, this, out, window, timer, budgets.readingTurns(), settings.limits());
-    this.retained = new RetainedSender(session, this, remote);
+    this.retained = new RetainedSender(session, this, remote, budgets.newerRetained());
   }
 
   void open(Outcome.Claimed claimed) {
@@ -410,11 +410,14 @@ final class Outbound {
       delivery.countDrop(loop, DropReason.NOT_AUTHORIZED, clientId);
       return DeliveryOutcome.DROPPED;
     }
-    if (backlog.isEmpty(qos) && !out.isBlocked()) {
+    if (qos == 0 && delivery.retain() && firstWaiting() < endOfWaiting()) {
+      retained.onOvertaking(delivery.message());
+    }
+    if (backlog.isEmpty(0) && !out.isBlocked()) {
       if (qos == 0) {
         return writer.send(delivery, 0, retain, false, 0, ids);
       }
-      if (hasRoom()) {
+      if (backlog.isEmpty(1) && hasRoom()) {
         return sendInWindow(delivery, qos, retain, ids, member, from, loop.nowMillis());
       }
     }
@@ -441,6 +444,7 @@ final class Outbound {
       drainBacklog();
     }
     queue.drain();
+    retained.onDrained();
     if (!out.isBlocked() && backlog.isEmpty(1) && queue.waiting() == 0) {
       retained.goOn();
     }
@@ -463,10 +467,12 @@ final class Outbound {
       }
     }
     while (!backlog.isEmpty(1) && hasRoom() && !out.isBlocked()) {
+      long position = backlog.firstPosition();
       Waiting next = backlog.remove(1);
       Message message = next.message();
       DeliveryOutcome outcome = DeliveryOutcome.DROPPED;
       if (!mustReturn(next.given())
+          && !retained.isOutdatedSnapshot(message, position)
           && !dropIfExpired(message)
           && !dropIfHeldBack(message, next.qos())) {
         delivery.begin(message, loop.nowMillis());
@@ -481,7 +487,9 @@ final class Outbound {
                 next.sinceMillis());
         delivery.end();
       }
-      if (outcome == DeliveryOutcome.DROPPED && next.given() != null) {
+      if (outcome == DeliveryOutcome.SENT) {
+        retained.repeatNewer(message, position, next.retain(), next.ids());
+      } else if (next.given() != null) {
         next.given().onNotSent();
       }
     }
@@ -727,6 +735,21 @@ final class Outbound {
         sent.topic,
         sent.payloadBytes,
         stuck);
+  }
+
+  /// The position of the first waiting QoS 1 or 2 message, see [RetainedOrder].
+  long firstWaiting() {
+    return persistent ? queue.next() : backlog.firstPosition();
+  }
+
+  /// One past the position of the last waiting QoS 1 or 2 message.
+  long endOfWaiting() {
+    return persistent ? queue.next() + queue.waiting() : backlog.endPosition();
+  }
+
+  /// Whether QoS 0 messages wait for the socket. Later messages must not overtake them.
+  boolean hasWaitingQos0() {
+    return !backlog.isEmpty(0);
   }
 
   /// The number of messages that wait in memory. Does not include the queue in the store.

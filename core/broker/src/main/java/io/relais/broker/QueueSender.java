@@ -93,6 +93,11 @@ final class QueueSender implements Loop.Buffered {
     return next < Math.min(sentBelow, knownEnd);
   }
 
+  /// The sequence of the entry that is sent next.
+  long next() {
+    return next;
+  }
+
   /// The number of entries that are waiting. Some of them may have been dropped.
   long waiting() {
     return Math.max(0, knownEnd - next);
@@ -140,7 +145,8 @@ final class QueueSender implements Loop.Buffered {
     return next < knownEnd
         && (awaitedId == 0 || window.get(awaitedId) == null)
         && outbound.hasRoom()
-        && !out.isBlocked();
+        && !out.isBlocked()
+        && !outbound.hasWaitingQos0();
   }
 
   /// Requests a page.
@@ -213,9 +219,13 @@ final class QueueSender implements Loop.Buffered {
     if (verdict == Verdict.DENY) {
       loop.dropped(DropReason.NOT_AUTHORIZED, session.clientId(), message, entry.qos());
     }
-    if (verdict == Verdict.DENY || !write(entry, packetId)) {
+    if (verdict == Verdict.DENY
+        || outbound.retained().isOutdatedSnapshot(message, sequence)
+        || !write(entry, packetId)) {
       timer.onDropped(sequence);
       acknowledge(sequence);
+    } else {
+      outbound.retained().repeatNewer(message, sequence, entry.retain(), entry.subscriptionIds());
     }
     outbound.noteLoad();
     return true;

@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.access.ByteBudget;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
@@ -15,7 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a client the retained messages for its new subscriptions. It handles one subscription
-/// after the other, and reads the messages in pages.
+/// after the other, and reads the messages in pages. With [RetainedOrder], it also keeps an older
+/// retained value from replacing a newer one at the client.
 ///
 /// Owner: the session's loop. Limits: one page of [Command#RETAINED_PAGE] messages, and one entry
 /// for each waiting subscription.
@@ -32,6 +34,7 @@ final class RetainedSender {
   private final Loop loop;
   private final Outbound outbound;
   private final RemoteNodes remote;
+  private final ByteBudget newerBudget;
   private final ArrayDeque<Scan> scans = new ArrayDeque<>(0);
   private boolean reading;
   private @Nullable Runnable suback; // waits for the first page
@@ -40,15 +43,20 @@ final class RetainedSender {
   // them, because publishers have to wait if the store is slow.
   private Set<String> overtaken = Set.of();
 
-  RetainedSender(SessionStatus session, Outbound outbound, RemoteNodes remote) {
+  private @Nullable RetainedOrder order; // null: it would be empty, as for most sessions
+
+  RetainedSender(
+      SessionStatus session, Outbound outbound, RemoteNodes remote, ByteBudget newerBudget) {
     this.session = session;
     this.loop = session.loop();
     this.outbound = outbound;
     this.remote = remote;
+    this.newerBudget = newerBudget;
   }
 
   void end() {
     scans.clear();
+    forgetBefore(Long.MAX_VALUE);
   }
 
   boolean isDone() {
@@ -127,6 +135,7 @@ final class RetainedSender {
               outcome -> {
                 answerNow();
                 if (outcome instanceof Outcome.RetainedQueued queued) {
+                  onSnapshots(queued.firstSequence(), queued.endSequence());
                   onPage(scan, queued.direct(), queued.next());
                 }
               });
@@ -175,6 +184,56 @@ final class RetainedSender {
     }
     int qos = Math.min(message.qos(), subscription.qos());
     int[] ids = subscription.id() == 0 ? QueueEntry.NO_IDS : new int[] {subscription.id()};
+    long end = outbound.endOfWaiting();
     outbound.sendRetained(message, qos, ids);
+    onSnapshots(end, outbound.endOfWaiting());
+  }
+
+  // ---- order of values
+
+  private void onSnapshots(long first, long end) {
+    if (end > Math.max(first, outbound.firstWaiting()) && session.isOpen()) {
+      order().onSnapshots(first, end);
+    }
+  }
+
+  /// A retained message leaves with QoS 0 while QoS 1 or 2 messages are waiting.
+  void onOvertaking(Message message) {
+    if (session.isOpen()) {
+      order().onOvertaking(message, outbound.endOfWaiting());
+    }
+  }
+
+  private RetainedOrder order() {
+    if (order == null) {
+      order = new RetainedOrder(newerBudget);
+    }
+    return order;
+  }
+
+  /// Whether a message that has waited must be left out, because the client has a newer value.
+  boolean isOutdatedSnapshot(Message waited, long position) {
+    return order != null && order.isSnapshot(position) && order.newerThan(waited, position) != null;
+  }
+
+  /// A message that has waited was sent. If a newer value has overtaken it, sends that value again,
+  /// with the same flag and subscription identifiers.
+  void repeatNewer(Message waited, long position, boolean retain, int[] ids) {
+    Message newer = order == null ? null : order.newerThan(waited, position);
+    if (newer != null && !newer.isExpired(loop.nowMillis())) {
+      outbound.writer().send(outbound.deliveryOf(newer), 0, retain, false, 0, ids);
+    }
+  }
+
+  /// Waiting messages may have been sent.
+  void onDrained() {
+    forgetBefore(outbound.firstWaiting());
+  }
+
+  private void forgetBefore(long position) {
+    if (order != null) {
+      order.forgetBefore(position);
+      order = order.isEmpty() ? null : order;
+    }
   }
 }

@@ -93,7 +93,16 @@ public sealed interface Outcome {
 
   /// @param direct retained messages with QoS 0
   /// @param next the value of `after` for the next page; null: there are no more
-  record RetainedQueued(List<Message> direct, @Nullable String next) implements Outcome {}
+  /// @param firstSequence of the entries that the other messages have in the session's queue
+  /// @param endSequence one past the last of these entries
+  record RetainedQueued(
+      List<Message> direct, @Nullable String next, long firstSequence, long endSequence)
+      implements Outcome {
+    /// As in release 1.1.0.
+    public RetainedQueued(List<Message> direct, @Nullable String next) {
+      this(direct, next, 0, 0);
+    }
+  }
 
   /// @param messages how many were waiting in the queue
   record QueueDropped(int messages) implements Outcome {}

@@ -162,6 +162,7 @@ final class Subscriptions {
     SubscriptionFilter filter = subscription.filter();
     RetainedMessages.Page page = retained.match(filter.filter(), c.after(), Command.RETAINED_PAGE);
     List<Message> direct = new ArrayList<>();
+    long firstSequence = session.queue.next();
     int[] ids = subscription.id() == 0 ? QueueEntry.NO_IDS : new int[] {subscription.id()};
     for (RetainedMessages.Found found : page.messages()) {
       Message message = found.message();
@@ -180,7 +181,7 @@ final class Subscriptions {
       session.owe(filter, page.next());
       write(session, current);
     }
-    return new Outcome.RetainedQueued(direct, page.next());
+    return new Outcome.RetainedQueued(direct, page.next(), firstSequence, session.queue.next());
   }
 
   Outcome advanceReplay(Command.AdvanceReplay c) {

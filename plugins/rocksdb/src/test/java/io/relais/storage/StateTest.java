@@ -514,6 +514,8 @@ class StateTest {
             queued -> {
               assertThat(queued.direct()).extracting(Message::topic).containsExactly("a/0");
               assertThat(queued.next()).isNull();
+              assertThat(queued.firstSequence()).isZero();
+              assertThat(queued.endSequence()).isEqualTo(1);
             });
     QueueEntry entry = store.readQueue("c", 0, 10, 1 << 20).getFirst();
     assertThat(entry.retain()).isTrue();

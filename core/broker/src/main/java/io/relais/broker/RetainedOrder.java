@@ -1,0 +1,101 @@
+package io.relais.broker;
+
+import io.relais.broker.access.ByteBudget;
+import io.relais.storage.Message;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a subscriber from ending up with an outdated retained value. QoS 0 messages do not wait
+/// for the window, so they overtake the QoS 1 and 2 messages that do. This class remembers the
+/// retained ones among them, until the overtaken messages have been sent.
+///
+/// An overtaken retained message of the same topic is then outdated. If it is a *snapshot*, the
+/// copy that a new subscription gets, the sender leaves it out. Any other message must still be
+/// delivered, and the sender repeats the newer value after it.
+///
+/// A *position* is the sequence of a waiting message in the session's queue or in its [Backlog].
+///
+/// Owner: the session's loop. Limits: [#SNAPSHOT_RANGES_MAX], and a budget for the newer messages.
+/// Beyond them, it forgets its oldest entries.
+final class RetainedOrder {
+  private static final int SNAPSHOT_RANGES_MAX = 1_024;
+  private static final int ENTRY_BYTES = 96;
+
+  /// @param end one past the last position that the message has overtaken
+  private record Newer(Message message, long end) {
+    long bytes() {
+      return (long) ENTRY_BYTES + message.bytes();
+    }
+  }
+
+  private final ByteBudget budget;
+  private final LinkedHashMap<String, Newer> newerByTopic = new LinkedHashMap<>(); // oldest first
+  private final TreeMap<Long, Long> snapshotEndByFirst = new TreeMap<>();
+
+  RetainedOrder(ByteBudget budget) {
+    this.budget = budget;
+  }
+
+  /// The waiting messages from `first` up to, but not including, `end` are snapshots.
+  void onSnapshots(long first, long end) {
+    Map.Entry<Long, Long> last = snapshotEndByFirst.lastEntry();
+    snapshotEndByFirst.put(last != null && last.getValue() == first ? last.getKey() : first, end);
+    if (snapshotEndByFirst.size() > SNAPSHOT_RANGES_MAX) {
+      snapshotEndByFirst.pollFirstEntry();
+    }
+  }
+
+  /// A retained message goes ahead of all waiting messages before the position `end`.
+  void onOvertaking(Message message, long end) {
+    Newer replaced = newerByTopic.remove(message.topic());
+    if (replaced != null) {
+      budget.giveBack(replaced.bytes());
+    }
+    var newer = new Newer(message, end);
+    while (!budget.take(newer.bytes())) {
+      if (newerByTopic.isEmpty()) {
+        return;
+      }
+      forgetOldest();
+    }
+    newerByTopic.put(message.topic(), newer);
+  }
+
+  /// The value that has made a waiting message outdated, or null.
+  @Nullable Message newerThan(Message waiting, long position) {
+    Newer newer = waiting.retain() ? newerByTopic.get(waiting.topic()) : null;
+    if (newer == null
+        || position >= newer.end
+        || Arrays.equals(newer.message.payload(), waiting.payload())) {
+      return null;
+    }
+    return newer.message;
+  }
+
+  boolean isSnapshot(long position) {
+    Map.Entry<Long, Long> range = snapshotEndByFirst.floorEntry(position);
+    return range != null && position < range.getValue();
+  }
+
+  /// No message before this position is waiting.
+  void forgetBefore(long position) {
+    while (!newerByTopic.isEmpty() && newerByTopic.firstEntry().getValue().end <= position) {
+      forgetOldest();
+    }
+    while (!snapshotEndByFirst.isEmpty()
+        && snapshotEndByFirst.firstEntry().getValue() <= position) {
+      snapshotEndByFirst.pollFirstEntry();
+    }
+  }
+
+  boolean isEmpty() {
+    return newerByTopic.isEmpty() && snapshotEndByFirst.isEmpty();
+  }
+
+  private void forgetOldest() {
+    budget.giveBack(newerByTopic.pollFirstEntry().getValue().bytes());
+  }
+}
