@@ -41,6 +41,7 @@ final class ClusterPaths implements PublishPaths {
   private boolean crosses; // the message at hand
   private boolean resends; // one of them has taken the log after all, so the rest must follow
   private List<Runnable> afterCrossings = List.of();
+  private @Nullable Runnable afterWrites;
   private boolean paused;
 
   ClusterPaths(
@@ -132,6 +133,33 @@ final class ClusterPaths implements PublishPaths {
   }
 
   @Override
+  public boolean wouldOvertakeWrites(Delivery message, Route route) {
+    if (message.qos() > 0 || message.retain() || inLog[0] > 0) {
+      return false; // QoS 0 that takes the log stays in order
+    }
+    return (inLog[1] + inLog[2] > 0 && route.hasListeners())
+        || (crossing > 0 && route.hasOtherNodes());
+  }
+
+  @Override
+  public boolean hasWrites() {
+    return inLog[1] + inLog[2] + crossing > 0;
+  }
+
+  @Override
+  public void afterWrites(Runnable then) {
+    afterWrites = then;
+  }
+
+  private void runIfWritten() {
+    Runnable then = afterWrites;
+    if (then != null && !hasWrites()) {
+      afterWrites = null;
+      then.run();
+    }
+  }
+
+  @Override
   public boolean isComplete(int qos, Route route) {
     return qos == 0 || remote.isComplete(route, distributor.router());
   }
@@ -201,7 +229,10 @@ final class ClusterPaths implements PublishPaths {
           stored = remote.applied(); // on other nodes, later messages must not overtake this one
           answered.accept(outcome);
         },
-        () -> onPassed(append.message().qos()));
+        () -> {
+          onPassed(append.message().qos());
+          runIfWritten();
+        });
   }
 
   private void onSettled(
@@ -221,6 +252,7 @@ final class ClusterPaths implements PublishPaths {
       List<Runnable> waiting = afterCrossings;
       afterCrossings = List.of();
       waiting.forEach(Runnable::run);
+      runIfWritten();
     }
   }
 

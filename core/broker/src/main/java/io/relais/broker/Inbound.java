@@ -52,6 +52,7 @@ final class Inbound {
 
   private @Nullable PublishObserver observer;
   private Lane.@Nullable Series series;
+  private @Nullable WriteWait writeWait;
 
   Inbound(
       SessionStatus session,
@@ -399,6 +400,11 @@ final class Inbound {
       paths.afterCrossing(waiting.qos(), () -> publishAfterWait(waiting, route, packetId));
       return;
     }
+    if (paths.wouldOvertakeWrites(delivery, route) && writeWait().isAllowed()) {
+      Message waiting = delivery.message();
+      writeWait().begin(() -> publishAfterWait(waiting, route, packetId));
+      return;
+    }
     observer().onAllowed(delivery, route, packetId, mayRetain);
     if (route.refusal() != null) {
       refuse(delivery.qos(), packetId, route.refusal().reason(), route.refusal().why());
@@ -410,6 +416,13 @@ final class Inbound {
     } else {
       send(delivery, route, isComplete, packetId);
     }
+  }
+
+  private WriteWait writeWait() {
+    if (writeWait == null) {
+      writeWait = new WriteWait(loop, connection, paths);
+    }
+    return writeWait;
   }
 
   private void publishAfterWait(Message waited, Route route, int packetId) {

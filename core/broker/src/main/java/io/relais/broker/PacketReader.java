@@ -183,7 +183,7 @@ final class PacketReader {
     pauses |= reason.bit;
     // Most clients are silent until they have their answer, and to stop and start the socket takes
     // two system calls. So it stops only if more arrives.
-    if (reason != PauseReason.ANSWER) {
+    if (reason != PauseReason.ANSWER && reason != PauseReason.WRITE) {
       stopSocket();
     }
   }
@@ -305,9 +305,12 @@ final class PacketReader {
     return handling;
   }
 
-  /// Whether packets are waiting to be handled.
+  /// Whether packets are waiting to be handled, here or in a [WriteWait].
   boolean hasInputLeft() {
-    return unfinished.length() > 0 && (life.isOpening() || life.isOpen() && pauses != 0);
+    if (unfinished.length() == 0) {
+      return life.isOpen() && isPausedFor(PauseReason.WRITE);
+    }
+    return life.isOpening() || life.isOpen() && pauses != 0;
   }
 
   /// From now on, ignores everything that the client sends.

@@ -11,6 +11,8 @@ enum PauseReason {
   ACKS,
   /// In a cluster: the client's next message would overtake earlier ones.
   ORDER,
+  /// The client's next message waits for the writes of earlier ones, see [WriteWait].
+  WRITE,
   /// The store or another loop cannot keep up.
   RELIEF,
   /// The client does not read the answers to its packets.

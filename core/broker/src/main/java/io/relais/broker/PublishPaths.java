@@ -30,6 +30,16 @@ interface PublishPaths {
   /// Until then, the publisher is paused.
   void afterCrossing(int qos, Runnable then);
 
+  /// Whether a subscriber could get a message before earlier ones of a higher QoS, which still wait
+  /// for the store or for other nodes.
+  boolean wouldOvertakeWrites(Delivery message, Route route);
+
+  /// Whether QoS 1 or 2 messages of the publisher wait for the store or for other nodes.
+  boolean hasWrites();
+
+  /// Runs a task when [#hasWrites] has become false. Only one task can wait.
+  void afterWrites(Runnable then);
+
   /// Whether the route has all subscribers that a message of this QoS must reach.
   boolean isComplete(int qos, Route route);
 

@@ -15,6 +15,7 @@ final class SingleNodePaths implements PublishPaths {
   private final Distributor distributor;
   private final AckLevel storedLevel;
   private final int[] onTheWay = new int[3]; // to the store, by QoS
+  private @Nullable Runnable afterWrites;
 
   SingleNodePaths(Distributor distributor, AckLevel storedLevel) {
     this.distributor = distributor;
@@ -37,6 +38,37 @@ final class SingleNodePaths implements PublishPaths {
   @Override
   public void afterCrossing(int qos, Runnable then) {
     then.run();
+  }
+
+  @Override
+  public boolean wouldOvertakeWrites(Delivery message, Route route) {
+    if (onTheWay[2] > 0) {
+      return message.qos() < 2 && route.hasListeners();
+    }
+    // Only persistent sessions get QoS 1 from the store, and what goes there too stays in order.
+    return onTheWay[1] > 0
+        && message.qos() == 0
+        && route.hasPersistents()
+        && !message.retain()
+        && onTheWay[0] == 0;
+  }
+
+  @Override
+  public boolean hasWrites() {
+    return onTheWay[1] + onTheWay[2] > 0;
+  }
+
+  @Override
+  public void afterWrites(Runnable then) {
+    afterWrites = then;
+  }
+
+  private void runIfWritten() {
+    Runnable then = afterWrites;
+    if (then != null && !hasWrites()) {
+      afterWrites = null;
+      then.run();
+    }
   }
 
   @Override
@@ -70,6 +102,7 @@ final class SingleNodePaths implements PublishPaths {
             distributor.distributeStored(append.message(), route, members, trace);
           }
           answered.accept(outcome);
+          runIfWritten();
         };
     distributor.loop().lane().submit(append, series, unused -> {}, stored);
   }

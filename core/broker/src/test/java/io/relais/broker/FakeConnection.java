@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -21,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class FakeConnection implements ConnectionControl {
   static final int PAYLOAD_BYTES_MAX = 100;
 
+  /// Packets that the client has sent while reading was paused.
+  interface Input {
+    void handle() throws MalformedPacket;
+  }
+
+  @Nullable Input onNextResume;
   final Set<PauseReason> pauses = EnumSet.noneOf(PauseReason.class);
   @Nullable ReasonCode endedWith;
 
@@ -94,7 +102,11 @@ final class FakeConnection implements ConnectionControl {
 
   @Override
   public void resume(PauseReason reason) {
-    pauses.remove(reason);
+    Input input = onNextResume;
+    if (pauses.remove(reason) && input != null) {
+      onNextResume = null;
+      assertThatCode(input::handle).doesNotThrowAnyException();
+    }
   }
 
   @Override

@@ -1,0 +1,84 @@
+package io.relais.broker;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Holds back a message that would overtake earlier messages of its publisher, because those have a
+/// higher QoS and are still being written to the store. The publisher is paused meanwhile, so its
+/// later packets stay in order too.
+///
+/// MQTT does not require this order, so it must not cost much. A message waits for at most
+/// [#WAIT_MILLIS_MAX]. A publisher that alternates between QoS levels at full speed would get only
+/// one message into each write, so waits that delay further writes may take only a small share of
+/// its time.
+///
+/// Owner: the publisher's loop. Limits: one message.
+final class WriteWait {
+  private static final long WAIT_MILLIS_MAX = 1_000;
+
+  /// Waits that delay further writes may take one part in this many of the time.
+  private static final long TIME_SHARE = 20;
+
+  /// A publisher that has not used its share for a while may use this much at once.
+  private static final long BURST_MILLIS = 250;
+
+  private record Held(Runnable publish, Future<?> timeout, long sinceMillis) {}
+
+  private final Loop loop;
+  private final ConnectionControl connection;
+  private final PublishPaths paths;
+  private @Nullable Held held;
+  private boolean hasGivenUp; // on the writes that are still pending
+  private long shareUsedUntilMillis;
+
+  WriteWait(Loop loop, ConnectionControl connection, PublishPaths paths) {
+    this.loop = loop;
+    this.connection = connection;
+    this.paths = paths;
+  }
+
+  boolean isAllowed() {
+    return !hasGivenUp && shareUsedUntilMillis - loop.nowMillis() < BURST_MILLIS * TIME_SHARE;
+  }
+
+  /// @param publish publishes the message when the wait is over
+  void begin(Runnable publish) {
+    Future<?> timeout =
+        loop.eventLoop().schedule(this::onTimeout, WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    held = new Held(publish, timeout, loop.nowMillis());
+    connection.pause(PauseReason.WRITE);
+    paths.afterWrites(this::onWritten);
+  }
+
+  private void onWritten() {
+    hasGivenUp = false;
+    Held waited = held;
+    if (waited == null) {
+      return;
+    }
+    loop.updateTime();
+    long waitedMillis = Math.max(1, loop.nowMillis() - waited.sinceMillis);
+    release();
+    if (paths.hasWrites()) { // further ones had arrived during the wait
+      shareUsedUntilMillis =
+          Math.max(shareUsedUntilMillis, loop.nowMillis()) + waitedMillis * TIME_SHARE;
+    }
+  }
+
+  private void onTimeout() {
+    loop.updateTime();
+    hasGivenUp = true;
+    release();
+  }
+
+  private void release() {
+    Held waited = held;
+    if (waited != null) {
+      held = null;
+      waited.timeout.cancel(false);
+      waited.publish.run();
+      connection.resume(PauseReason.WRITE);
+    }
+  }
+}
