@@ -8,6 +8,7 @@ import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Sockets;
+import io.relais.broker.listener.TlsRecords;
 import io.relais.broker.trace.Probe;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketEncoder;
@@ -38,6 +39,7 @@ final class Outbox implements Loop.Buffered {
   private final BufferPool buffers;
   private final DirectMemory directMemory;
   private final Channel channel;
+  private final @Nullable TlsRecords records;
   private byte[] array = NONE;
   private int end;
   private int usual; // bytes that left the last time: as much is borrowed at once
@@ -58,6 +60,7 @@ final class Outbox implements Loop.Buffered {
     this.buffers = buffers;
     this.directMemory = directMemory;
     this.channel = channel;
+    this.records = TlsRecords.takeOver(channel);
   }
 
   /// @param by sees all packets from now on; null: nobody does
@@ -350,7 +353,7 @@ final class Outbox implements Loop.Buffered {
       passedOnBytes += end;
       last.writeBytes(array, 0, end);
       channel
-          .writeAndFlush(last)
+          .writeAndFlush(writeAllButLastRecord(last))
           .addListener(
               (ChannelFutureListener)
                   done -> {
@@ -387,9 +390,21 @@ final class Outbox implements Loop.Buffered {
     }
     passedOnBytes += end - from;
     buffer.writeBytes(array, from, end - from);
-    channel.write(buffer, channel.voidPromise());
+    channel.write(writeAllButLastRecord(buffer), channel.voidPromise());
     unflushed = true;
     release();
+  }
+
+  /// With TLS, splits a copy of the whole array into records.
+  ///
+  /// @return the same buffer, with what the caller must still write
+  private ByteBuf writeAllButLastRecord(ByteBuf packets) {
+    if (records != null) {
+      for (int at = 0, next; (next = records.endOfRecord(array, at, end)) < end; at = next) {
+        channel.write(packets.readRetainedSlice(next - at), channel.voidPromise());
+      }
+    }
+    return packets;
   }
 
   private void release() {

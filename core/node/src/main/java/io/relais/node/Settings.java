@@ -143,7 +143,8 @@ public final class Settings {
         listener.anyPath(),
         reach(listener, configuration.listeners()),
         listener.handshakeTimeout(),
-        listener.proxyTls());
+        listener.proxyTls(),
+        listener.tlsRecordBytes());
   }
 
   private static Reach reach(ListenerConfiguration listener, List<ListenerConfiguration> all) {

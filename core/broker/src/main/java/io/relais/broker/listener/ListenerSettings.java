@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tls null for transports without TLS
 /// @param anyPath whether WebSocket is accepted on all paths
 /// @param handshakeTimeout replaces the connect timeout from the answer to a ClientHello on
+/// @param tlsRecordBytes the size up to which packets are combined in one TLS record
 public record ListenerSettings(
     String name,
     Transport transport,
@@ -46,7 +47,8 @@ public record ListenerSettings(
     boolean anyPath,
     Reach reach,
     Duration handshakeTimeout,
-    ProxyTls proxyTls) {
+    ProxyTls proxyTls,
+    int tlsRecordBytes) {
 
   /// The name of the listener that the bridges of this node connect to.
   public static final String OF_BRIDGES = "(bridges)";
@@ -107,6 +109,48 @@ public record ListenerSettings(
         "proxy-protocol without trusted-proxies refuses everyone; name the proxies' addresses");
     valid(name, trustedProxies, AddressRanges::parse);
     valid(name, allowedOrigins, OriginRule::of);
+  }
+
+  /// As in release 1.1.0.
+  public ListenerSettings(
+      String name,
+      Transport transport,
+      String bind,
+      boolean allowAnonymous,
+      boolean allowLocalAnonymous,
+      String path,
+      int maximumConnections,
+      int connectionsPerSecond,
+      int maximumPacketBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsSettings tls,
+      boolean anyPath,
+      Reach reach,
+      Duration handshakeTimeout,
+      ProxyTls proxyTls) {
+    this(
+        name,
+        transport,
+        bind,
+        allowAnonymous,
+        allowLocalAnonymous,
+        path,
+        maximumConnections,
+        connectionsPerSecond,
+        maximumPacketBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        anyPath,
+        reach,
+        handshakeTimeout,
+        proxyTls,
+        TlsRecords.BYTES_DEFAULT);
   }
 
   /// As in release 1.0.0.
@@ -258,7 +302,8 @@ public record ListenerSettings(
             before.anyPath,
             before.reach,
             handshakeTimeout,
-            before.proxyTls));
+            before.proxyTls,
+            tlsRecordBytes));
   }
 
   private static void check(boolean right, String name, String sentence) {

@@ -52,6 +52,17 @@ final class WebSocketFrames extends ChannelDuplexHandler {
   /// The number of missing bytes of the current outgoing packet.
   private int unwritten;
 
+  /// With TLS, a header in a buffer of its own would also be a record of its own.
+  private final boolean isSecure;
+
+  WebSocketFrames() {
+    this(false);
+  }
+
+  WebSocketFrames(boolean isSecure) {
+    this.isSecure = isSecure;
+  }
+
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     if (!(message instanceof ByteBuf in)) {
@@ -232,7 +243,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
       return;
     }
     int length = unwritten > 0 ? 0 : packetLength(packets, packets.readerIndex());
-    if (length >= packets.readableBytes()) { // one packet, or the beginning of one
+    if (length >= packets.readableBytes() && !isSecure) { // one packet, or the beginning of one
       ByteBuf header = ctx.alloc().ioBuffer(HEADER_BYTES_MAX);
       writeHeader(header, length);
       unwritten = length - packets.readableBytes();

@@ -239,7 +239,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     var unused = ctx.writeAndFlush(response);
 
     ChannelPipeline pipeline = ctx.pipeline();
-    pipeline.addLast(new WebSocketFrames());
+    pipeline.addLast(new WebSocketFrames(handshake.settings().transport().isSecure()));
     boolean believed = handshake.isTrustedProxy(handshake.address());
     handshake.upgraded(
         believed ? forwarded(headers) : handshake.address(),

@@ -1,6 +1,7 @@
 package io.relais.server.config;
 
 import io.relais.broker.listener.ProxyTls;
+import io.relais.broker.listener.TlsRecords;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
@@ -126,7 +127,14 @@ public record ListenerConfiguration(
             defaultValue = "false")
         @Applies(Effect.CONNECT)
         @NewKey(4)
-        boolean useUsernameAsClientId) {
+        boolean useUsernameAsClientId,
+    @Key(
+            value =
+                "With TLS, Relais combines packets in [records](tls.md#record-size) of up to this size, 256 to 16KiB. Cellular modems need the default.",
+            defaultValue = "2KiB",
+            setBy = SetBy.FILE)
+        @Applies(Effect.CONNECT)
+        int tlsRecordBytes) {
 
   static final String ALL = "all";
 
@@ -189,6 +197,7 @@ public record ListenerConfiguration(
     violations.range("max-connections", maxConnections, 1, 100_000_000);
     violations.range("connection-rate", connectionRate, 0, 100_000_000);
     violations.size("payload-bytes", payloadBytes, 0, LimitsConfiguration.REMAINING_LENGTH_MAX);
+    violations.size("tls-record-bytes", tlsRecordBytes, TlsRecords.BYTES_MIN, TlsRecords.BYTES_MAX);
     violations.range(
         "connect-timeout", connectTimeout, Duration.ofMillis(100), Duration.ofHours(1));
     if (!handshakeTimeout.equals(connectTimeout)) {
@@ -237,6 +246,64 @@ public record ListenerConfiguration(
             + Spelling.kebab(transport),
         "transport");
     violations.throwIfAny();
+  }
+
+  /// As in release 1.1.0.
+  public ListenerConfiguration(
+      String bind,
+      Transport transport,
+      boolean allowAnonymous,
+      boolean allowLocalAnonymous,
+      String path,
+      int maxConnections,
+      int connectionRate,
+      int payloadBytes,
+      Duration connectTimeout,
+      boolean proxyProtocol,
+      List<String> trustedProxies,
+      List<String> allowedOrigins,
+      @Nullable TlsConfiguration tls,
+      @Nullable Acknowledge acknowledge,
+      @Nullable String name,
+      boolean anyPath,
+      SocketDomain socketDomain,
+      @Nullable String bindInterface,
+      List<String> userSources,
+      @Nullable Path passwordFile,
+      boolean allowRemoteAnonymous,
+      Duration handshakeTimeout,
+      ProxyTls proxyTls,
+      boolean onlyWhenReady,
+      boolean tenantsOnly,
+      boolean useUsernameAsClientId) {
+    this(
+        bind,
+        transport,
+        allowAnonymous,
+        allowLocalAnonymous,
+        path,
+        maxConnections,
+        connectionRate,
+        payloadBytes,
+        connectTimeout,
+        proxyProtocol,
+        trustedProxies,
+        allowedOrigins,
+        tls,
+        acknowledge,
+        name,
+        anyPath,
+        socketDomain,
+        bindInterface,
+        userSources,
+        passwordFile,
+        allowRemoteAnonymous,
+        handshakeTimeout,
+        proxyTls,
+        onlyWhenReady,
+        tenantsOnly,
+        useUsernameAsClientId,
+        TlsRecords.BYTES_DEFAULT);
   }
 
   /// For all clients, under the IDs that they choose.

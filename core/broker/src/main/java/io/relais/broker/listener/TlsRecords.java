@@ -1,0 +1,77 @@
+package io.relais.broker.listener;
+
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which MQTT packets share a TLS record. Mosquitto writes one record for each packet, and
+/// clients have come to depend on two effects of that:
+///
+/// - Cellular modems accept only records of about 2 KB. So packets are combined only up to a limit.
+///   A packet above the limit gets records of its own.
+/// - Paho Python in an asyncio loop reads one packet whenever the socket is readable, and does not
+///   notice further packets that TLS has already decrypted. So the last packet of each write gets
+///   its own record, which keeps the socket readable until the client has read all the others.
+public final class TlsRecords {
+  public static final int BYTES_DEFAULT = 2_048;
+  public static final int BYTES_MIN = 256;
+  public static final int BYTES_MAX = 16_384;
+
+  /// The header, IV, MAC and padding of AES-CBC with SHA-384. Other cipher suites need less.
+  private static final int RECORD_OVERHEAD_BYTES = 5 + 16 + 48 + 16;
+
+  private static final int WEBSOCKET_HEADER_BYTES = 4; // of a frame that fits into a record
+
+  private final int contentBytesMax;
+  private final int framingBytes;
+
+  /// @param recordBytes the size of a record on the wire
+  TlsRecords(int recordBytes, boolean isWebSocket) {
+    this.contentBytesMax = recordBytes - RECORD_OVERHEAD_BYTES;
+    this.framingBytes = isWebSocket ? WEBSOCKET_HEADER_BYTES : 0;
+  }
+
+  /// From now on, each buffer that is written to the channel begins a new record.
+  ///
+  /// @return null if the channel does not use TLS
+  public static @Nullable TlsRecords takeOver(Channel channel) {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    if (tls == null) {
+      return null;
+    }
+    tls.setWrapDataSize(0);
+    ListenerSettings listener = channel.attr(Peer.KEY).get().listener();
+    return new TlsRecords(listener.tlsRecordBytes(), listener.transport().isWebSocket());
+  }
+
+  /// Finds the end of the next record of a write.
+  ///
+  /// @param from the beginning of a packet
+  /// @param end the end of the write. The last packet may lack its payload, which follows in a
+  ///   separate buffer
+  public int endOfRecord(byte[] packets, int from, int end) {
+    int at = endOfPacket(packets, from);
+    int room = contentBytesMax - (at - from) - framingBytes;
+    while (at < end) {
+      int next = endOfPacket(packets, at);
+      room -= next - at + framingBytes;
+      if (room < 0 || next >= end) {
+        return at;
+      }
+      at = next;
+    }
+    return end;
+  }
+
+  private static int endOfPacket(byte[] packets, int from) {
+    int remaining = 0;
+    int at = from + 1;
+    for (int shift = 0; ; shift += 7) {
+      byte digit = packets[at++];
+      remaining |= (digit & 0x7F) << shift;
+      if (digit >= 0) {
+        return at + remaining;
+      }
+    }
+  }
+}
