@@ -52,6 +52,9 @@ final class LocalOrder implements Order {
     this.incarnation = state.incarnation(node) + 1;
     state.beginBatch(own.clock.millis());
     apply(new Command.NodeUp(node, incarnation));
+    if (Generation.isUnused(state)) {
+      apply(Generation.storeNewest());
+    }
     state.commit(own.clock.millis());
     disownAll(node);
     StateSizes restored = state.sizes();

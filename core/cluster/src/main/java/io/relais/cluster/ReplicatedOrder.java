@@ -267,6 +267,8 @@ final class ReplicatedOrder implements Order {
     }
     if (toDisown.hasNext()) {
       send(List.of(toDisown.next()));
+    } else if (Generation.isUnused(state)) {
+      send(List.of(Generation.storeNewest()));
     } else if (members != null && members.hasMoved()) { // again if another change came first
       send(List.of(members.storeAddress()));
     } else {

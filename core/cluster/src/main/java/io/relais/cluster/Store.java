@@ -294,9 +294,18 @@ public final class Store implements AutoCloseable {
     return own.state.documents();
   }
 
-  /// Whether it has no documents besides the members of its cluster. Any thread.
+  /// The [Generation] of this installation. Any thread.
+  public int generation() {
+    return Generation.of(documents());
+  }
+
+  /// Whether it has no documents besides the members of its cluster and its generation. Any thread.
+  ///
+  /// @deprecated use [#generation] to recognize a new installation
+  @Deprecated
   public boolean hasNoSettings() {
-    return documents().collections().stream().allMatch(KnownMembers.COLLECTION::equals);
+    return Set.of(KnownMembers.COLLECTION, Generation.COLLECTION)
+        .containsAll(documents().collections());
   }
 
   /// The client IDs for which the store has a session or a will, in no particular order. Any

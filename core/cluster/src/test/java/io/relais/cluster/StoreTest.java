@@ -203,7 +203,7 @@ class StoreTest {
         outcome -> outcomes.add(outcome.getClass().getSimpleName()));
     lane.flush();
     loop.runOne();
-    long epoch = 3; // behind NodeUp and SetLimits
+    long epoch = 4; // after NodeUp, the generation and SetLimits
     var queue = new StoredSubscription(SubscriptionFilter.parse("q"), 1, false, false, 0, 0);
     effects.notes.clear();
 

@@ -1,6 +1,7 @@
 package io.relais.node;
 
 import io.relais.broker.control.Revisions;
+import io.relais.cluster.Generation;
 import io.relais.cluster.Store;
 import io.relais.node.FeatureContext.Stage;
 import io.relais.node.secrets.KeyExchange;
@@ -29,7 +30,7 @@ final class SecretsFeature implements Feature {
             keyring,
             exchange,
             () -> lacksLinks ? Boolean.TRUE : context.configuration().secrets().keyInBackups());
-    if (!lacksLinks && store.isFinalized() && store.hasNoSettings()) {
+    if (!lacksLinks && store.isFinalized() && store.generation() > Generation.UP_TO_1_1) {
       secrets.onNewInstallation();
     }
     var watch =

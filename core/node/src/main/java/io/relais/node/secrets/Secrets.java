@@ -84,8 +84,12 @@ public final class Secrets {
     keys = new DocumentCollection<>(store, CurrentKey.COLLECTION, CurrentKey.class);
   }
 
-  /// Notes that no key has to be in the backups of this store. Does not wait.
+  /// Notes that no key has to be in the backups of this store, unless the place of the key is
+  /// already stored. Does not wait.
   public void onNewInstallation() {
+    if (!keys.isEmpty()) {
+      return;
+    }
     initial = CurrentKey.FIRST;
     var unused =
         store.submit(

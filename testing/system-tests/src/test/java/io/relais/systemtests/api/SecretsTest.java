@@ -206,6 +206,7 @@ class SecretsTest {
       api = Api.ready(relais);
       // What 1.0.0 leaves behind.
       Stream.of(
+              new Command.DropDocument("installation", "generation"),
               new Command.DropDocument("secrets", "key"),
               new Command.PutDocument(
                   "channels",
