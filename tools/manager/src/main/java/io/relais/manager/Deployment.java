@@ -110,7 +110,8 @@ final class Deployment {
     fleet.roll(outdated, "restart with " + program() + " and the group's settings");
     steps.each(fleet.all, this::finish);
     if (!outdated.isEmpty() && fleet.all.size() > 1 && group.image() == null) {
-      fleet.rebalance();
+      steps.dialog.tell(
+          "The clients may now be spread unevenly over the nodes. To even them out, use Rebalance on the dashboard's Nodes page, or run `relais ctl cluster rebalance --wait`.");
     }
   }
 

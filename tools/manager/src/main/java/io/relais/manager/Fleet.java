@@ -335,19 +335,6 @@ final class Fleet {
     }
   }
 
-  /// After [#roll], the last node has no clients. The nodes work without this, so it only warns.
-  void rebalance() throws IOException {
-    steps.step(
-        "begin to even out the clients",
-        () -> {
-          try {
-            anyUp().api().call("POST", "/api/v1/cluster/rebalance", null);
-          } catch (ApiFailure | IOException e) {
-            steps.dialog.tell("warning: the clients stay where they are: " + e.getMessage());
-          }
-        });
-  }
-
   /// Gives nodes the last release that worked.
   ///
   /// @return the failure, with what has become of these nodes

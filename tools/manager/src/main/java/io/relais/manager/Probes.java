@@ -133,6 +133,9 @@ final class Probes {
       socket.setSoTimeout(ANSWER_MILLIS);
       socket.getOutputStream().write(HexFormat.of().parseHex(CONNECT));
       byte[] answer = socket.getInputStream().readNBytes(4);
+      if (answer.length == 0) {
+        throw new IOException("the connection was closed; the node may be draining or not ready");
+      }
       if (answer.length < 4 || answer[0] != CONNACK) {
         throw new IOException("the answer is not MQTT");
       }

@@ -32,6 +32,8 @@ final class FakeNodes {
   /// Members that have been restarted without a drain while the others were serving clients.
   final List<String> restartedWithClients = new ArrayList<>();
 
+  volatile boolean wasRebalanced;
+
   /// How many entries a member is behind.
   final Map<String, Integer> lags = new HashMap<>();
 
@@ -148,8 +150,11 @@ final class FakeNodes {
         keys.add(key);
         send(exchange, 201, Map.of("key", key));
       }
-      case "DELETE /api/v1/session", "POST /api/v1/cluster/rebalance" ->
-          send(exchange, 200, Map.of());
+      case "DELETE /api/v1/session" -> send(exchange, 200, Map.of());
+      case "POST /api/v1/cluster/rebalance" -> {
+        wasRebalanced = true;
+        send(exchange, 200, Map.of());
+      }
       case "GET /api/v1/store/secrets" ->
           send(exchange, 200, new StoredSecrets(true, false, List.of()));
       case "POST /api/v1/store/backup" ->

@@ -46,6 +46,16 @@ class UpgradeTest {
   }
 
   @Test
+  void an_upgrade_offers_to_rebalance_but_moves_no_clients_afterwards() throws IOException {
+    user.installs("a", "b", "c");
+
+    String said = user.runs(user.upgrade("2.0"));
+
+    assertThat(said).contains("relais ctl cluster rebalance --wait");
+    assertThat(user.nodes.wasRebalanced).isFalse();
+  }
+
+  @Test
   void a_broken_version_reaches_one_node_which_goes_back() throws IOException {
     user.installs("a", "b", "c");
     Group before = user.files.read();
