@@ -38,12 +38,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -298,28 +300,56 @@ public final class Broker implements AutoCloseable {
     eachConnection(
         one -> {
           if (one.via() == listener) {
-            one.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, "the listener was closed or changed");
+            one.life()
+                .disconnectForMaintenance(
+                    ReasonCode.ADMINISTRATIVE_ACTION, "the listener was closed or changed");
           }
         });
   }
 
-  /// Tells all clients to use another node of the cluster. Does not wait for them.
+  /// Disconnects all clients, so that they use another node of the cluster. Does not wait for them.
   public void sendClientsAway() {
     eachConnection(one -> one.life().sendAway());
   }
 
-  /// Tells some clients to use the node with this address. Does not wait for them.
+  /// Like [#moveClients], without the result.
   public void sendClientsTo(@Nullable String address, int count) {
+    var unused = moveClients(address, count);
+  }
+
+  /// Disconnects some clients, so that they use another node. Does not wait for them.
+  ///
+  /// @param address the Server Reference for clients that get one; null: none
+  /// @return the IDs of these clients
+  public CompletableFuture<List<String>> moveClients(@Nullable String address, int count) {
     var left = new AtomicInteger(count);
-    eachConnection(
-        one -> {
+    CompletableFuture<List<String>> all = CompletableFuture.completedFuture(List.of());
+    for (LoopParts part : parts) {
+      all =
+          all.thenCombine(
+              CompletableFuture.supplyAsync(
+                  () -> moveClients(part.connections(), address, left), part.loop().eventLoop()),
+              (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
+    }
+    return all;
+  }
+
+  private static List<String> moveClients(
+      LoopConnections connections, @Nullable String address, AtomicInteger left) {
+    List<String> moved = new ArrayList<>();
+    connections.forEach(
+        connection -> {
+          Session session = connection.session();
           if (left.get() > 0
-              && one.life().isOpen()
-              && !one.isOfBridge()
+              && session != null
+              && connection.life().isOpen()
+              && !connection.isOfBridge()
               && left.getAndDecrement() > 0) {
-            one.life().sendTo(address, "other nodes have fewer clients");
+            moved.add(session.clientId());
+            connection.life().sendTo(address, "other nodes have fewer clients");
           }
         });
+    return moved;
   }
 
   /// Stops accepting clients, and closes their connections without a word, as a crash would.

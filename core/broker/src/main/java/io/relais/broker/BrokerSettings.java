@@ -91,6 +91,11 @@ public record BrokerSettings(
     /// In topics, wills and properties.
     boolean refusesControlCharacters();
 
+    /// Null: [MaintenanceReasonCodes#DEFAULT] applies.
+    default @Nullable MaintenanceReasonCodes maintenanceReasonCodes() {
+      return null;
+    }
+
     default SubscriptionIdentifiers subscriptionIdentifiers() {
       return SubscriptionIdentifiers.AUTO;
     }

@@ -84,7 +84,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Connectio
     this.trace = new ConnectionTrace(parts.timeline(), services.watches(), outbox, peer.address());
     this.replies = new Replies(outbox, trace);
     this.life =
-        new Lifecycle(loop, this, channel, services.store(), services.reports(), parts.devices());
+        new Lifecycle(
+            loop,
+            this,
+            channel,
+            services.store(),
+            services.reports(),
+            parts.devices(),
+            services.settings().mqtt().maintenanceReasonCodes());
     this.deadlines = new Deadlines(loop, parts.wheel(), this, connectMillis(channel, peer));
     this.reader =
         new PacketReader(
@@ -502,11 +509,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Connectio
       session.inbound().onSilentStore();
     }
     if (silentMillis >= CONNECT_STORE_MILLIS && claim.isTaking()) {
-      life.refuse(ReasonCode.SERVER_UNAVAILABLE, NO_MAJORITY);
+      life.refuseForMaintenance(ReasonCode.SERVER_UNAVAILABLE, NO_MAJORITY);
     } else if (silentMillis >= PUBLISH_STORE_MILLIS && life.phase() == Phase.OPEN) {
       if (session != null
           && (session.inbound().owesAcks() || reader.isPausedFor(PauseReason.ANSWER))) {
-        life.disconnect(ReasonCode.SERVER_BUSY, NO_MAJORITY);
+        life.disconnectForMaintenance(ReasonCode.SERVER_BUSY, NO_MAJORITY);
       }
     }
   }

@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
@@ -50,6 +51,7 @@ final class Lifecycle {
   private final Loop loop;
   private final Connection connection;
   private final Channel channel;
+  private final @Nullable MaintenanceReasonCodes configuredReasonCodes;
   private Phase phase = Phase.WAITING;
   private @Nullable Opening opening; // only while the phase is OPENING
 
@@ -59,7 +61,9 @@ final class Lifecycle {
       Channel channel,
       Store store,
       ConnectionReports reports,
-      DeviceMemory devices) {
+      DeviceMemory devices,
+      @Nullable MaintenanceReasonCodes configuredReasonCodes) {
+    this.configuredReasonCodes = configuredReasonCodes;
     this.store = store;
     this.reports = reports;
     this.devices = devices;
@@ -135,6 +139,10 @@ final class Lifecycle {
 
   /// @param why for the log. The client only learns that its login was refused
   void refuseLogin(ReasonCode reason, String why) {
+    if (reason == ReasonCode.SERVER_SHUTTING_DOWN || why.equals(Authentication.LISTENER_OPENING)) {
+      refuseForMaintenance(reason, why);
+      return;
+    }
     logRefusal(reason, why);
     sendRefusal(
         reason,
@@ -207,8 +215,7 @@ final class Lifecycle {
   }
 
   private void sendRefusal(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
-    loop.counters().increment(Counter.REFUSED_CONNECTS);
-    LOG.debug("{} is refused: {} ({})", connection, why, reason);
+    countRefusal(reason, why);
     // Without the will, because the client was never connected.
     if (connection.replies().refuse(reason, why, properties)) {
       closeAfterSending(null, Command.Parting.GOODBYE);
@@ -217,68 +224,20 @@ final class Lifecycle {
     }
   }
 
+  private void countRefusal(ReasonCode reason, @Nullable String why) {
+    loop.counters().increment(Counter.REFUSED_CONNECTS);
+    LOG.debug("{} is refused: {} ({})", connection, why, reason);
+  }
+
   /// Sends DISCONNECT, if this MQTT version has it, and closes the connection. The will is
   /// published.
   void disconnect(ReasonCode reason, @Nullable String why) {
     logDisconnect(reason, why);
-    disconnect(reason, why, Command.Parting.LOST);
-  }
-
-  private void disconnect(ReasonCode reason, @Nullable String why, Command.Parting parting) {
     if (phase == Phase.OPEN) {
       connection.replies().disconnect(reason, why, Properties.builder());
-      closeAfterSending(reason, parting);
+      closeAfterSending(reason, Command.Parting.LOST);
     } else {
-      closeNow(reason, parting, -1);
-    }
-  }
-
-  /// This node drains. Tells the client to use another one. Its will is published only if it does
-  /// not come back in time.
-  void sendAway() {
-    assert loop.inEventLoop();
-    ClusterControl cluster = store.control();
-    sendTo(cluster == null ? null : cluster.otherServer(), "this node is draining");
-  }
-
-  /// The same for a chosen node.
-  void sendTo(@Nullable String other, String why) {
-    Properties.Builder properties = Properties.builder();
-    if (other != null) {
-      properties.add(Property.SERVER_REFERENCE, other);
-    }
-
-    if (phase == Phase.OPEN) {
-      Runnable tell =
-          () -> {
-            if (phase == Phase.CLOSING) {
-              connection.replies().disconnect(ReasonCode.USE_ANOTHER_SERVER, why, properties);
-              connection.deadlines().onEndBegan();
-              finishSending();
-            }
-          };
-      // Tell the client only when the store has released the session. A claim from another node
-      // that came first would count as a takeover, and publish the will.
-      var anyway = loop.eventLoop().schedule(tell, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
-      connection
-          .claim()
-          .whenEnded(
-              () -> {
-                if (anyway.cancel(false)) {
-                  tell.run();
-                }
-              });
-      beginToClose(ReasonCode.USE_ANOTHER_SERVER, Command.Parting.BY_SERVER);
-    } else if (phase == Phase.OPENING) {
-      refuse(ReasonCode.USE_ANOTHER_SERVER, why, properties);
-    }
-  }
-
-  /// The broker stops.
-  void shutDown() {
-    assert loop.inEventLoop();
-    if (!isOver() || !store.isDraining()) { // else it still reads where to go
-      disconnect(ReasonCode.SERVER_SHUTTING_DOWN, null, Command.Parting.BY_SERVER);
+      closeNow(reason, Command.Parting.LOST, -1);
     }
   }
 
@@ -400,6 +359,102 @@ final class Lifecycle {
     assert loop.inEventLoop();
     connection.claim().whenEnded(then);
     closeNow();
+  }
+
+  // ---- maintenance: the client should connect again, see MaintenanceReasonCodes
+
+  /// This node drains. The client's will is published only if it does not come back in time.
+  void sendAway() {
+    assert loop.inEventLoop();
+    ClusterControl cluster = store.control();
+    sendTo(cluster == null ? null : cluster.otherServer(), "this node is draining");
+  }
+
+  /// The same with a chosen Server Reference.
+  void sendTo(@Nullable String other, String why) {
+    Properties.Builder properties = Properties.builder();
+    if (other != null) {
+      properties.add(Property.SERVER_REFERENCE, other);
+    }
+    if (phase == Phase.OPEN) {
+      closeAfterRelease(ReasonCode.USE_ANOTHER_SERVER, why, properties);
+    } else if (phase == Phase.OPENING) {
+      refuseForMaintenance(ReasonCode.USE_ANOTHER_SERVER, why, properties);
+    }
+  }
+
+  /// The broker stops.
+  void shutDown() {
+    assert loop.inEventLoop();
+    if (phase == Phase.OPEN) {
+      closeAfterRelease(ReasonCode.SERVER_SHUTTING_DOWN, null, Properties.builder());
+    } else if (!isOver() || !store.isDraining()) { // else sendAway is closing the connection
+      closeNow(ReasonCode.SERVER_SHUTTING_DOWN, Command.Parting.BY_SERVER, -1);
+    }
+  }
+
+  /// Closes the connection only when the store has released the session. A claim from another node
+  /// that came first would count as a takeover, and publish the will.
+  private void closeAfterRelease(
+      ReasonCode reason, @Nullable String why, Properties.Builder properties) {
+    Runnable close =
+        () -> {
+          if (phase == Phase.CLOSING) {
+            reportMaintenance(reason, why, properties);
+            connection.deadlines().onEndBegan();
+            finishSending();
+          }
+        };
+    var timeout = loop.eventLoop().schedule(close, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
+    connection
+        .claim()
+        .whenEnded(
+            () -> {
+              if (timeout.cancel(false)) {
+                close.run();
+              }
+            });
+    beginToClose(reason, Command.Parting.BY_SERVER);
+  }
+
+  /// Like [#disconnect], so the will is published.
+  void disconnectForMaintenance(ReasonCode reason, String why) {
+    logDisconnect(reason, why);
+    if (phase == Phase.OPEN) {
+      reportMaintenance(reason, why, Properties.builder());
+      closeAfterSending(reason, Command.Parting.LOST);
+    } else {
+      closeNow(reason, Command.Parting.LOST, -1);
+    }
+  }
+
+  private void reportMaintenance(
+      ReasonCode reason, @Nullable String why, Properties.Builder properties) {
+    if (sendsMaintenanceReason()) {
+      connection.replies().disconnect(reason, why, properties);
+    } else if (why != null) {
+      connection.trace().note("is disconnected: " + why);
+    }
+  }
+
+  void refuseForMaintenance(ReasonCode reason, String why) {
+    refuseForMaintenance(reason, why, Properties.builder());
+  }
+
+  private void refuseForMaintenance(ReasonCode reason, String why, Properties.Builder properties) {
+    logRefusal(reason, why);
+    if (sendsMaintenanceReason()) {
+      sendRefusal(reason, why, properties);
+    } else {
+      countRefusal(reason, why);
+      closeNow(null, Command.Parting.GOODBYE, -1);
+    }
+  }
+
+  private boolean sendsMaintenanceReason() {
+    return MaintenanceReasonCodes.DEFAULT
+        .resolve(configuredReasonCodes, store)
+        .areSentTo(connection.replies().version());
   }
 
   // ---- ending

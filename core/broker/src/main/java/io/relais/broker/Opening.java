@@ -342,7 +342,7 @@ final class Opening {
   ///   interceptors
   private void takeSession(Packet.@Nullable Will will) {
     if (store.silentMillis() >= Connection.CONNECT_STORE_MILLIS) {
-      life.refuse(ReasonCode.SERVER_UNAVAILABLE, Connection.NO_MAJORITY);
+      life.refuseForMaintenance(ReasonCode.SERVER_UNAVAILABLE, Connection.NO_MAJORITY);
       return;
     }
     long expiry = expirySeconds();

@@ -119,6 +119,9 @@ final class LiveConfiguration implements RunningConfiguration {
   public synchronized List<ConfigurationKey> keys(boolean whole) {
     Map<String, Setting> before = byKey(start);
     Map<String, Setting> now = byKey(wanted);
+    Store store = broker.administration().store();
+    before.replaceAll((unused, setting) -> ChangedDefaults.resolve(setting, store));
+    now.replaceAll((unused, setting) -> ChangedDefaults.resolve(setting, store));
     heldLimits()
         .forEach(
             (key, value) ->

@@ -186,6 +186,7 @@ public final class Node implements AutoCloseable {
     Configuration configuration = startup.loaded().configuration();
     Administration administration = broker.administration();
     Store store = administration.store();
+    ChangedDefaults.logOldValues(startup.loaded(), store);
     var context = new FeatureContext(this, features);
     secrets =
         features.start(unused -> new SecretsFeature(context, keyring, exchange), context).secrets;

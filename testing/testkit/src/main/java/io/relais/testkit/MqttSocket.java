@@ -237,6 +237,12 @@ public final class MqttSocket implements AutoCloseable {
     return next("a packet", patience);
   }
 
+  /// Returns the next packet, or null if the server has closed the connection.
+  public @Nullable Packet expectPacketOrClosed() {
+    Packet waiting = aside.poll();
+    return waiting != null ? waiting : nextOrEnd("a packet or the end", patience);
+  }
+
   /// Returns the next packet, which must have this type.
   public <P extends Packet> P expect(Class<P> type) {
     return expect(type, patience);

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// clients may use [#WAITING_BYTES_MAX], which is divided fairly between addresses. Further clients
 /// get the answer that the server is busy.
 public final class Authentication {
+  /// Why a login is refused while the sources of a new listener are not in place yet.
+  public static final String LISTENER_OPENING = "the listener is just opening";
+
   public static final long WAITING_BYTES_MAX = 16 << 20;
 
   /// The memory for each login in addition to its credentials, because the connection stays open.
@@ -129,7 +132,7 @@ public final class Authentication {
       Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
     List<Link> asked = sources.of(client.listener());
     if (asked == null) {
-      reply.accept(new Answer.Refuse(ReasonCode.SERVER_BUSY, "the listener is just opening"));
+      reply.accept(new Answer.Refuse(ReasonCode.SERVER_BUSY, LISTENER_OPENING));
       return;
     }
     if (asked.stream().noneMatch(one -> one.source.isConfigured())) {

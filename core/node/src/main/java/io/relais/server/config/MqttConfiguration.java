@@ -1,8 +1,10 @@
 package io.relais.server.config;
 
 import io.relais.broker.BrokerSettings;
+import io.relais.broker.MaintenanceReasonCodes;
 import io.relais.broker.SubscriptionIdentifiers;
 import io.relais.spi.Key;
+import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -65,7 +67,13 @@ public record MqttConfiguration(
             defaultValue = "auto")
         @Applies(Effect.CONNECT)
         @NewKey(4)
-        SubscriptionIdentifiers subscriptionIdentifiers)
+        SubscriptionIdentifiers subscriptionIdentifiers,
+    @Key(
+            value =
+                "Which clients get a reason code when a node drains, rebalances, stops or is not ready: `never`, `mqtt-5` or `always`. Otherwise Relais closes the connection without a packet, so that client libraries reconnect. Default: `never`, but `mqtt-5` in installations created by 1.1.0 or earlier.",
+            setBy = SetBy.FILE)
+        @Applies(Effect.CONNECT)
+        @Nullable MaintenanceReasonCodes maintenanceReasonCodes)
     implements BrokerSettings.Mqtt {
   static final int ACKNOWLEDGE_TOPICS_MAX = 1_000;
 
@@ -87,6 +95,32 @@ public record MqttConfiguration(
         "acknowledge-topics",
         "has %d entries, more than %d".formatted(acknowledgeTopics.size(), ACKNOWLEDGE_TOPICS_MAX));
     violations.throwIfAny();
+  }
+
+  /// As in release 1.1.0.
+  public MqttConfiguration(
+      SharedSubscriptionPolicy sharedSubscriptionPolicy,
+      Duration sysInterval,
+      boolean events,
+      int maxQos,
+      @Nullable RedirectConfiguration redirect,
+      @Nullable String responseInformation,
+      Acknowledge acknowledge,
+      List<AcknowledgeTopics> acknowledgeTopics,
+      ControlCharacters controlCharacters,
+      SubscriptionIdentifiers subscriptionIdentifiers) {
+    this(
+        sharedSubscriptionPolicy,
+        sysInterval,
+        events,
+        maxQos,
+        redirect,
+        responseInformation,
+        acknowledge,
+        acknowledgeTopics,
+        controlCharacters,
+        subscriptionIdentifiers,
+        null);
   }
 
   /// As in release 1.0.0.

@@ -256,8 +256,7 @@ class ConfigurationApiTest {
                 .formatted(one, other.formatted(changes, ", 'allow-anonymous': false")))
         .is(200);
 
-    assertThat(touched.expect(Packet.Disconnect.class).reason())
-        .isEqualTo(ReasonCode.ADMINISTRATIVE_ACTION);
+    touched.expectClosed();
     others.open(MQTT_5).sendConnect("again", how -> how).expectRefused(ReasonCode.NOT_AUTHORIZED);
     patch(api, "{'listeners': [%s]}".formatted(one)).is(200);
     assertThat(relais.serving()).hasSize(1);

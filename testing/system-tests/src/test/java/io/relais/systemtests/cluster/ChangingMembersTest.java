@@ -170,6 +170,7 @@ class ChangingMembersTest {
 
   @Test
   void a_node_that_drains_or_stops_sends_its_clients_to_the_others() {
+    cluster.share("mqtt.maintenance-reason-codes=always");
     cluster.create("n1", "n2", "n3");
     MqttSocket mourner = cluster.connect("n3", "mourner", how -> how).subscribe("wills", 1);
     MqttSocket returning =

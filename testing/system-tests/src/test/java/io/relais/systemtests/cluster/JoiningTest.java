@@ -190,7 +190,7 @@ class JoiningTest {
   }
 
   @Test
-  void clients_hear_that_there_is_no_majority() {
+  void a_node_without_a_majority_closes_new_connections() {
     start("n1", "n2", "n3");
     MqttSocket talker = connected("n1", MQTT_5).subscribe(TOPIC, 0);
     stop("n3");
@@ -202,8 +202,8 @@ class JoiningTest {
     newer.sendConnect("newer", how -> how);
     older.sendConnect("older", how -> how);
 
-    newer.expectRefused(STORE_MAX, ReasonCode.SERVER_UNAVAILABLE);
-    older.expectRefused(STORE_MAX, ReasonCode.SERVER_UNAVAILABLE);
+    newer.expectClosed(STORE_MAX);
+    older.expectClosed(STORE_MAX);
     talker.publish(TOPIC, "needs no majority", 0);
     assertThat(text(talker.receive())).isEqualTo("needs no majority");
   }

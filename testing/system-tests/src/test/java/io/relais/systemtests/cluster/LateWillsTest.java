@@ -4,7 +4,6 @@ import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.relais.protocol.Packet;
 import io.relais.testkit.MqttSocket;
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,7 +27,7 @@ class LateWillsTest {
     cluster.connect("n3", "controller", how -> how).publishRetained("state/killed-gone", "busy", 1);
 
     cluster.ctl("n3", "drain", "n1");
-    drained.expect(Packet.Disconnect.class);
+    drained.expectClosed();
     connect("n3", "drained-back");
     cluster.kill("n2");
     connect("n3", "killed-back");

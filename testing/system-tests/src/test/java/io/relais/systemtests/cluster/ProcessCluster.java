@@ -243,7 +243,12 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
         .until(
             () -> open.get().sendConnect(clientId, how),
             client -> {
-              ReasonCode reason = client.expect(Packet.Connack.class).reason();
+              Packet answer = client.expectPacketOrClosed();
+              if (answer == null) {
+                return false;
+              }
+              assertThat(answer).isInstanceOf(Packet.Connack.class);
+              ReasonCode reason = ((Packet.Connack) answer).reason();
               assertThat(reason).isIn(ReasonCode.SUCCESS, ReasonCode.SERVER_UNAVAILABLE);
               return reason == ReasonCode.SUCCESS;
             });

@@ -132,7 +132,8 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
           "The connection to "
               + address()
               + " was closed by the other side"
-              + (tls ? "." : "; is it an MQTT port without TLS?"));
+              + (tls ? "." : "; is it an MQTT port without TLS?")
+              + " A node also does that while it drains, stops or is not ready.");
     }
     return ClientFailure.general("Connection to " + address() + " failed: " + thrown.getMessage());
   }

@@ -1,0 +1,25 @@
+package io.relais.broker;
+
+import io.relais.cluster.ChangedDefault;
+import io.relais.cluster.Generation;
+import io.relais.protocol.ProtocolVersion;
+
+/// Which clients get a CONNACK or DISCONNECT with a reason code when a node cannot serve them for a
+/// while. The other clients see only that the connection closes. Many client libraries treat a
+/// reason code as final, but reconnect after a closed connection.
+public enum MaintenanceReasonCodes {
+  NEVER,
+  MQTT_5,
+  ALWAYS;
+
+  public static final ChangedDefault<MaintenanceReasonCodes> DEFAULT =
+      new ChangedDefault<>("mqtt.maintenance-reason-codes", Generation.AFTER_1_1, MQTT_5, NEVER);
+
+  boolean areSentTo(ProtocolVersion version) {
+    return switch (this) {
+      case NEVER -> false;
+      case MQTT_5 -> version.isV5();
+      case ALWAYS -> true;
+    };
+  }
+}

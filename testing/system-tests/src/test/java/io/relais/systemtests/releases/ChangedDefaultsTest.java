@@ -1,0 +1,141 @@
+package io.relais.systemtests.releases;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.DataDirectory;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.Clients;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// New installations get a changed default, and the data of earlier releases keeps the old one.
+class ChangedDefaultsTest {
+  private static final String SETTING = "mqtt.maintenance-reason-codes";
+  private static final String LAST_WITH_OLD_DEFAULT = "f1594ca0";
+
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+  private final Path data = cluster.home().resolve("n1");
+
+  @BeforeEach
+  void embed() {
+    cluster.embed();
+  }
+
+  @Test
+  void a_new_node_keeps_the_new_default_after_a_restart() {
+    start().close();
+
+    try (EmbeddedRelais relais = start();
+        var clients = new Clients(relais)) {
+      assertThat(shownValue(Api.ready(relais))).isEqualTo("never");
+      stopWithClient(relais, clients).expectClosed();
+    }
+  }
+
+  @Test
+  void a_node_in_memory_has_the_new_default() {
+    try (var relais = EmbeddedRelais.start("store=memory");
+        var clients = new Clients(relais)) {
+      stopWithClient(relais, clients).expectClosed();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("nodesWithOldDefault")
+  void an_upgraded_node_keeps_the_old_default(Sample sample) throws IOException {
+    sample.unpack(cluster.home());
+
+    assertSendsReasonCode(start());
+  }
+
+  @Test
+  void an_imported_export_keeps_the_old_default() {
+    Path export = new Sample(LAST_WITH_OLD_DEFAULT, Sample.Kind.NODE).export();
+    cluster.run("store", "import", data.toString(), "--input", export.toString());
+
+    assertSendsReasonCode(start());
+  }
+
+  @Test
+  void a_restored_backup_keeps_the_old_default() {
+    var sample = new Sample(LAST_WITH_OLD_DEFAULT, Sample.Kind.BACKUP);
+    cluster.run(
+        sample.withPassphrase("store", "restore", sample.backup().toString(), data.toString()));
+
+    assertSendsReasonCode(start());
+  }
+
+  @Test
+  void an_explicit_setting_overrides_the_old_default() throws IOException {
+    new Sample(LAST_WITH_OLD_DEFAULT, Sample.Kind.NODE).unpack(cluster.home());
+
+    try (var relais = EmbeddedRelais.start("store=disk", "data=" + data, SETTING + "=never");
+        var clients = new Clients(relais)) {
+      stopWithClient(relais, clients).expectClosed();
+    }
+  }
+
+  @Test
+  @Tag("cluster")
+  void a_node_with_an_empty_disk_gets_the_old_default_from_its_cluster() throws IOException {
+    var sample = new Sample(LAST_WITH_OLD_DEFAULT, Sample.Kind.CLUSTER);
+    sample.unpack(cluster.home());
+    DataDirectory.delete(cluster.home().resolve("n3"));
+
+    sample.start(cluster);
+
+    assertThat(sample.names())
+        .extracting(node -> shownValue(cluster.api(node)))
+        .containsExactly("mqtt-5", "mqtt-5", "mqtt-5");
+  }
+
+  static List<Sample> nodesWithOldDefault() {
+    return Stream.of("5b12257", "ee8dce79", "b4ad7f43", LAST_WITH_OLD_DEFAULT)
+        .map(release -> new Sample(release, Sample.Kind.NODE))
+        .toList();
+  }
+
+  private EmbeddedRelais start() {
+    return EmbeddedRelais.start("store=disk", "data=" + data);
+  }
+
+  private static void assertSendsReasonCode(EmbeddedRelais relais) {
+    try (relais;
+        var clients = new Clients(relais)) {
+      assertThat(stopWithClient(relais, clients).expect(Packet.Disconnect.class).reason())
+          .isEqualTo(ReasonCode.SERVER_SHUTTING_DOWN);
+    }
+  }
+
+  /// @return a client that was connected when the node stopped
+  private static MqttSocket stopWithClient(EmbeddedRelais relais, Clients clients) {
+    MqttSocket client = clients.connected(MQTT_5);
+    relais.close();
+    return client;
+  }
+
+  private static String shownValue(Api api) {
+    return api.get("/api/v1/configuration?limit=1000")
+        .is(200)
+        .get("items")
+        .valueStream()
+        .filter(key -> key.get("key").asString().equals(SETTING))
+        .map(key -> key.get("value").asString())
+        .findFirst()
+        .orElseThrow();
+  }
+}
