@@ -9,6 +9,9 @@ import io.relais.rest.NodeRpc;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /// Asks the nodes for a [Rebalancing], and answers for this one.
@@ -17,26 +20,28 @@ import java.util.stream.Stream;
 final class ClusterNodes implements Rebalancing.Cluster {
   record Order(String address, int clients) {}
 
+  record Moved(List<String> clientIds) {}
+
   private final Node node;
   private final Store store;
   private final NodeRpc.Question<Boolean, Load> load;
-  private final NodeRpc.Question<Order, Boolean> order;
+  private final NodeRpc.Question<Order, Moved> order;
 
   ClusterNodes(Node node) {
     this.node = node;
     store = node.broker().administration().store();
+    // Nodes of 1.1.0 do not report whom they have moved. They use other names, and take no part.
     load =
         node.api()
             .questions()
             .define(
-                "rebalance load",
+                "rebalance count",
                 Boolean.class,
                 Load.class,
                 unused ->
                     ownLoad()
                         .orElseThrow(() -> ApiException.unavailable("This node is not ready")));
-    order =
-        node.api().questions().define("rebalance order", Order.class, Boolean.class, this::obey);
+    order = node.api().questions().define("rebalance move", Order.class, Moved.class, this::obey);
   }
 
   private Optional<Load> ownLoad() {
@@ -50,9 +55,19 @@ final class ClusterNodes implements Rebalancing.Cluster {
                     node.serving().stream().mapToInt(ServingListener::connections).sum()));
   }
 
-  private boolean obey(Order given) {
-    node.broker().sendClientsTo(given.address.isEmpty() ? null : given.address, given.clients);
-    return true;
+  private Moved obey(Order given) throws IOException {
+    String address = given.address.isEmpty() ? null : given.address;
+    try {
+      return new Moved(
+          node.broker()
+              .moveClients(address, given.clients)
+              .get(NodeRpc.PATIENTLY.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IOException("the node " + store.node() + " could not move its clients: " + e, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the node " + store.node() + " is stopping", e);
+    }
   }
 
   @Override
@@ -66,8 +81,18 @@ final class ClusterNodes implements Rebalancing.Cluster {
   }
 
   @Override
-  public void send(String from, String address, int clients) throws IOException {
+  public List<String> send(String from, String address, int clients) throws IOException {
     var given = new Order(address, clients);
-    var unused = from.equals(store.node()) ? obey(given) : order.ask(from, given);
+    return (from.equals(store.node()) ? obey(given) : order.ask(from, given)).clientIds;
+  }
+
+  @Override
+  public boolean isConnected(String clientId) {
+    return store.ownerOf(clientId) != null;
+  }
+
+  @Override
+  public boolean isPersistent(String clientId) {
+    return store.isPersistent(clientId);
   }
 }

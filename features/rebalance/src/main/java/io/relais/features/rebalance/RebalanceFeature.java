@@ -9,6 +9,7 @@ import io.relais.node.FeatureFactory;
 import io.relais.rest.Call;
 import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
+import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
 import java.io.IOException;
 import java.util.Map;
@@ -69,8 +70,10 @@ public final class RebalanceFeature implements Feature {
     }
     context.node().api().audit().note(call, null, Map.of("perSecond", perSecond));
     close();
-    last = new Rebalancing(nodes, perSecond);
-    worker = Worker.virtual("rebalance", last::step);
+    var rebalancing = new Rebalancing(nodes, perSecond);
+    Clock clock = context.node().clock();
+    last = rebalancing;
+    worker = Worker.virtual("rebalance", () -> rebalancing.step(clock.nanos()));
     worker.start();
     return status();
   }

@@ -20,13 +20,23 @@ import org.slf4j.LoggerFactory;
 /// Evens out the clients of the nodes in rounds. Most clients go where their load balancer sends
 /// them, so each round counts again, and there is another only if the last one has helped.
 ///
+/// It first moves only a few clients, and goes on when they have connected again. It pauses while
+/// any client is late, and stops if one does not return.
+///
 /// Owner: the thread `relais-rebalance`. Any thread may call [#status] and [#stop].
 final class Rebalancing {
   private static final Logger LOG = LoggerFactory.getLogger(Rebalancing.class);
 
-  /// The time in which a client must be back to cause no will.
-  private static final Duration RETURN_TIME = Duration.ofSeconds(10);
+  private static final Duration STEP = Duration.ofSeconds(1);
 
+  /// The time in which a client must be back to cause no will.
+  private static final Duration LATE_AFTER = Duration.ofSeconds(10);
+
+  /// Some devices wait for ten seconds or more before they connect again.
+  private static final Duration LOST_AFTER = Duration.ofSeconds(30);
+
+  private static final int TRIAL_CLIENTS = 3;
+  private static final int NAMED_CLIENTS_MAX = 3;
   private static final int TOLERATED_CLIENTS = 2;
   private static final int TOLERATED_PERCENT = 5;
   private static final int GAIN_PERCENT_MIN = 5;
@@ -35,11 +45,12 @@ final class Rebalancing {
   /// @param address for clients; empty: unknown
   record Load(String node, String address, int clients) {}
 
-  interface Cluster {
+  interface Cluster extends AwaitedClients.Sessions {
     /// Of the nodes that take clients.
     List<Load> loads() throws IOException;
 
-    void send(String from, String address, int clients) throws IOException;
+    /// @return the IDs of the clients that were disconnected
+    List<String> send(String from, String address, int clients) throws IOException;
   }
 
   private record Move(String from, Load to, int clients) {}
@@ -47,32 +58,49 @@ final class Rebalancing {
   private final Cluster cluster;
   private final int perSecond;
   private final Deque<Move> moves = new ArrayDeque<>();
+  private final AwaitedClients awaited;
+  private boolean hasPassedTrial;
   private List<Load> receivers = List.of(); // as they were before this round
   private long lackedBefore;
   private int rounds;
-  private int sent; // under the lock, like the two below
+  private int sent; // under the lock, like the three below
   private boolean isRunning = true;
   private @Nullable String problem;
+  private @Nullable Integer lost;
 
   Rebalancing(Cluster cluster, int perSecond) {
     this.cluster = cluster;
     this.perSecond = perSecond;
+    this.awaited = new AwaitedClients(cluster);
   }
 
   /// @return the pause before the next step
-  Duration step() {
+  Duration step(long nowNanos) {
     try {
       if (status().running()) {
-        List<Load> loads = cluster.loads();
-        if (!moves.isEmpty() || plan(loads)) {
-          move(loads);
-          return moves.isEmpty() ? RETURN_TIME : Duration.ofSeconds(1);
-        }
+        advance(cluster.loads(), nowNanos);
       }
     } catch (IOException | ApiException e) {
       stop(String.valueOf(e.getMessage()));
     }
-    return Worker.UNTIL_WOKEN;
+    return status().running() ? STEP : Worker.UNTIL_WOKEN;
+  }
+
+  private void advance(List<Load> loads, long nowNanos) throws IOException {
+    awaited.removeReturned(total(loads), nowNanos);
+    hasPassedTrial |= awaited.isEmpty() && status().sent() > 0;
+    if (awaited.hasAnyAwayFor(LOST_AFTER, nowNanos)) {
+      stopBecauseOf(awaited.clientIds());
+    } else if (!mustWait(nowNanos) && (!moves.isEmpty() || plan(loads))) {
+      move(loads, nowNanos);
+    }
+  }
+
+  /// After the trial and after each round, all clients must return first.
+  private boolean mustWait(long nowNanos) {
+    return hasPassedTrial && !moves.isEmpty()
+        ? awaited.hasAnyAwayFor(LATE_AFTER, nowNanos)
+        : !awaited.isEmpty();
   }
 
   /// @return whether there is another round
@@ -80,7 +108,7 @@ final class Rebalancing {
     if (loads.size() < 2) {
       throw new IOException("fewer than two nodes of this version are ready");
     }
-    int share = loads.stream().mapToInt(Load::clients).sum() / loads.size();
+    int share = total(loads) / loads.size();
     IntSummaryStatistics lacks =
         loads.stream().mapToInt(one -> Math.max(0, share - one.clients)).summaryStatistics();
     if (lacks.getMax() <= Math.max(TOLERATED_CLIENTS, share * TOLERATED_PERCENT / 100)) {
@@ -112,6 +140,10 @@ final class Rebalancing {
     return true;
   }
 
+  private static int total(List<Load> loads) {
+    return loads.stream().mapToInt(Load::clients).sum();
+  }
+
   private long arrivals(List<Load> loads) {
     return receivers.stream()
         .flatMapToLong(
@@ -122,15 +154,17 @@ final class Rebalancing {
         .sum();
   }
 
-  private void move(List<Load> loads) throws IOException {
-    for (int left = perSecond; left > 0 && !moves.isEmpty(); ) {
+  private void move(List<Load> loads, long nowNanos) throws IOException {
+    int left = hasPassedTrial ? perSecond : Math.min(perSecond, TRIAL_CLIENTS);
+    while (left > 0 && !moves.isEmpty()) {
       Move next = moves.removeFirst();
       if (loads.stream().noneMatch(one -> one.node.equals(next.to.node))) {
         throw new IOException("the node " + next.to.node + " is no longer ready");
       }
       int clients = Math.min(left, next.clients);
-      cluster.send(next.from, next.to.address, clients);
-      count(clients);
+      List<String> clientIds = cluster.send(next.from, next.to.address, clients);
+      awaited.add(clientIds, total(loads), nowNanos);
+      count(clientIds.size());
       left -= clients;
       if (clients < next.clients) {
         moves.addLast(new Move(next.from, next.to, next.clients - clients));
@@ -140,6 +174,19 @@ final class Rebalancing {
 
   private synchronized void count(int clients) {
     sent += clients;
+  }
+
+  private synchronized void stopBecauseOf(List<String> missing) {
+    if (isRunning) {
+      lost = missing.size();
+      stop(
+          "%d of %d moved clients have not connected again (%s%s); check that they reconnect automatically"
+              .formatted(
+                  missing.size(),
+                  sent,
+                  String.join(", ", missing.stream().limit(NAMED_CLIENTS_MAX).toList()),
+                  missing.size() > NAMED_CLIENTS_MAX ? " and others" : ""));
+    }
   }
 
   /// @param why null: the nodes are even
@@ -155,6 +202,6 @@ final class Rebalancing {
   }
 
   synchronized Rebalance status() {
-    return new Rebalance(isRunning, sent, problem);
+    return new Rebalance(isRunning, sent, problem, lost);
   }
 }

@@ -4,51 +4,45 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Rebalance;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class RebalancingTest implements Rebalancing.Cluster {
-  private final Map<String, Integer> clients = new TreeMap<>(Map.of("n0", 450, "n1", 450, "n2", 0));
+  private record Return(int second, String clientId, String node) {}
+
+  private final List<String> nodes = new ArrayList<>(List.of("n0", "n1", "n2"));
+  private final Map<String, String> nodeByClient = new LinkedHashMap<>();
+  private final List<Return> returns = new ArrayList<>();
   private final Rebalancing rebalancing = new Rebalancing(this, 100);
+  private int second;
 
   /// Where a client goes, from its node and the one that it is told.
   private BinaryOperator<String> choice = (_, told) -> told;
 
-  @Override
-  public List<Rebalancing.Load> loads() {
-    return clients.entrySet().stream()
-        .filter(one -> one.getKey().startsWith("n"))
-        .map(one -> new Rebalancing.Load(one.getKey(), one.getKey(), one.getValue()))
-        .toList();
-  }
+  private Predicate<String> reconnects = _ -> true;
+  private UnaryOperator<String> nextClientId = same -> same;
+  private int reconnectSeconds = 1;
+  private boolean arePersistent = true;
 
-  @Override
-  public void send(String from, String address, int count) {
-    for (int i = 0; i < count; i++) {
-      clients.merge(from, -1, Integer::sum);
-      clients.merge(choice.apply(from, address), 1, Integer::sum);
-    }
-  }
-
-  private Rebalance run() {
-    while (rebalancing.status().running()) {
-      int before = rebalancing.status().sent();
-      assertThat(rebalancing.step()).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
-      assertThat(rebalancing.status().sent() - before).isLessThanOrEqualTo(100);
-    }
-    return rebalancing.status();
+  @BeforeEach
+  void connectClients() {
+    connect("n0", 450);
+    connect("n1", 450);
   }
 
   @Test
   void clients_that_follow_the_reference_move_once() {
     assertThat(run()).isEqualTo(new Rebalance(false, 300, null));
-    assertThat(clients.values()).containsOnly(300);
+    assertThat(loads()).extracting(Rebalancing.Load::clients).containsOnly(300);
   }
 
   @Test
@@ -57,31 +51,173 @@ class RebalancingTest implements Rebalancing.Cluster {
     choice = (_, _) -> "n" + turn.getAndIncrement() % 3;
 
     assertThat(run().problem()).isNull();
-    assertThat(clients.values()).allMatch(count -> count >= 285);
+    assertThat(loads()).allMatch(load -> load.clients() >= 285);
     assertThat(turn).hasValueLessThan(900);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void clients_that_do_not_arrive_end_it_after_one_round(boolean comeBack) {
-    choice = (from, _) -> comeBack ? from : "away";
+  @Test
+  void clients_that_return_to_their_node_end_it_after_one_round() {
+    choice = (from, _) -> from;
 
     assertThat(run().problem()).contains("load balancer");
     assertThat(rebalancing.status().sent()).isEqualTo(300);
+    assertThat(rebalancing.status().lost()).isNull();
+  }
+
+  @Test
+  void it_stops_after_three_clients_if_they_do_not_return() {
+    reconnects = _ -> false;
+
+    Rebalance result = run();
+
+    assertThat(result.sent()).isEqualTo(3);
+    assertThat(result.lost()).isEqualTo(3);
+    assertThat(result.problem())
+        .startsWith("3 of 3 moved clients have not connected again (n0-0, n0-1, n0-2)");
+    assertThat(second).isEqualTo(31);
+  }
+
+  @Test
+  void even_nodes_are_no_success_if_one_client_was_lost() {
+    reconnects = clientId -> !clientId.equals("n1-149");
+
+    Rebalance result = run();
+
+    assertThat(result.sent()).isEqualTo(300);
+    assertThat(result.lost()).isEqualTo(1);
+    assertThat(result.problem()).contains("n1-149");
+  }
+
+  @Test
+  void no_more_clients_are_moved_while_one_is_late() {
+    connect("n0", 9_000);
+    reconnects = clientId -> !clientId.equals("n0-3");
+
+    Rebalance result = run();
+
+    assertThat(result.lost()).isEqualTo(1);
+    assertThat(result.sent()).isEqualTo(3 + 10 * 100);
+  }
+
+  @Test
+  void clients_that_reconnect_slowly_are_awaited() {
+    reconnectSeconds = 25;
+
+    assertThat(run()).isEqualTo(new Rebalance(false, 300, null));
+  }
+
+  @Test
+  void clients_without_a_persistent_session_may_return_with_another_id() {
+    arePersistent = false;
+    nextClientId = before -> before + "-again";
+
+    assertThat(run()).isEqualTo(new Rebalance(false, 300, null));
+  }
+
+  @Test
+  void clients_without_a_persistent_session_are_missed_too() {
+    arePersistent = false;
+    reconnects = _ -> false;
+
+    assertThat(run().lost()).isEqualTo(3);
+  }
+
+  @Test
+  void new_clients_do_not_hide_the_loss_of_persistent_sessions() {
+    reconnects = _ -> false;
+    step();
+    connect("n2", 10);
+
+    assertThat(run().lost()).isEqualTo(3);
+  }
+
+  @Test
+  void clients_that_leave_by_themselves_do_not_stop_it() {
+    step();
+    nodeByClient.remove("n1-449");
+
+    assertThat(run().problem()).isNull();
   }
 
   @Test
   void nobody_is_sent_to_a_node_that_is_gone() {
-    rebalancing.step();
-    clients.remove("n2");
+    choice = (_, _) -> "n1";
+    step();
+    nodes.remove("n2");
 
-    assertThat(run()).isEqualTo(new Rebalance(false, 100, "the node n2 is no longer ready"));
+    assertThat(run()).isEqualTo(new Rebalance(false, 3, "the node n2 is no longer ready"));
   }
 
   @Test
   void nearly_even_nodes_are_left_alone() {
-    clients.put("n2", 430);
+    connect("n2", 430);
 
     assertThat(run()).isEqualTo(new Rebalance(false, 0, null));
+  }
+
+  private void connect(String node, int count) {
+    int first = Collections.frequency(nodeByClient.values(), node);
+    for (int i = first; i < first + count; i++) {
+      nodeByClient.put(node + "-" + i, node);
+    }
+  }
+
+  private Rebalance run() {
+    while (rebalancing.status().running()) {
+      assertThat(second).as("seconds until it ends").isLessThan(1_000);
+      step();
+    }
+    return rebalancing.status();
+  }
+
+  private void step() {
+    int before = rebalancing.status().sent();
+    assertThat(rebalancing.step(Duration.ofSeconds(second).toNanos()))
+        .isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+    assertThat(rebalancing.status().sent() - before).isLessThanOrEqualTo(100);
+    second++;
+    returns.stream()
+        .filter(due -> due.second == second)
+        .forEach(due -> nodeByClient.put(due.clientId, due.node));
+  }
+
+  @Override
+  public List<Rebalancing.Load> loads() {
+    return nodes.stream()
+        .map(
+            node ->
+                new Rebalancing.Load(
+                    node, node, Collections.frequency(nodeByClient.values(), node)))
+        .toList();
+  }
+
+  @Override
+  public List<String> send(String from, String address, int count) {
+    List<String> moved =
+        nodeByClient.keySet().stream()
+            .filter(clientId -> from.equals(nodeByClient.get(clientId)))
+            .limit(count)
+            .toList();
+    for (String clientId : moved) {
+      nodeByClient.remove(clientId);
+      if (reconnects.test(clientId)) {
+        returns.add(
+            new Return(
+                second + reconnectSeconds,
+                nextClientId.apply(clientId),
+                choice.apply(from, address)));
+      }
+    }
+    return moved;
+  }
+
+  @Override
+  public boolean isConnected(String clientId) {
+    return nodeByClient.containsKey(clientId);
+  }
+
+  @Override
+  public boolean isPersistent(String clientId) {
+    return arePersistent;
   }
 }

@@ -1,6 +1,7 @@
 package io.relais.systemtests.cluster;
 
 import static io.relais.systemtests.api.Api.json;
+import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
 import static io.relais.systemtests.telemetry.Asking.soon;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,16 +11,19 @@ import static org.awaitility.Awaitility.await;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
+import io.relais.systemtests.WarmProgram;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +39,7 @@ class RebalanceTest {
             folder,
             _ ->
                 List.of(
+                    "mqtt.maintenance-reason-codes=mqtt-5",
                     "listeners.0.only-when-ready=true",
                     "listeners.0.bind=127.0.0.1:" + ServerProcess.freePort()))) {
       cluster.start("n1", "n2", "n3");
@@ -60,23 +65,28 @@ class RebalanceTest {
 
       cluster.api("n2").post("/api/v1/cluster/rebalance?perSecond=3", "").is(200);
 
-      soon(
-          () ->
-              assertThat(api.get("/api/v1/clients?connected=true").is(200).get("items"))
-                  .hasSize(6));
-      watcher.publish("news", "hello", 1);
-      devices.forEach(
-          (id, device) -> {
-            Packet next = device.expect(Packet.class);
-            if (next instanceof Packet.Disconnect end) {
+      for (int moved : List.of(3, 1)) { // the trial, and then the rest
+        soon(
+            () ->
+                assertThat(api.get("/api/v1/clients?connected=true").is(200).get("items"))
+                    .hasSize(10 - moved));
+        watcher.publish("news", "hello", 1);
+        devices.replaceAll(
+            (id, device) -> {
+              Packet next = device.expect(Packet.class);
+              if (next instanceof Packet.Publish news) {
+                return device.sendPuback(news.packetId());
+              }
+              Packet.Disconnect end = (Packet.Disconnect) next;
               assertThat(end.reason()).isEqualTo(ReasonCode.USE_ANOTHER_SERVER);
               assertThat(end.properties().string(Property.SERVER_REFERENCE))
                   .isEqualTo("127.0.0.1:" + empty.getPort());
               device.close();
-              next = cluster.connect("n2", id, Connecting::persistent).receive();
-            }
-            assertThat(next).isInstanceOf(Packet.Publish.class);
-          });
+              MqttSocket returned = cluster.connect("n2", id, Connecting::persistent);
+              assertThat(returned.receive().topic()).isEqualTo("news");
+              return returned;
+            });
+      }
       soon(
           () ->
               assertThat(api.get("/api/v1/cluster/rebalance").body())
@@ -84,5 +94,33 @@ class RebalanceTest {
       api.post("/api/v1/publish", json("{'topic': 'wills', 'qos': 1, 'payload': 'none'}")).is(200);
       assertThat(watcher.receive().payload()).asString(UTF_8).isEqualTo("none");
     }
+  }
+
+  @Test
+  void the_command_fails_after_three_clients_if_they_do_not_return(@TempDir Path folder)
+      throws IOException {
+    try (var cluster = new LoopbackCluster(folder);
+        var commands = new WarmProgram(folder, Map.of("RELAIS_KEY", key(cluster)), null)) {
+      for (int i = 0; i < 12; i++) {
+        cluster.connect("n1", "d" + i, how -> how.keepAlive(0));
+      }
+      String url = "--url=http://127.0.0.1:" + cluster.node("n2").api().getPort();
+
+      WarmProgram.Ended waited =
+          commands.run(List.of("ctl", "cluster", "rebalance", "--wait", url), PATIENCE);
+
+      assertThat(waited.output()).contains("3 of 3 moved clients have not connected again");
+      assertThat(waited.code()).isEqualTo(1);
+      assertThat(cluster.api("n1").get("/api/v1/clients?connected=true").get("items")).hasSize(9);
+      assertThat(
+              commands
+                  .run(List.of("ctl", "cluster", "rebalance", "--status", url), PATIENCE)
+                  .code())
+          .isEqualTo(1);
+    }
+  }
+
+  private static String key(LoopbackCluster cluster) {
+    return Objects.requireNonNull(cluster.api("n2").token());
   }
 }

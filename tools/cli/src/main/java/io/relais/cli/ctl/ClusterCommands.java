@@ -6,6 +6,8 @@ import io.relais.api.Leader;
 import io.relais.api.NewNode;
 import io.relais.api.Rebalance;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,8 @@ import tools.jackson.databind.JsonNode;
     description = "Shows the cluster, and adds, drains and removes nodes.",
     subcommands = HelpCommand.class)
 final class ClusterCommands implements Callable<Integer> {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Override
@@ -120,7 +124,16 @@ final class ClusterCommands implements Callable<Integer> {
               defaultValue = "100",
               description = "How many clients to move. Default: 100.")
           int perSecond,
-      @Option(names = "--status", description = "Only show how far it is.") boolean status,
+      @Option(
+              names = "--wait",
+              description =
+                  "Wait until it has ended. The exit code is 1 unless the nodes are even.")
+          boolean waits,
+      @Option(
+              names = "--status",
+              description =
+                  "Only show how far it is. The exit code is 1 if clients did not return.")
+          boolean status,
       @Option(names = "--stop", description = "Stop it.") boolean stop)
       throws IOException {
     if (status && stop) {
@@ -136,13 +149,30 @@ final class ClusterCommands implements Callable<Integer> {
               stop || status
                   ? api.call("GET", path, null, JsonNode.class)
                   : api.call("POST", path + "?perSecond=" + perSecond, null, JsonNode.class);
-          asked.tell(answer, describe(Json.MAPPER.treeToValue(answer, Rebalance.class)));
+          while (waits && answer.get("running").booleanValue()) {
+            pause();
+            answer = api.call("GET", path, null, JsonNode.class);
+          }
+          Rebalance last = Json.MAPPER.treeToValue(answer, Rebalance.class);
+          asked.tell(answer, describe(last));
+          if (!stop && (last.lost() != null || (waits && last.problem() != null))) {
+            throw new IOException("The rebalancing has failed");
+          }
         });
+  }
+
+  private static void pause() throws InterruptedIOException {
+    try {
+      Thread.sleep(POLL_INTERVAL);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("Stopped waiting; the rebalancing continues");
+    }
   }
 
   private static String describe(Rebalance last) {
     if (last.running()) {
-      return "Clients are being moved, %d so far. --status shows how far it is."
+      return "Clients are being moved, %d so far. --status shows how far it is, and --status --wait shows the result."
           .formatted(last.sent());
     }
     return last.problem() == null
