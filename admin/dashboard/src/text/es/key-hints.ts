@@ -66,6 +66,7 @@ export const keyHints: typeof French = {
     "tenants-only": "Rechaza los clientes que no pertenecen a ningún inquilino.",
     "use-username-as-client-id": "Sustituye el ID de cliente por el nombre de usuario y rechaza los clientes que no lo tienen.",
     "only-when-ready": "En un clúster, cierra el puerto mientras el nodo se vacía o no está listo, para que un balanceador pruebe otro nodo de inmediato.",
+    "tls-record-bytes": "Con TLS, Relais agrupa los paquetes en registros de hasta este tamaño, de 256 a 16KiB. Los módems celulares necesitan el valor predeterminado.",
     "tls.ca": "Archivo con las autoridades de los certificados de cliente. Relais también busca ahí sus propios certificados intermedios.",
     "tls.ca-directory": "Directorio con más autoridades, preparado con openssl rehash.",
     "tls.client-certificate": "Indica si los clientes necesitan un certificado.",

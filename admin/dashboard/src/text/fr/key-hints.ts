@@ -64,6 +64,7 @@ export const keyHints = {
     "tenants-only": "Refuse les clients qui n’appartiennent à aucun locataire.",
     "use-username-as-client-id": "Remplace l’ID client par le nom d’utilisateur, et refuse les clients qui n’en ont pas.",
     "only-when-ready": "Dans un cluster, ferme le port tant que le nœud se vide ou n’est pas prêt, pour qu’un répartiteur de charge essaie aussitôt un autre nœud.",
+    "tls-record-bytes": "Avec TLS, Relais regroupe les paquets dans des enregistrements de cette taille au plus, de 256 à 16KiB. Les modems cellulaires ont besoin de la valeur par défaut.",
     "tls.ca": "Fichier des autorités pour les certificats clients. Relais y trouve aussi ses propres certificats intermédiaires.",
     "tls.ca-directory": "Répertoire d’autres autorités, préparé par openssl rehash.",
     "tls.client-certificate": "Indique si les clients ont besoin d’un certificat.",

@@ -166,16 +166,18 @@ public record LimitsConfiguration(
     @Key(
             value =
                 "Sends fewer messages than `max-inflight` to a client that [reads slowly](protocol.md#messages-in-flight) and has no Receive Maximum.",
-            setBy = SetBy.FILE)
+            setBy = SetBy.SCOPE)
         @Derived("false where max-inflight is set, else true")
         @Applies(Effect.CONNECT)
+        @NewKey(5)
         boolean inflightPacing,
     @Key(
             value =
                 "Topic aliases that Relais uses in messages to a client that accepts them, 0 to 65535. `0` turns them off.",
-            setBy = SetBy.FILE)
+            setBy = SetBy.SCOPE)
         @Derived("same as topic-alias")
         @Applies(Effect.CONNECT)
+        @NewKey(5)
         int topicAliasOutbound)
     implements BrokerSettings.Limits {
 

@@ -131,9 +131,9 @@ public record ListenerConfiguration(
     @Key(
             value =
                 "With TLS, Relais combines packets in [records](tls.md#record-size) of up to this size, 256 to 16KiB. Cellular modems need the default.",
-            defaultValue = "2KiB",
-            setBy = SetBy.FILE)
+            defaultValue = "2KiB")
         @Applies(Effect.CONNECT)
+        @NewKey(5)
         int tlsRecordBytes) {
 
   static final String ALL = "all";

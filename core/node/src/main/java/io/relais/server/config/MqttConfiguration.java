@@ -4,7 +4,6 @@ import io.relais.broker.BrokerSettings;
 import io.relais.broker.MaintenanceReasonCodes;
 import io.relais.broker.SubscriptionIdentifiers;
 import io.relais.spi.Key;
-import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -69,10 +68,9 @@ public record MqttConfiguration(
         @NewKey(4)
         SubscriptionIdentifiers subscriptionIdentifiers,
     @Key(
-            value =
-                "Which clients get a reason code when a node drains, rebalances, stops or is not ready: `never`, `mqtt-5` or `always`. Otherwise Relais closes the connection without a packet, so that client libraries reconnect. Default: `never`, but `mqtt-5` in installations created by 1.1.0 or earlier.",
-            setBy = SetBy.FILE)
+            "Which clients get a reason code when a node drains, rebalances, stops or is not ready: `never`, `mqtt-5` or `always`. Otherwise Relais closes the connection without a packet, so that client libraries reconnect. Default: `never`, but `mqtt-5` in installations created by 1.1.0 or earlier.")
         @Applies(Effect.CONNECT)
+        @NewKey(5)
         @Nullable MaintenanceReasonCodes maintenanceReasonCodes)
     implements BrokerSettings.Mqtt {
   static final int ACKNOWLEDGE_TOPICS_MAX = 1_000;

@@ -195,6 +195,18 @@ class ConfigurationApiTest {
   }
 
   @Test
+  void setting_max_inflight_even_to_its_default_turns_pacing_off() throws IOException {
+    Api api = api(start(ONE_LISTENER));
+    assertThat(value(api, "limits.inflight-pacing")).isEqualTo("true");
+
+    patch(api, "{'limits.max-inflight': 1024}").is(200);
+    assertThat(value(api, "limits.inflight-pacing")).isEqualTo("false");
+
+    patch(api, "{'limits.inflight-pacing': true}").is(200);
+    assertThat(value(api, "limits.inflight-pacing")).isEqualTo("true");
+  }
+
+  @Test
   void limits_change_while_the_node_runs_and_connected_clients_keep_theirs() throws IOException {
     Relais relais = start(ONE_LISTENER);
     Api api = api(relais);

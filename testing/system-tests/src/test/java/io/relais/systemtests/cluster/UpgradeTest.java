@@ -94,6 +94,8 @@ class UpgradeTest {
       assertThat(storeFormat(name)).hasContent("relais store format 7");
     }
     change(cluster.api(first), newKey).is(200);
+    assertThat(change(cluster.api(first), "'limits.topic-alias-outbound': 0").body())
+        .contains("set it in the configuration file");
     restart(first, null);
     MqttSocket keeper = cluster.connect(first, "keeper", Connecting::persistent);
     for (int number = 0; number < published; number++) {
