@@ -39,7 +39,7 @@ public record BrokerSettings(
     int topicAlias();
 
     /// Topic aliases that the broker may use towards a client.
-    default int topicAliasOutbound() {
+    default int outboundTopicAliases() {
       return topicAlias();
     }
 

@@ -55,7 +55,7 @@ final class PublishWriter {
     this.aliasesMax =
         Math.min(
             connect.intValue(Property.TOPIC_ALIAS_MAXIMUM, 0),
-            settings.limits().topicAliasOutbound());
+            settings.limits().outboundTopicAliases());
   }
 
   /// Whether a QoS 1 or 2 message is not too large for the client.

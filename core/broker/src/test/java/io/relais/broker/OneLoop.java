@@ -40,7 +40,7 @@ final class OneLoop implements AutoCloseable {
 
   /// The limits that tests vary.
   record Options(
-      int maxInflight, boolean inflightPacing, int queueMessages, int topicAliasOutbound) {
+      int maxInflight, boolean inflightPacing, int queueMessages, int outboundTopicAliases) {
     static final Options DEFAULT = new Options(100, true, BACKLOG_MESSAGES_MAX, 10);
 
     private BrokerSettings settings() {
@@ -50,7 +50,7 @@ final class OneLoop implements AutoCloseable {
               maxInflight,
               inflightPacing,
               10,
-              topicAliasOutbound,
+              outboundTopicAliases,
               10,
               100,
               100,
@@ -73,7 +73,7 @@ final class OneLoop implements AutoCloseable {
       int maxInflight,
       boolean inflightPacing,
       int topicAlias,
-      int topicAliasOutbound,
+      int outboundTopicAliases,
       int topicLevels,
       int clientIdBytes,
       int subscriptions,

@@ -30,7 +30,6 @@ final class DerivedDefaults {
       case "ThreadsConfiguration.loops" ->
           Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
       case "LimitsConfiguration.inflight-pacing" -> !written.contains("max-inflight");
-      case "LimitsConfiguration.topic-alias-outbound" -> others.getOrDefault("topic-alias", 0);
       case "ListenerConfiguration.path" ->
           others.get("transport") instanceof Transport transport && transport.isWebSocket()
               ? "/mqtt"

@@ -6,6 +6,7 @@ import io.relais.spi.SetBy;
 import io.relais.spi.Units;
 import io.relais.spi.Violations;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// What is bounded, and by how much. Each limit is of one node; where it says so, of one session.
 public record LimitsConfiguration(
@@ -173,12 +174,11 @@ public record LimitsConfiguration(
         boolean inflightPacing,
     @Key(
             value =
-                "Topic aliases that Relais uses in messages to a client that accepts them, 0 to 65535. `0` turns them off.",
+                "Topic aliases that Relais uses in messages to a client that accepts them, 0 to 65535. `0` turns them off. Default: `topic-alias`.",
             setBy = SetBy.SCOPE)
-        @Derived("same as topic-alias")
         @Applies(Effect.CONNECT)
         @NewKey(5)
-        int topicAliasOutbound)
+        @Nullable Integer topicAliasOutbound)
     implements BrokerSettings.Limits {
 
   /// A session that never expires, as MQTT 5 writes it: [MQTT 5.0, 3.1.2.11.2].
@@ -201,7 +201,7 @@ public record LimitsConfiguration(
     violations.size("client-id-bytes", clientIdBytes, 23, 65_535); // v3: [MQTT-3.1.3-5]
     violations.range("topic-levels", topicLevels, 8, 1024);
     violations.range("topic-alias", topicAlias, 0, 65_535);
-    if (topicAliasOutbound != topicAlias) {
+    if (topicAliasOutbound != null) {
       violations.range("topic-alias-outbound", topicAliasOutbound, 0, 65_535);
     }
     violations.range("receive-maximum", receiveMaximum, 1, 65_535);
@@ -279,7 +279,7 @@ public record LimitsConfiguration(
         flapping,
         rates,
         maxInflight == DEFAULT_MAX_INFLIGHT,
-        topicAlias);
+        null);
   }
 
   /// As in release 5b12257.
@@ -381,6 +381,11 @@ public record LimitsConfiguration(
         Duration.ofSeconds(5),
         flapping,
         rates);
+  }
+
+  @Override
+  public int outboundTopicAliases() {
+    return topicAliasOutbound == null ? topicAlias : topicAliasOutbound;
   }
 
   /// The largest packet that a broker with payloads of at most `payloadBytes` takes, fixed header
