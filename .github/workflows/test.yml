@@ -30,7 +30,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [modules, tools, cluster, faults, servers, browser, install, lint]
+        suite: [modules, tools, cluster, faults, clients, servers, browser, install, lint]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     # The tests install servers from Debian 12, and boot hosts whose files cannot be on an overlay.

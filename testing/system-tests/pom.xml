@@ -305,6 +305,30 @@
       </build>
     </profile>
     <profile>
+      <id>clients</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>clients</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>clients</groups>
+                  <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/clients</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>servers</id>
       <build>
         <plugins>

@@ -11,47 +11,70 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntFunction;
 
-/// A piece of network between clients and a broker that a test can cut: both ends then see a reset,
-/// and nobody connects through it any more.
+/// A TCP forwarder between clients and a broker on the loopback address. A test can cut it: both
+/// ends then see a reset, and it accepts no further connections.
 ///
 /// Owner: the test's thread; virtual threads carry the bytes. The list of sockets is guarded by
 /// itself.
 final class Cable implements AutoCloseable {
-  private final ServerSocket near;
-  private final InetSocketAddress far;
+  private final ServerSocket listener;
+  private final ToIntFunction<Cable> brokerPort;
   private final List<Socket> sockets = new ArrayList<>();
+  private final AtomicInteger connections = new AtomicInteger();
 
-  Cable(InetSocketAddress far) {
-    this.far = far;
+  /// @param brokerPort chooses the destination of each new connection
+  Cable(ToIntFunction<Cable> brokerPort) {
+    this.brokerPort = brokerPort;
     try {
-      near = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+      listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    Thread.ofVirtual().name("cable to " + far).start(this::accept);
+    Thread.ofVirtual().name("cable on port " + port()).start(this::acceptUntilCut);
   }
 
-  InetSocketAddress address() {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), near.getLocalPort());
+  int port() {
+    return listener.getLocalPort();
   }
 
-  private void accept() {
+  /// How many connections it has tried to forward.
+  int connections() {
+    return connections.get();
+  }
+
+  private void acceptUntilCut() {
     try {
       while (true) {
-        Socket client = near.accept();
-        Socket broker = new Socket(far.getAddress(), far.getPort());
-        synchronized (sockets) {
-          sockets.add(client);
-          sockets.add(broker);
-        }
-        Thread.ofVirtual().start(() -> carry(client, broker));
-        Thread.ofVirtual().start(() -> carry(broker, client));
+        forward(listener.accept());
       }
     } catch (IOException e) {
-      // cut, or the broker is gone; both ends of what is open learn of it
-      cut();
+      if (!listener.isClosed()) {
+        throw new UncheckedIOException(e);
+      }
     }
+  }
+
+  private void forward(Socket client) throws IOException {
+    int port = brokerPort.applyAsInt(this);
+    connections.incrementAndGet();
+    var broker = new Socket();
+    synchronized (sockets) {
+      sockets.add(client);
+      sockets.add(broker);
+    }
+    try {
+      broker.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      broker.setTcpNoDelay(true);
+      client.setTcpNoDelay(true);
+    } catch (IOException e) {
+      client.close(); // That is how a load balancer reports a broker that is down.
+      return;
+    }
+    Thread.ofVirtual().start(() -> carry(client, broker));
+    Thread.ofVirtual().start(() -> carry(broker, client));
   }
 
   private static void carry(Socket from, Socket to) {
@@ -59,7 +82,7 @@ final class Cable implements AutoCloseable {
         OutputStream out = to.getOutputStream()) {
       in.transferTo(out);
     } catch (IOException e) {
-      // one side ended: the streams' end closes the other one
+      // One side has ended, and closing the streams passes that on to the other.
       return;
     }
   }
@@ -75,7 +98,7 @@ final class Cable implements AutoCloseable {
   /// Resets all connections, and takes no new ones.
   void cut() {
     try {
-      near.close();
+      listener.close();
       synchronized (sockets) {
         for (Socket socket : sockets) {
           reset(socket);

@@ -5,67 +5,51 @@ import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 
 import io.relais.protocol.ProtocolVersion;
-import java.net.SocketTimeoutException;
 import java.util.List;
-import java.util.function.Supplier;
 
-/// The clients that Relais is tested with, and what each of them can.
+/// The client libraries that Relais is tested with, and what each of them supports.
 enum Library {
-  /// Debian's mosquitto_pub and mosquitto_sub, which are built without WebSocket.
-  MOSQUITTO,
-  PAHO_JAVA_3,
-  PAHO_JAVA_5,
-  HIVEMQ,
-  MQTT_JS,
-  PAHO_PYTHON;
+  LIBMOSQUITTO("libmosquitto"),
+  PAHO_C("Paho C"),
+  PAHO_PYTHON("Paho Python, threaded"),
+  PAHO_PYTHON_ASYNCIO("Paho Python, asyncio"),
+  PAHO_JAVA("Paho Java"),
+  MQTT_JS("MQTT.js"),
+  HIVEMQ("HiveMQ MQTT Client");
 
-  List<ProtocolVersion> versions() {
-    return switch (this) {
-      case MOSQUITTO, MQTT_JS, PAHO_PYTHON -> List.of(MQTT_3_1, MQTT_3_1_1, MQTT_5);
-      case PAHO_JAVA_3 -> List.of(MQTT_3_1, MQTT_3_1_1);
-      case PAHO_JAVA_5 -> List.of(MQTT_5);
-      case HIVEMQ -> List.of(MQTT_3_1_1, MQTT_5);
-    };
+  private final String label;
+
+  Library(String label) {
+    this.label = label;
+  }
+
+  List<ProtocolVersion> protocolVersions() {
+    return this == HIVEMQ ? List.of(MQTT_3_1_1, MQTT_5) : List.of(MQTT_3_1, MQTT_3_1_1, MQTT_5);
   }
 
   List<Transport> transports() {
-    return this == MOSQUITTO ? List.of(Transport.TCP, Transport.TLS) : List.of(Transport.values());
+    return this == LIBMOSQUITTO
+        ? List.of(Transport.TCP, Transport.TLS)
+        : List.of(Transport.values());
   }
 
-  /// Whether it leaves in order but asks for its will (reason 0x04), as mosquitto_sub does in 5.0.
-  boolean leavesWithWill(ProtocolVersion version) {
-    return this == MOSQUITTO && version.isV5();
+  /// The versions of the others are set in the POM and in `package.json`.
+  boolean isFromDebian() {
+    return this != PAHO_JAVA && this != MQTT_JS && this != HIVEMQ;
   }
 
-  /// Connects.
-  ///
-  /// @throws Refused if the broker says no; mosquitto's programs say so at the first publish or
-  ///   subscribe, since each of those is a connection of its own
-  RealClient open(Opening how) {
-    return switch (this) {
-      case MOSQUITTO -> new MosquittoClient(how);
-      case PAHO_JAVA_3 -> patiently(() -> new PahoClient3(how));
-      case PAHO_JAVA_5 -> patiently(() -> new PahoClient5(how));
-      case HIVEMQ -> HiveMqClients.open(how);
-      case MQTT_JS -> new ScriptedClient(ScriptProcess.node(), how);
-      case PAHO_PYTHON -> new ScriptedClient(ScriptProcess.python(), how);
-    };
+  /// Whether an application can receive further messages before it acknowledges the first.
+  boolean hasManualAcknowledgement() {
+    return this == PAHO_JAVA || this == HIVEMQ;
   }
 
-  /// Paho for Java gives the upgrade to a WebSocket one second, which no option changes. A busy
-  /// machine can need more.
-  private static RealClient patiently(Supplier<RealClient> connect) {
-    for (int attemptsLeft = 10; ; attemptsLeft--) {
-      try {
-        return connect.get();
-      } catch (AssertionError e) {
-        Throwable cause = e.getCause();
-        if (attemptsLeft == 1
-            || cause == null
-            || !(cause.getCause() instanceof SocketTimeoutException)) {
-          throw e;
-        }
-      }
-    }
+  /// Whether the library repeats its subscriptions when it reconnects with a clean session.
+  boolean resubscribes() {
+    return this == MQTT_JS || this == HIVEMQ;
+  }
+
+  @Override
+  public String toString() {
+    return label;
   }
 }

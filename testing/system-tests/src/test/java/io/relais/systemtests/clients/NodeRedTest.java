@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Node-RED reads only one Subscription Identifier of a message.
-@Tag("servers")
+@Tag("clients")
 class NodeRedTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final List<String> INPUTS =

@@ -1,5 +1,5 @@
-/// Relais through the eyes of clients that others wrote: what is published arrives, whichever
-/// client, version and transport.
+/// Real client libraries against Relais, with mosquitto for comparison. Each [Library] has one
+/// [Driver], and tests use it through a [RealClient].
 @NullMarked
 package io.relais.systemtests.clients;
 

@@ -97,7 +97,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   }
 
   /// The setting for a cluster of these nodes.
-  String members(String... names) {
+  public String members(String... names) {
     return Stream.of(names)
         .map(one -> one + "=" + address(one))
         .collect(Collectors.joining(",", "cluster.members=", ""));
@@ -234,7 +234,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   }
 
   /// The same for any cluster. On a busy machine, its nodes can lose their leader at any time.
-  static MqttSocket connect(
+  public static MqttSocket connect(
       Supplier<MqttSocket> open, String clientId, UnaryOperator<Connecting> how) {
     return await()
         .pollInSameThread()
@@ -347,6 +347,11 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
 
   @Override
   public void afterEach(ExtensionContext context) throws Exception {
+    stopAll();
+  }
+
+  /// Stops all nodes and deletes their data. Call it if the cluster is not a registered extension.
+  public void stopAll() throws Exception {
     nodes.keySet().forEach(this::kill);
     for (AutoCloseable one : opened) {
       one.close();

@@ -12,33 +12,27 @@ import io.relais.testkit.AgainstBroker;
 import io.relais.testkit.Clients;
 import io.relais.testkit.EachVersion;
 import io.relais.testkit.MqttSocket;
+import io.relais.testkit.ServerProcess;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 
-/// mosquitto_rr asks, a client by hand answers.
+/// What the command-line clients of mosquitto do beyond libmosquitto, with a raw client as their
+/// peer.
 @AgainstBroker
-@Tag("servers")
-class MosquittoRequestTest {
+@Tag("clients")
+class MosquittoProgramsTest {
   @EachVersion
   void a_request_gets_its_answer(ProtocolVersion version, Clients clients) throws Exception {
     String topic = clients.topic();
     String answers = clients.topic();
     MqttSocket responder = clients.connected(version).patience(Duration.ofSeconds(10));
     responder.subscribe(topic, 1);
-    Opening how =
-        new Opening(
-            clients.broker().tcp(),
-            Transport.TCP,
-            version,
-            clients.id(),
-            false,
-            null,
-            null,
-            Path.of("unused"));
-    List<String> command = MosquittoClient.command("mosquitto_rr", how);
+    List<String> command = command("mosquitto_rr", version, clients);
     command.addAll(List.of("-t", topic, "-e", answers, "-m", "how much?", "-q", "1", "-W", "8"));
     if (version.isV5()) {
       command.addAll(List.of("-D", "publish", "correlation-data", "42"));
@@ -62,5 +56,43 @@ class MosquittoRequestTest {
     responder.publish(answerTo, "this much", 1, false, properties);
     assertThat(outcome.get().output()).isEqualTo("this much\n");
     assertThat(outcome.get().exitCode()).isZero();
+  }
+
+  /// At SIGTERM, it sends DISCONNECT. In MQTT 5, that has the reason 0x04, which asks for the will.
+  @EachVersion
+  void a_stopped_subscriber_leaves_its_will_only_in_mqtt_5(
+      ProtocolVersion version, Clients clients) {
+    String topic = clients.topic();
+    MqttSocket publisher = clients.connected(version);
+    MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
+    publisher.publishRetained(topic + "/greeting", "subscribed", 1);
+    List<String> command = command("mosquitto_sub", version, clients);
+    command.addAll(
+        List.of("-t", topic + "/greeting", "--will-topic", topic, "--will-payload", "left"));
+
+    try (var subscriber =
+        ServerProcess.start("mosquitto_sub", command, Path.of("."), "subscribed"::equals)) {
+      subscriber.awaitReady();
+    }
+
+    if (version.isV5()) {
+      assertThat(MqttSocket.text(watcher.receive())).isEqualTo("left");
+    }
+    watcher.expectNothingFrom(publisher);
+  }
+
+  private static List<String> command(String program, ProtocolVersion version, Clients clients) {
+    InetSocketAddress broker = clients.broker().tcp();
+    String versionName =
+        switch (version) {
+          case MQTT_3_1 -> "mqttv31";
+          case MQTT_3_1_1 -> "mqttv311";
+          case MQTT_5 -> "mqttv5";
+        };
+    List<String> command =
+        new ArrayList<>(List.of(Tool.require(program, "mosquitto-clients").toString()));
+    command.addAll(List.of("-h", broker.getHostString(), "-p", String.valueOf(broker.getPort())));
+    command.addAll(List.of("-V", versionName));
+    return command;
   }
 }

@@ -1,0 +1,135 @@
+package io.relais.systemtests.clients;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.testkit.MqttSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/// Subscribers of all libraries that go through a restart or a cluster event together, while
+/// numbered messages are published to them.
+///
+/// Owner: the test's thread.
+final class Fleet implements AutoCloseable {
+  /// Most libraries double their delay after each attempt, so this allows six attempts.
+  static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(75);
+
+  private static final int THREADS = 8;
+
+  private final String topic = ConnectOptions.uniqueName();
+  private final Map<ConnectOptions, RealClient> clients = new ConcurrentHashMap<>();
+  private final List<ConnectOptions> members;
+  private final Supplier<MqttSocket> publishers;
+  private int published;
+  private int connectionsRequired = 1;
+
+  /// @param publishers connects a raw client to a broker that is serving
+  Fleet(List<ConnectOptions> members, Supplier<MqttSocket> publishers) {
+    this.members = members;
+    this.publishers = publishers;
+  }
+
+  /// Connects and subscribes all clients, and waits until each has received a first message.
+  void connect() {
+    Parallel.map(members, THREADS, this::connect);
+    publishNext();
+    Polling.until(ClientEvents.STALL_TIMEOUT, () -> allHaveReceived(0));
+  }
+
+  private RealClient connect(ConnectOptions options) {
+    try {
+      RealClient client = RealClient.connect(options);
+      clients.put(options, client);
+      client.subscribe(topic, 1);
+      return client;
+    } catch (AssertionError | Refused e) {
+      throw new AssertionError(options.setup() + " could not join: " + e.getMessage(), e);
+    }
+  }
+
+  /// Publishes the next number to all clients, at QoS 1.
+  void publishNext() {
+    try (MqttSocket publisher = publishers.get()) {
+      publisher.publish(topic, String.valueOf(published++), 1);
+      publisher.disconnect();
+    }
+  }
+
+  /// Declares that the event has ended every connection.
+  void requireReconnect() {
+    connectionsRequired = 2;
+  }
+
+  /// How many clients have lost their first connection.
+  long interruptedClients() {
+    return clients.values().stream()
+        .filter(client -> !Observation.ofConnection(client).isCorrect())
+        .count();
+  }
+
+  /// Waits for the clients to come back, and checks what each has received. A client with a clean
+  /// session misses what is published before it subscribes again, so publishing continues.
+  Map<ConnectOptions, Observation> observeRecovery() {
+    int firstAfterEvent = published;
+    Polling.until(
+        RECONNECT_TIMEOUT,
+        () -> {
+          if (allHaveReceived(firstAfterEvent)) {
+            return true;
+          }
+          if (published == firstAfterEvent || isAnySubscriberWaiting(firstAfterEvent)) {
+            publishNext();
+          }
+          return false;
+        });
+    publishNext();
+    return Parallel.map(members, members.size(), options -> Observation.of(() -> observe(options)));
+  }
+
+  private boolean allHaveReceived(int number) {
+    return clients.values().stream().allMatch(client -> hasReceived(client, number));
+  }
+
+  private boolean isAnySubscriberWaiting(int number) {
+    return clients.values().stream()
+        .anyMatch(client -> client.events().isConnected() && !hasReceived(client, number));
+  }
+
+  /// Whether the client has received this number or a later one.
+  private static boolean hasReceived(RealClient client, int number) {
+    return client.events().payloads().stream().anyMatch(text -> Integer.parseInt(text) >= number);
+  }
+
+  private Observation observe(ConnectOptions options) {
+    RealClient client = requireNonNull(clients.get(options));
+    ClientEvents events = client.events();
+    if (!events.isConnected() || events.connections() < connectionsRequired) {
+      return new Observation(false, "did not reconnect " + events.problems());
+    }
+    client.awaitPayload(String.valueOf(published - 1));
+    client.publish(topic + "/reply", 1, new byte[0]);
+
+    var connection =
+        new Observation(true, "receives and publishes on connection " + events.connections());
+    if (!options.setup().persistent()) {
+      return connection;
+    }
+    // QoS 1 may repeat a message whose acknowledgement was lost with the connection.
+    List<String> received = events.payloads().stream().distinct().toList();
+    return connection.and(Observation.ofSequence(received, MessageFlows.numbers(published)));
+  }
+
+  @Override
+  public void close() {
+    Parallel.map(
+        clients.values(),
+        members.size(),
+        client -> {
+          client.close();
+          return client;
+        });
+  }
+}
