@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// ESLint checks TypeScript and JavaScript, Prettier checks the layout of TypeScript, and
-/// shellcheck checks shell scripts: every file that is not listed as exempt. With
+/// ESLint checks TypeScript and JavaScript, Prettier checks the layout of TypeScript, flake8 checks
+/// Python, and shellcheck checks shell scripts: every file that is not listed as exempt. With
 /// `-Drelais.write=true`, Prettier formats its files.
 @Tag("lint")
 class LintTest {
@@ -58,6 +58,7 @@ class LintTest {
     Files.writeString(root.resolve("page.test.mjs"), "misspelt();\n");
     Files.writeString(root.resolve("tool"), "#!/bin/sh\nrm $1\n");
     Files.writeString(root.resolve("part.sh"), "# shellcheck shell=sh\ncd \"$1\"\n");
+    Files.writeString(root.resolve("driver.py"), "import os\n");
     Files.writeString(root.resolve("relais"), "#!/bin/sh\nrm $1\n");
 
     assertThat(findings(root, false))
@@ -65,6 +66,7 @@ class LintTest {
         .containsSubsequence("page.test.mjs", "no-undef")
         .containsSubsequence("In tool line 2", "SC2086")
         .containsSubsequence("In part.sh line 2", "SC2164")
+        .containsSubsequence("driver.py:1", "F401")
         .doesNotContain("In relais");
   }
 
@@ -118,9 +120,12 @@ class LintTest {
             formats ? "--write" : "--check");
     List<String> shellcheck =
         List.of(Tool.require("shellcheck", "shellcheck").toString(), "--external-sources");
+    List<String> flake8 = List.of(Tool.require("flake8", "flake8").toString(), "--isolated");
+    List<String> python = files.stream().filter(file -> file.endsWith(".py")).toList();
     return findings(eslint, scripts, root)
         + findings(prettier, typescript, root)
-        + findings(shellcheck, shell, root);
+        + findings(shellcheck, shell, root)
+        + findings(flake8, python, root);
   }
 
   private static String findings(List<String> linter, List<String> files, Path root) {
