@@ -24,7 +24,7 @@ class PaceTest {
   private final PriorityQueue<Flight> flying =
       new PriorityQueue<>(
           Comparator.comparingLong(Flight::answerMillis)
-              .thenComparing(flight -> flight.sent.number));
+              .thenComparingInt(flight -> flight.sent.number));
   private long now;
   private long freeMillis;
   private long answers;
