@@ -16,16 +16,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A subscriber with room for one unacknowledged message, so that QoS 0 overtakes QoS 1. Each test
 /// runs with a transient and a persistent session. A payload begins with its topic.
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class RetainedOrderTest {
   private final OneLoop node = new OneLoop(new OneLoop.Options(1, false, 100, 0));
   private final List<QueueEntry> queue = new ArrayList<>();
-  private OneLoop.Connected client;
-  private Subscription subscription;
+  private final OneLoop.Connected client;
+  private final Subscription subscription;
+
+  RetainedOrderTest(boolean persistent) throws MalformedPacket {
+    client = node.connect("c", ProtocolVersion.MQTT_5, persistent, OneLoop.receiveMaximum(1));
+    subscription = client.subscribe("#", 1);
+  }
 
   @AfterEach
   void close() {
@@ -37,11 +44,9 @@ class RetainedOrderTest {
   }
 
   /// Subscribes while these retained messages exist with QoS 1.
-  private void subscribe(boolean persistent, String... retained) throws MalformedPacket {
-    client = node.connect("c", ProtocolVersion.MQTT_5, persistent, OneLoop.receiveMaximum(1));
-    subscription = client.subscribe("#", 1);
+  private void subscribe(String... retained) throws MalformedPacket {
     var stored = new StoredSubscription(SubscriptionFilter.parse("#"), 1, false, false, 0, 0);
-    if (persistent) {
+    if (client.session.isPersistent()) {
       client.outbound.retained().begin(List.of(stored), _ -> true, () -> {});
       List.of(retained).forEach(payload -> enqueue(message(payload, 1, true), true));
       node.lane.answer(new Outcome.RetainedQueued(List.of(), null, 0, retained.length));
@@ -80,11 +85,10 @@ class RetainedOrderTest {
     return client.payloads();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_retained_value_for_a_new_subscription_is_left_out_after_a_newer_one(boolean persistent)
+  @Test
+  void a_retained_value_for_a_new_subscription_is_left_out_after_a_newer_one()
       throws MalformedPacket {
-    subscribe(persistent, "a offline", "b offline", "c offline");
+    subscribe("a offline", "b offline", "c offline");
     publish("a online", 0, true);
     publish("b online", 0, true);
     assertThat(client.payloads()).containsExactly("a offline", "a online", "b online");
@@ -97,11 +101,10 @@ class RetainedOrderTest {
         .isEqualTo(queue.size());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void an_overtaken_live_message_is_delivered_and_followed_by_the_newest_value(boolean persistent)
+  @Test
+  void an_overtaken_live_message_is_delivered_and_followed_by_the_newest_value()
       throws MalformedPacket {
-    subscribe(persistent, "a fills the window");
+    subscribe("a fills the window");
     publish("b offline", 1, true);
     publish("b starting", 0, true);
     publish("b online", 0, true);
@@ -112,11 +115,9 @@ class RetainedOrderTest {
             "a fills the window", "b starting", "b online", "b offline", "b online", "b asleep");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void messages_that_are_not_retained_neither_replace_nor_repeat_anything(boolean persistent)
-      throws MalformedPacket {
-    subscribe(persistent, "a fills the window", "b state");
+  @Test
+  void messages_that_are_not_retained_neither_replace_nor_repeat_anything() throws MalformedPacket {
+    subscribe("a fills the window", "b state");
     publish("c event", 1, false);
     publish("b event", 0, false);
     publish("c state", 0, true);
@@ -125,11 +126,9 @@ class RetainedOrderTest {
         .containsExactly("a fills the window", "b event", "c state", "b state", "c event");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_value_that_has_not_changed_is_sent_once_for_each_message(boolean persistent)
-      throws MalformedPacket {
-    subscribe(persistent, "a fills the window", "b online");
+  @Test
+  void a_value_that_has_not_changed_is_sent_once_for_each_message() throws MalformedPacket {
+    subscribe("a fills the window", "b online");
     publish("b online", 0, true);
 
     assertThat(acknowledgeAll()).containsExactly("a fills the window", "b online", "b online");
