@@ -93,6 +93,9 @@ class RebalanceTest {
                   .isEqualTo(json("{'running':false,'sent':4,'problem':null}")));
       api.post("/api/v1/publish", json("{'topic': 'wills', 'qos': 1, 'payload': 'none'}")).is(200);
       assertThat(watcher.receive().payload()).asString(UTF_8).isEqualTo("none");
+      devices
+          .values()
+          .forEach(MqttSocket::expectSilence); // all are connected, and got no duplicate
     }
   }
 
