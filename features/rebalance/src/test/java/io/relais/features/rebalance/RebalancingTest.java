@@ -15,6 +15,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RebalancingTest implements Rebalancing.Cluster {
   private record Return(int second, String clientId, String node) {}
@@ -129,6 +131,33 @@ class RebalancingTest implements Rebalancing.Cluster {
     connect("n2", 10);
 
     assertThat(run().lost()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 7})
+  void a_stream_of_new_clients_does_not_hide_the_loss_of_clean_sessions(int secondsBetween) {
+    arePersistent = false;
+    reconnects = _ -> false;
+    for (int i = 1; i <= 100; i++) {
+      returns.add(new Return(i * secondsBetween, "new-" + i, "n2"));
+    }
+
+    assertThat(run().lost()).isEqualTo(3);
+  }
+
+  @Test
+  void clients_with_assigned_ids_can_be_moved_while_new_clients_arrive() {
+    arePersistent = false;
+    nodeByClient.clear();
+    for (int i = 0; i < 90; i++) {
+      nodeByClient.put("relais-%022d".formatted(i), "n0");
+    }
+    nextClientId = before -> before.replace("relais-0", "relais-1");
+    for (int i = 1; i <= 100; i++) {
+      returns.add(new Return(i, "new-" + i, "n" + i % 3));
+    }
+
+    assertThat(run().problem()).isNull();
   }
 
   @Test

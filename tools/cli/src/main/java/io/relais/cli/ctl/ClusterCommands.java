@@ -175,6 +175,9 @@ final class ClusterCommands implements Callable<Integer> {
       return "Clients are being moved, %d so far. --status shows how far it is, and --status --wait shows the result."
           .formatted(last.sent());
     }
+    if (last.lost() != null) {
+      return "The rebalancing has stopped: %s.".formatted(last.problem());
+    }
     return last.problem() == null
         ? "The nodes were even after %d clients were moved.".formatted(last.sent())
         : "No rebalancing runs: %s. %d clients were moved.".formatted(last.problem(), last.sent());
