@@ -570,9 +570,7 @@ final class Outbound {
   /// Adds a message to the window.
   Sent onSent(long sequence, int packetId, State state, int payloadBytes, @Nullable String topic) {
     Sent sent = window.add(sequence, packetId, state, loop.nowMillis(), payloadBytes, topic);
-    if (state != State.RELEASED) {
-      pace.onSent(sent);
-    }
+    pace.onSent(sent);
     return sent;
   }
 
@@ -587,7 +585,6 @@ final class Outbound {
     if (sent.state != State.SENT_QOS_1) {
       throw wrongAck(PacketType.PUBACK, packetId, 2);
     }
-    pace.onAnswer(sent, loop.nowMillis());
     onAcknowledged(sent); // whatever its reason says [MQTT-4.4.0-2] [MQTT-4.8.2-6]
   }
 
@@ -621,7 +618,6 @@ final class Outbound {
       out.writeAck(PacketType.PUBREL, packetId, 0, version);
       return;
     }
-    pace.onAnswer(sent, loop.nowMillis());
     if (reasonCode >= 0x80) {
       onAcknowledged(sent);
       return;
@@ -652,6 +648,7 @@ final class Outbound {
   /// The client has received the message completely.
   private void onAcknowledged(Sent sent) {
     long sequence = sent.sequence;
+    pace.onAnswer(sent, loop.nowMillis());
     window.finish(sent);
     timer.onAcknowledged(sequence);
     if (persistent) {

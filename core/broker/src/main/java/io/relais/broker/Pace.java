@@ -70,7 +70,8 @@ final class Pace {
     message.bytesSoFar = sentBytes;
   }
 
-  /// The client has sent its first answer to a message.
+  /// The client has finished with a message. At QoS 2, that is PUBCOMP, because many libraries give
+  /// the message to the application only at PUBREL.
   void onAnswer(Window.Sent message, long nowMillis) {
     if (nowMillis != lastAnswerMillis) { // a fast client sends hundreds of answers at once
       measure(message, nowMillis);

@@ -224,6 +224,24 @@ class OutboundTest {
     }
   }
 
+  /// Paho answers PUBLISH at once, and gives the message to the application at PUBREL.
+  @Test
+  void at_qos_2_the_pace_follows_pubcomp() throws MalformedPacket {
+    var client = connect(Properties.NONE);
+    Subscription subscription = client.subscribe("t", 2);
+    IntStream.range(0, 70).forEach(_ -> offer(subscription, "a", 2));
+    for (int packetId = 1; packetId <= Pace.LEAST; packetId++) {
+      client.outbound.onPubrec(packetId, 0);
+    }
+
+    for (int packetId = 1; packetId <= Pace.LEAST; packetId++) {
+      node.pass(40);
+      client.outbound.onPubcomp(packetId);
+    }
+
+    assertThat(client.outbound.inFlightMessages()).isBetween(1, Pace.LEAST);
+  }
+
   @ParameterizedTest
   @CsvSource({"MQTT_3_1_1", "MQTT_5"})
   void without_pacing_a_silent_client_gets_the_whole_window_at_once(ProtocolVersion version)
