@@ -8,7 +8,7 @@ import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Sockets;
-import io.relais.broker.listener.TlsRecords;
+import io.relais.broker.listener.TlsWriter;
 import io.relais.broker.trace.Probe;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketEncoder;
@@ -39,7 +39,7 @@ final class Outbox implements Loop.Buffered {
   private final BufferPool buffers;
   private final DirectMemory directMemory;
   private final Channel channel;
-  private final @Nullable TlsRecords records;
+  private final @Nullable TlsWriter tls;
   private byte[] array = NONE;
   private int end;
   private int usual; // bytes that left the last time: as much is borrowed at once
@@ -60,7 +60,7 @@ final class Outbox implements Loop.Buffered {
     this.buffers = buffers;
     this.directMemory = directMemory;
     this.channel = channel;
-    this.records = TlsRecords.takeOver(channel);
+    this.tls = TlsWriter.takeOver(channel, this::allocate);
   }
 
   /// @param by sees all packets from now on; null: nobody does
@@ -399,10 +399,8 @@ final class Outbox implements Loop.Buffered {
   ///
   /// @return the same buffer, with what the caller must still write
   private ByteBuf writeAllButLastRecord(ByteBuf packets) {
-    if (records != null) {
-      for (int at = 0, next; (next = records.endOfRecord(array, at, end)) < end; at = next) {
-        channel.write(packets.readRetainedSlice(next - at), channel.voidPromise());
-      }
+    if (tls != null) {
+      tls.writeAllButLast(packets, array, !unflushed);
     }
     return packets;
   }

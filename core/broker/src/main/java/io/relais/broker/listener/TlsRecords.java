@@ -1,9 +1,5 @@
 package io.relais.broker.listener;
 
-import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandler;
-import org.jspecify.annotations.Nullable;
-
 /// Decides which MQTT packets share a TLS record. Mosquitto writes one record for each packet, and
 /// clients have come to depend on two effects of that:
 ///
@@ -31,17 +27,10 @@ public final class TlsRecords {
     this.framingBytes = isWebSocket ? WEBSOCKET_HEADER_BYTES : 0;
   }
 
-  /// From now on, each buffer that is written to the channel begins a new record.
-  ///
-  /// @return null if the channel does not use TLS
-  public static @Nullable TlsRecords takeOver(Channel channel) {
-    SslHandler tls = channel.pipeline().get(SslHandler.class);
-    if (tls == null) {
-      return null;
-    }
-    tls.setWrapDataSize(0);
-    ListenerSettings listener = channel.attr(Peer.KEY).get().listener();
-    return new TlsRecords(listener.tlsRecordBytes(), listener.transport().isWebSocket());
+  /// The size of a write on the wire. Two neighboring records together exceed the limit, which
+  /// bounds their number.
+  int encryptedBytesMax(int bytes) {
+    return bytes + (2 * (bytes / contentBytesMax) + 3) * RECORD_OVERHEAD_BYTES;
   }
 
   /// Finds the end of the next record of a write.
@@ -49,7 +38,7 @@ public final class TlsRecords {
   /// @param from the beginning of a packet
   /// @param end the end of the write. The last packet may lack its payload, which follows in a
   ///   separate buffer
-  public int endOfRecord(byte[] packets, int from, int end) {
+  int endOfRecord(byte[] packets, int from, int end) {
     int at = endOfPacket(packets, from);
     int room = contentBytesMax - (at - from) - framingBytes;
     while (at < end) {
