@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
-import io.relais.storage.DataDirectory;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
@@ -16,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// New installations get a changed default, and the data of earlier releases keeps the old one.
 class ChangedDefaultsTest {
   private static final String SETTING = "mqtt.maintenance-reason-codes";
-  private static final String LAST_WITH_OLD_DEFAULT = "f1594ca0";
+  static final String LAST_WITH_OLD_DEFAULT = "f1594ca0";
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
   private final Path data = cluster.home().resolve("n1");
@@ -89,20 +87,6 @@ class ChangedDefaultsTest {
     }
   }
 
-  @Test
-  @Tag("cluster")
-  void a_node_with_an_empty_disk_gets_the_old_default_from_its_cluster() throws IOException {
-    var sample = new Sample(LAST_WITH_OLD_DEFAULT, Sample.Kind.CLUSTER);
-    sample.unpack(cluster.home());
-    DataDirectory.delete(cluster.home().resolve("n3"));
-
-    sample.start(cluster);
-
-    assertThat(sample.names())
-        .extracting(node -> shownValue(cluster.api(node)))
-        .containsExactly("mqtt-5", "mqtt-5", "mqtt-5");
-  }
-
   static List<Sample> nodesWithOldDefault() {
     return Stream.of("5b12257", "ee8dce79", "b4ad7f43", LAST_WITH_OLD_DEFAULT)
         .map(release -> new Sample(release, Sample.Kind.NODE))
@@ -128,7 +112,7 @@ class ChangedDefaultsTest {
     return client;
   }
 
-  private static String shownValue(Api api) {
+  static String shownValue(Api api) {
     return api.get("/api/v1/configuration?limit=1000")
         .is(200)
         .get("items")

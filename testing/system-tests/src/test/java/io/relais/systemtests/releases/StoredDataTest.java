@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.server.store.StoreFiles;
+import io.relais.storage.DataDirectory;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.testkit.Clients;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -71,6 +73,22 @@ class StoredDataTest {
     sample.unpack(cluster.home());
 
     givesEverythingBack(sample, true);
+  }
+
+  /// All samples of clusters have the same ports, so only this class may start them.
+  @Test
+  @Tag("cluster")
+  void a_node_with_an_empty_disk_gets_the_old_defaults_from_its_cluster() throws IOException {
+    var sample = new Sample(ChangedDefaultsTest.LAST_WITH_OLD_DEFAULT, Sample.Kind.CLUSTER);
+    sample.unpack(cluster.home());
+    DataDirectory.delete(cluster.home().resolve("n3"));
+    cluster.embed();
+
+    sample.start(cluster);
+
+    assertThat(sample.names())
+        .extracting(node -> ChangedDefaultsTest.shownValue(cluster.api(node)))
+        .containsExactly("mqtt-5", "mqtt-5", "mqtt-5");
   }
 
   /// @param isDirectory then it has a history, and gets a process that is killed again
