@@ -87,6 +87,7 @@ class ChangingMembersTest {
 
   @Test
   void removed_nodes_release_what_they_held_and_stay_out() throws IOException {
+    cluster.share("mqtt.maintenance-reason-codes=mqtt-5");
     cluster.create("n1", "n2", "n3");
     cluster.connect("n3", "holder", how -> how).subscribe("$exclusive/job", 1);
     cluster.kill("n3");
