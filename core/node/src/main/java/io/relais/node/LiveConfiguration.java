@@ -271,17 +271,13 @@ final class LiveConfiguration implements RunningConfiguration {
     Plan plan = plan(stored(schema, isShared(), revision, values));
     Store store = broker.administration().store();
     if (store.isShared()) {
-      String why =
-          store.isFinalized()
-              ? "nodes of 1.1.0, which this cluster admits, do not know it; set it in the configuration file"
-              : Store.NOT_FINALIZED;
       // Not the plan's changes: a value that equals the default changes nothing, but is stored.
       Map<String, JsonNode> before = stored(schema, store, keyring).values();
       for (Map.Entry<String, JsonNode> one : values.entrySet()) {
         if (!one.getValue().equals(before.get(one.getKey()))) {
           String key = schema.newKeyIn(one.getKey(), one.getValue(), store.format()).orElse(null);
           if (key != null) {
-            throw new Unfit(List.of(new FieldError(key, "cannot be set: " + why)));
+            throw new Unfit(List.of(new FieldError(key, "cannot be set: " + Store.NOT_FINALIZED)));
           }
         }
       }

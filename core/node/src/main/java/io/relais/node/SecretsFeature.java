@@ -10,6 +10,7 @@ import io.relais.node.secrets.Secrets;
 import io.relais.node.secrets.SecretsWatch;
 import io.relais.runtime.Worker;
 import io.relais.server.config.Configuration;
+import io.relais.storage.ClusterFormats;
 import java.time.Duration;
 import java.util.List;
 
@@ -30,7 +31,9 @@ final class SecretsFeature implements Feature {
             keyring,
             exchange,
             () -> lacksLinks ? Boolean.TRUE : context.configuration().secrets().keyInBackups());
-    if (!lacksLinks && store.isFinalized() && store.generation() > Generation.UP_TO_1_1) {
+    if (!lacksLinks
+        && store.format() >= ClusterFormats.FOURTH
+        && store.generation() > Generation.UP_TO_1_1) {
       secrets.onNewInstallation();
     }
     var watch =

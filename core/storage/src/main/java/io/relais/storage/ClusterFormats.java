@@ -13,7 +13,7 @@ import java.io.IOException;
 /// @param newest the last format that it can read
 public record ClusterFormats(int written, int oldest, int newest) {
   /// This build, in a cluster that has switched on its newest format.
-  public static final ClusterFormats OWN = new ClusterFormats(4, 1, 4);
+  public static final ClusterFormats OWN = new ClusterFormats(5, 1, 5);
 
   /// The format that brought queues, replay, SCRAM, non-voting members and store format 6.
   public static final int SECOND = 2;
@@ -21,6 +21,10 @@ public record ClusterFormats(int written, int oldest, int newest) {
   /// The format that brought outdated wills, separate copies, [Command.Renumber], encrypted secrets
   /// and store format 7.
   public static final int FOURTH = 4;
+
+  /// The format that brought corrections of the history in streams, the history's present
+  /// summaries, and store format 8.
+  public static final int FIFTH = 5;
 
   public ClusterFormats writing(int format) {
     return new ClusterFormats(format, oldest, newest);

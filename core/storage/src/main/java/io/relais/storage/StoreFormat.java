@@ -12,7 +12,7 @@ public final class StoreFormat {
   static final int OLDEST = 5;
 
   /// Formats 2 to 4 were never released.
-  public static final List<Integer> KNOWN = List.of(FIRST, OLDEST, 6, DataDirectory.FORMAT);
+  public static final List<Integer> KNOWN = List.of(FIRST, OLDEST, 6, 7, DataDirectory.FORMAT);
 
   private static final String PREFIX = "relais store format ";
 
@@ -20,9 +20,10 @@ public final class StoreFormat {
 
   /// The format whose records a cluster format writes.
   static int of(int clusterFormat) {
-    return clusterFormat < ClusterFormats.SECOND
-        ? OLDEST
-        : clusterFormat < ClusterFormats.FOURTH ? 6 : DataDirectory.FORMAT;
+    if (clusterFormat < ClusterFormats.FOURTH) {
+      return clusterFormat < ClusterFormats.SECOND ? OLDEST : 6;
+    }
+    return clusterFormat < ClusterFormats.FIFTH ? 7 : DataDirectory.FORMAT;
   }
 
   /// The line that names a format in a data directory or a backup.

@@ -45,10 +45,10 @@ class UpgradeTest {
   private int published;
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3})
+  @ValueSource(ints = {1, 2, 3, 4})
   void nothing_is_lost_and_the_way_back_is_open_until_the_upgrade_is_finalized(int format)
       throws IOException {
-    Path previous = format == 3 ? PREVIOUS : null;
+    Path previous = format == 4 ? PREVIOUS : null;
     if (previous == null) {
       cluster.embed();
     }
@@ -68,7 +68,12 @@ class UpgradeTest {
       refusesWhatOldNodesCannotRead(cluster.api(first));
       refusesNewKeysThatChangeNothing(cluster.api(first));
     }
-    String newKey = format == 3 ? "'mqtt.subscription-identifiers': 'separate'" : REPUBLISH;
+    String newKey =
+        switch (format) {
+          case 4 -> "'limits.topic-alias-outbound': 0";
+          case 3 -> "'mqtt.subscription-identifiers': 'separate'";
+          default -> REPUBLISH;
+        };
     assertThat(change(cluster.api(first), newKey).body()).contains("relais ctl cluster finalize");
     cluster.api(first).put("/api/v1/rules/old", Api.json("{'filter': 'old/+'}")).is(204);
     cluster.connect(first, "edge", how -> how).publish("spBv1.0/g/NBIRTH/e", "\u0018\u0000", 1);
@@ -84,18 +89,16 @@ class UpgradeTest {
                     .contains("upgrade or remove " + order.getLast()));
     restart(order.getLast(), null);
     await().atMost(PATIENCE).until(() -> cluster.alarms(first).contains("upgrade-pending"));
-    assertThat(storeFormat(first)).hasContent("relais store format " + (format == 1 ? 5 : 6));
+    assertThat(storeFormat(first)).hasContent(storeFormatOf(format));
 
     assertThat(cluster.api(first).get("/api/v1/nodes").body()).contains("\"upgradePending\":true");
     cluster.ctl(first, "finalize");
 
     for (String name : ALL) {
       await().atMost(PATIENCE).until(() -> subscribeToQueue(name) == ReasonCode.granted(1));
-      assertThat(storeFormat(name)).hasContent("relais store format 7");
+      assertThat(storeFormat(name)).hasContent("relais store format 8");
     }
     change(cluster.api(first), newKey).is(200);
-    assertThat(change(cluster.api(first), "'limits.topic-alias-outbound': 0").body())
-        .contains("set it in the configuration file");
     restart(first, null);
     MqttSocket keeper = cluster.connect(first, "keeper", Connecting::persistent);
     for (int number = 0; number < published; number++) {
@@ -151,8 +154,8 @@ class UpgradeTest {
       Files.writeString(
           membership,
           Files.readString(membership)
-              .replace("\n0 4\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
-      Files.writeString(storeFormat(name), "relais store format " + (format == 1 ? 5 : 6) + "\n");
+              .replace("\n0 5\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
+      Files.writeString(storeFormat(name), storeFormatOf(format) + "\n");
     }
     cluster.create(ALL);
   }
@@ -176,6 +179,10 @@ class UpgradeTest {
   private ReasonCode subscribeToQueue(String node) {
     MqttSocket worker = cluster.connect(node, "worker", Connecting::persistent);
     return worker.suback(Properties.NONE, subscription("$queue/jobs/jobs", 1)).reasons().getFirst();
+  }
+
+  private static String storeFormatOf(int clusterFormat) {
+    return "relais store format " + List.of(5, 6, 6, 7).get(clusterFormat - 1);
   }
 
   private Path storeFormat(String node) {
