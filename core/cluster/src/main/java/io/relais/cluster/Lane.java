@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The connection of one loop to the [Store]. The store applies commands in the order in which the
 /// loop submits them, and returns the outcomes on the loop in the same order, after they are stored
-/// safely. Nothing is sent before [#flush], which the loop calls once in each turn.
+/// safely. A single node makes an exception for QoS 0 messages and the upkeep of streams: their
+/// outcomes do not wait for the sync. Nothing is sent before [#flush], which the loop calls once in
+/// each turn.
 ///
 /// Owner: the loop.
 public interface Lane {
@@ -51,6 +53,13 @@ public interface Lane {
   /// Reads a page of a stream. It has only messages that survive a power cut, so no offset is ever
   /// seen with two different messages.
   void readStream(long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page);
+
+  /// Reads a page of a stream without causing a sync. On a single node, the caller may use only the
+  /// messages below [io.relais.storage.Streams#syncedOffset].
+  default void readSyncedStream(
+      long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
+    readStream(stream, from, bytesMax, page);
+  }
 
   /// Reads a page of a queue. On a single node, it includes everything that was submitted before.
   /// In a cluster, earlier commands may still be on their way.

@@ -28,19 +28,16 @@ final class LocalOrder implements Order {
 
   private static final long IDLE_MILLIS_MAX = 100;
 
-  /// How long a command may wait for a sync if no client is waiting for it.
-  private static final long UNSYNCED_MILLIS_MAX = 5;
-
   private final NodeState own;
   private final State state;
   private final Requests requests;
   private final long incarnation;
   private final DiskSpace space;
+  private final SyncSchedule syncSchedule;
 
   // Used only by the applier.
   private final List<Request> answers = new ArrayList<>();
   private final List<Request> unsynced = new ArrayList<>(); // to be answered with the next sync
-  private long unsyncedMillis; // since when there are some
 
   /// Also releases the sessions that had a connection when the node last stopped.
   LocalOrder(String node, NodeState own, Requests requests, long reserveBytes) {
@@ -48,6 +45,7 @@ final class LocalOrder implements Order {
     this.own = own;
     this.state = own.state;
     this.requests = requests;
+    this.syncSchedule = own.syncSchedule;
     this.space = new DiskSpace(own.tables, reserveBytes);
     this.incarnation = state.incarnation(node) + 1;
     state.beginBatch(own.clock.millis());
@@ -121,9 +119,8 @@ final class LocalOrder implements Order {
       boolean idle = batch.isEmpty() && state.nextDueMillis() > now && !state.hasGarbage();
       if (!idle) {
         apply(batch, now);
-      } else if (!unsynced.isEmpty() && (last || now - unsyncedMillis >= UNSYNCED_MILLIS_MAX)) {
-        own.commit();
-        requests.answer(unsynced);
+      } else if (now >= syncSchedule.dueMillis() || (last && syncSchedule.isPending())) {
+        sync(now);
       } else if (last) {
         return;
       } else {
@@ -133,8 +130,19 @@ final class LocalOrder implements Order {
   }
 
   private long idleNanos(long now) {
-    long millis = Math.min(IDLE_MILLIS_MAX, Math.max(1, state.nextDueMillis() - now));
-    return TimeUnit.MILLISECONDS.toNanos(unsynced.isEmpty() ? millis : 1);
+    long dueMillis = Math.min(state.nextDueMillis(), syncSchedule.dueMillis());
+    return TimeUnit.MILLISECONDS.toNanos(Math.clamp(dueMillis - now, 1, IDLE_MILLIS_MAX));
+  }
+
+  private void sync(long now) {
+    own.commit();
+    syncSchedule.onSync(now);
+    requests.answer(unsynced);
+  }
+
+  private static boolean canWaitForInterval(Request request) {
+    return request instanceof Submission submission
+        && SyncSchedule.canWaitForInterval(submission.command);
   }
 
   /// Applies requests until the batch is large enough for a write. The rest stays for the next
@@ -152,19 +160,27 @@ final class LocalOrder implements Order {
                 ? state.apply(submission.command, now)
                 : DiskSpace.FULL;
       }
-      awaited |= request.isAwaited();
+      awaited |= request.isAwaited() && !canWaitForInterval(request);
       applied.add(request);
     }
-    if (awaited || !unsynced.isEmpty() && now - unsyncedMillis >= UNSYNCED_MILLIS_MAX) {
-      own.commit();
-      requests.answer(unsynced);
-    } else if (state.position() != before) {
+    boolean hasChanged = state.position() != before;
+    if (hasChanged) {
+      syncSchedule.onUnsyncedWrite();
+    }
+    boolean syncs = awaited || now >= syncSchedule.dueMillis();
+    if (syncs) {
+      sync(now);
+    } else if (hasChanged) {
       state.commitLater(own.clock.millis());
-      unsyncedMillis = unsynced.isEmpty() ? now : unsyncedMillis;
     }
     own.ask(applied);
     for (Request request : applied) {
-      (awaited || request instanceof Read<?> ? answers : unsynced).add(request);
+      if (syncs || request instanceof Read<?> || canWaitForInterval(request)) {
+        answers.add(request);
+      } else {
+        unsynced.add(request);
+        syncSchedule.onOutcomeHeld(now);
+      }
     }
     // Effects come before answers. So if a client publishes again after an acknowledgement, the new
     // message comes after them.

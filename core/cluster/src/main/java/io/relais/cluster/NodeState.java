@@ -24,6 +24,7 @@ final class NodeState {
   final State state;
   final LateEffects effects = new LateEffects();
   final SyncTimes syncs;
+  final SyncSchedule syncSchedule = new SyncSchedule(); // of a single node
   final Replication replication = new Replication();
   private volatile long startMillis;
   private final long startNanos;

@@ -290,6 +290,12 @@ final class Requests {
     }
 
     @Override
+    public void readSyncedStream(
+        long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
+      gathered.add(new Read<>(this, true, state -> state.readStream(stream, from, bytesMax), page));
+    }
+
+    @Override
     public void readQueue(
         String clientId,
         long fromSequence,

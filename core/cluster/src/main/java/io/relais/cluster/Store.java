@@ -18,6 +18,7 @@ import io.relais.storage.table.StoreFailure;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
@@ -38,6 +39,14 @@ public final class Store implements AutoCloseable {
   /// Why a feature is refused, see [#isFinalized].
   public static final String NOT_FINALIZED =
       "this is new in this version of Relais; upgrade all nodes, then run `relais ctl cluster finalize`";
+
+  /// The default of `mqtt.sync-interval`.
+  public static final ChangedDefault<Duration> SYNC_INTERVAL =
+      new ChangedDefault<>(
+          "mqtt.sync-interval",
+          Generation.AFTER_1_1,
+          SyncSchedule.SHORTEST,
+          Duration.ofSeconds(10));
 
   /// A node whose commands have waited this long for the cluster refuses new clients.
   public static final long SILENCE_MILLIS_MAX = 5_000;
@@ -331,6 +340,19 @@ public final class Store implements AutoCloseable {
 
   public StateSizes sizes() {
     return own.state.sizes();
+  }
+
+  /// Sets how long a single node can leave writes unsynced if no client is waiting for them. This
+  /// has no effect in a cluster. Any thread.
+  public void setSyncInterval(Duration interval) {
+    own.syncSchedule.setInterval(interval);
+  }
+
+  /// How long a message in a stream can wait for its sync. Zero if the wait is too short to matter,
+  /// as in a cluster. Any thread.
+  public Duration syncDelay() {
+    Duration interval = own.syncSchedule.interval();
+    return isShared() || interval.compareTo(SyncSchedule.SHORTEST) <= 0 ? Duration.ZERO : interval;
   }
 
   /// Any thread.

@@ -14,6 +14,7 @@ import io.relais.storage.State;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.StoredSubscription;
 import io.relais.storage.table.HeapTables;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -143,6 +144,21 @@ class StoreTest {
 
     assertThat(order).hasSize(100).startsWith("outcome 0", "outcome 1").endsWith("outcome 99");
     assertThat(store.sizes().retainedMessages()).isEqualTo(100);
+  }
+
+  @Test
+  void qos_0_waits_for_the_sync_interval_but_qos_1_is_synced_before_its_outcome() throws Exception {
+    store.setSyncInterval(Duration.ofMinutes(10));
+    List<Long> syncsAtOutcome = new ArrayList<>();
+    for (int qos : List.of(1, 0, 0, 1)) {
+      lane.submit(
+          new Command.Append(Message.of("t", new byte[1], qos, true), null, 0, 0, List.of(), 0),
+          _ -> syncsAtOutcome.add(store.syncs().count()));
+      lane.flush();
+      loop.runOne();
+    }
+
+    assertThat(syncsAtOutcome).containsExactly(1L, 1L, 1L, 2L);
   }
 
   @Test

@@ -7,6 +7,8 @@ import io.relais.server.config.Loaded;
 import io.relais.server.config.Origin;
 import io.relais.server.config.Setting;
 import io.relais.server.config.Spelling;
+import io.relais.spi.Units;
+import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /// Shows the operator which value of each [ChangedDefault] applies to this installation.
 final class ChangedDefaults {
   private static final Logger LOG = LoggerFactory.getLogger(ChangedDefaults.class);
-  private static final List<ChangedDefault<?>> ALL = List.of(MaintenanceReasonCodes.DEFAULT);
+  private static final List<ChangedDefault<?>> ALL =
+      List.of(MaintenanceReasonCodes.DEFAULT, Store.SYNC_INTERVAL);
 
   private ChangedDefaults() {}
 
@@ -47,6 +50,10 @@ final class ChangedDefaults {
   }
 
   private static String text(Object value) {
-    return value instanceof Enum<?> constant ? Spelling.kebab(constant) : value.toString();
+    return switch (value) {
+      case Enum<?> constant -> Spelling.kebab(constant);
+      case Duration duration -> Units.duration(duration);
+      default -> value.toString();
+    };
   }
 }

@@ -421,6 +421,7 @@ final class LiveConfiguration implements RunningConfiguration {
     // From here on, nothing can fail.
     prepared.use();
     broker.change(Settings.broker(to));
+    Stores.setSyncInterval(broker.administration().store(), to);
     QueuesAndStreams.follow(to, broker.administration());
     node.controls().rules().change(Settings.rules(to), rulesOrigin(next));
     node.controls().rewrites().change(Settings.rewrites(to), rewriteOrigin(next));

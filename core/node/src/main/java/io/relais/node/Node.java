@@ -187,6 +187,7 @@ public final class Node implements AutoCloseable {
     Administration administration = broker.administration();
     Store store = administration.store();
     ChangedDefaults.logOldValues(startup.loaded(), store);
+    Stores.setSyncInterval(store, configuration);
     var context = new FeatureContext(this, features);
     secrets =
         features.start(unused -> new SecretsFeature(context, keyring, exchange), context).secrets;

@@ -160,4 +160,12 @@ final class Stores {
         reserveBytes,
         cluster.log() == null ? null : cluster.log().settings().server());
   }
+
+  /// Puts `mqtt.sync-interval` into effect. A store in memory has no syncs to save.
+  static void setSyncInterval(Store store, Configuration configuration) {
+    if (store.isDurable()) {
+      store.setSyncInterval(
+          Store.SYNC_INTERVAL.resolve(configuration.mqtt().syncInterval(), store));
+    }
+  }
 }

@@ -296,8 +296,8 @@ public final class State implements KeptState, AutoCloseable {
     streams.endBatch();
     replayStreams.endBatch();
     write(sync);
-    streams.publish();
-    if (replayStreams.publish()) {
+    streams.publish(sync);
+    if (replayStreams.publish(sync)) {
       effects.replayStreamsChanged();
     }
     messages.onBatchEnded();

@@ -46,6 +46,7 @@ public final class Streams {
   private final Set<StoredStream> changed = new LinkedHashSet<>();
   private final Map<Long, StreamState> published = new ConcurrentHashMap<>();
   private final Map<String, StreamState> byName = new ConcurrentHashMap<>();
+  private final Map<Long, Long> firstUnsynced = new ConcurrentHashMap<>(); // offsets, by ID
   private long totalBytes;
   private volatile long bytesMax = Long.MAX_VALUE;
   private volatile Runnable listener = () -> {};
@@ -74,9 +75,19 @@ public final class Streams {
     return stream == null || stream.wanted().isEmpty() ? null : stream;
   }
 
+  /// The offset below which the messages of a stream are synced on this node.
+  public long syncedOffset(StreamState stream) {
+    return Math.min(stream.next(), firstUnsynced.getOrDefault(stream.id(), Long.MAX_VALUE));
+  }
+
   /// The limit for all streams together.
   public long bytesMax() {
     return bytesMax;
+  }
+
+  /// The size that each stream can keep, however large the others are.
+  public long fairShareBytes() {
+    return bytesMax / Math.max(1, published.size());
   }
 
   /// @param quick runs on the applier's thread after each batch that has changed a stream
@@ -286,11 +297,20 @@ public final class Streams {
   /// Called after the last write of a batch.
   ///
   /// @return whether any stream has changed
-  boolean publish() {
+  boolean publish(boolean isSynced) {
+    if (isSynced && !firstUnsynced.isEmpty()) {
+      firstUnsynced.clear();
+    }
     if (changed.isEmpty()) {
       return false;
     }
-    changed.forEach(this::publish);
+    for (StoredStream stream : changed) {
+      StreamState before = published.get(stream.id);
+      if (!isSynced) { // first, so that no reader sees the new messages without this mark
+        firstUnsynced.putIfAbsent(stream.id, before == null ? 0 : before.next());
+      }
+      publish(stream);
+    }
     changed.clear();
     listener.run();
     return true;
@@ -301,6 +321,7 @@ public final class Streams {
     if (stream.isGone()) {
       byId.remove(stream.id);
       published.remove(stream.id);
+      firstUnsynced.remove(stream.id);
     } else {
       published.put(stream.id, state);
     }

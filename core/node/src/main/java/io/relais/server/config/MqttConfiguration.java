@@ -71,7 +71,12 @@ public record MqttConfiguration(
             "Which clients get a reason code when a node drains, rebalances, stops or is not ready: `never`, `mqtt-5` or `always`. Otherwise Relais closes the connection without a packet, so that client libraries reconnect. Default: `never`, but `mqtt-5` in installations created by 1.1.0 or earlier.")
         @Applies(Effect.CONNECT)
         @NewKey(5)
-        @Nullable MaintenanceReasonCodes maintenanceReasonCodes)
+        @Nullable MaintenanceReasonCodes maintenanceReasonCodes,
+    @Key(
+            "How often a single node syncs QoS 0 messages to disk, if they are retained or recorded by a data rule. A longer interval spares an SD card, but a power cut loses the messages of the last interval, and sinks and value alarms get them later. 5ms to 10m. Default: `10s`, but `5ms` in installations created by 1.1.0 or earlier.")
+        @Applies(Effect.NOW)
+        @NewKey(5)
+        @Nullable Duration syncInterval)
     implements BrokerSettings.Mqtt {
   static final int ACKNOWLEDGE_TOPICS_MAX = 1_000;
 
@@ -80,6 +85,9 @@ public record MqttConfiguration(
     Violations violations = new Violations();
     violations.range("max-qos", maxQos, 0, 2);
     violations.range("sys-interval", sysInterval, Duration.ZERO, Duration.ofDays(1));
+    if (syncInterval != null) {
+      violations.range("sync-interval", syncInterval, Duration.ofMillis(5), Duration.ofMinutes(10));
+    }
     if (responseInformation != null) {
       int bytes = responseInformation.getBytes(StandardCharsets.UTF_8).length;
       violations.require(
@@ -118,6 +126,7 @@ public record MqttConfiguration(
         acknowledgeTopics,
         controlCharacters,
         subscriptionIdentifiers,
+        null,
         null);
   }
 

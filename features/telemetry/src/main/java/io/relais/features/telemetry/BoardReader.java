@@ -16,6 +16,8 @@ import io.relais.telemetry.history.TagFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -32,6 +34,9 @@ final class BoardReader {
   private static final int POINTS = 150;
   private static final long DAY_SECONDS = 86_400;
 
+  /// A board counts as open for this long after it was read.
+  private static final long OPEN_NANOS = TimeUnit.MINUTES.toNanos(2);
+
   private record Recent(BoardValues values, long untilNanos) {}
 
   private record Sparkline(List<List<Object>> points, long untilMillis) {}
@@ -41,6 +46,7 @@ final class BoardReader {
   private final Supplier<List<Alarm.Watch>> watches;
   private final Clock clock;
   private final Map<Board, CompletableFuture<Recent>> recent = new ConcurrentHashMap<>();
+  private final Map<Board, Long> lastReadNanos = new ConcurrentHashMap<>();
   private final Semaphore turns = new Semaphore(2, true);
 
   BoardReader(HistoryCalls history, Supplier<List<Alarm.Watch>> watches, Clock clock) {
@@ -111,6 +117,7 @@ final class BoardReader {
   }
 
   private Recent fill(Board board, long begun) {
+    flush(board);
     sparklines.values().removeIf(one -> one.untilMillis < clock.millis());
     List<Alarm.Watch> alarms = watches.get();
     var values =
@@ -118,6 +125,16 @@ final class BoardReader {
     // A board that is slow to read is read less often.
     return new Recent(
         values, begun + Math.max(TimeUnit.SECONDS.toNanos(1), 4 * (clock.nanos() - begun)));
+  }
+
+  /// A board that stays open must not cause further syncs, so it gets new values with the regular
+  /// syncs of the store. Only its first reading forces one.
+  private void flush(Board board) {
+    Set<String> measurements = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    board.tiles().forEach(tile -> measurements.add(tile.measurement()));
+    long now = clock.nanos();
+    lastReadNanos.values().removeIf(nanos -> now - nanos > OPEN_NANOS);
+    history.flushForBoard(measurements, lastReadNanos.put(board, now) == null);
   }
 
   private BoardValues.Tile fill(Board.Tile tile, List<Alarm.Watch> alarms) {

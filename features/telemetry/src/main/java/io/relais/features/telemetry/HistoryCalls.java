@@ -178,6 +178,19 @@ final class HistoryCalls {
     }
   }
 
+  /// Lets the history write the messages that are waiting for its next commit.
+  ///
+  /// @param measurement empty: all
+  private void flush(String measurement) {
+    telemetry.flushHistory(
+        name -> measurement.isEmpty() || name.equalsIgnoreCase(measurement), true);
+  }
+
+  /// See [Telemetry#flushHistory].
+  void flushForBoard(Set<String> measurements, boolean includesUnsynced) {
+    telemetry.flushHistory(measurements::contains, includesUnsynced);
+  }
+
   // ---- series
 
   private NavigableMap<String, Measurement> byName() {
@@ -187,6 +200,7 @@ final class HistoryCalls {
   }
 
   private Items<io.relais.api.Measurement> measurements(Call call) {
+    flush("");
     var all = byName();
     return Pages.of(
         all.navigableKeySet(),
@@ -212,6 +226,7 @@ final class HistoryCalls {
     String wanted = Objects.requireNonNullElse(call.query("measurement"), "");
     Predicate<String> holding = call.holding("filter");
     TagFilter tags = tags(call);
+    flush(wanted);
     List<Found> found =
         byName().tailMap(after[0]).values().stream()
             .filter(one -> wanted.isEmpty() || one.name().equalsIgnoreCase(wanted))
@@ -359,7 +374,9 @@ final class HistoryCalls {
   }
 
   private Curves curves(Call call) {
-    return curves(query(call, true));
+    Query query = query(call, true);
+    flush(query.measurement());
+    return curves(query);
   }
 
   Curves curves(Query query) {
@@ -391,6 +408,7 @@ final class HistoryCalls {
   }
 
   private SqlResult sql(Call call) {
+    flush("");
     Rows found = ask(queries -> queries.sql(statement(call)));
     return new SqlResult(found.columns(), found.rows(), found.truncated());
   }
@@ -399,6 +417,7 @@ final class HistoryCalls {
 
   private void export(Call call) throws IOException {
     Query query = query(call, false);
+    flush(query.measurement());
     send(
         call,
         query.measurement().replaceAll("[^\\w-]", "_"),
@@ -406,6 +425,7 @@ final class HistoryCalls {
   }
 
   private void exportSql(Call call) throws IOException {
+    flush("");
     send(call, "history", ask(queries -> queries.export(statement(call), format(call))));
   }
 

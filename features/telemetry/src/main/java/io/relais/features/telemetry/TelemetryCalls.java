@@ -63,7 +63,7 @@ record TelemetryCalls(
             "List the history and the other sinks with their counters")
         .givesPageOf(TelemetrySink.class)
         .of(NodeScope.listed(TelemetrySink.class, (all, unused) -> onceEach(all)))
-        .by(unused -> new Items<>(telemetry.sinks().stream().map(this::told).toList(), null));
+        .by(unused -> sinks());
     operations
         .post(
             "/api/v1/sinks/{name}/test",
@@ -76,7 +76,13 @@ record TelemetryCalls(
     new FailureCalls("sink", leader, telemetry::failures).addTo(operations, audit);
   }
 
+  private Items<TelemetrySink> sinks() {
+    telemetry.flushAll(unused -> true);
+    return new Items<>(telemetry.sinks().stream().map(this::told).toList(), null);
+  }
+
   private Items<TelemetryRule> rules(Call call) {
+    telemetry.flushAll(unused -> true);
     var all = new TreeMap<String, RuleStatus>();
     telemetry.rules().forEach(one -> all.put(one.rule().name(), one));
     String name = call.query("name");
@@ -110,6 +116,7 @@ record TelemetryCalls(
 
   private Items<UnreadMessage> failures(Call call) {
     String name = call.path("name");
+    telemetry.flushAll(name::equals);
     RuleStatus rule =
         telemetry.rules().stream()
             .filter(one -> one.rule().name().equals(name))

@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,9 +54,6 @@ final class Follower implements Worker.Task {
   private static final long PAGE_BYTES = 1 << 20;
   private static final long BATCH_BYTES = 6 << 20;
 
-  /// With more rules than this, the history gets their small batches together.
-  private static final int FEW_RULES = 8;
-
   /// In one turn. The first batch of a rule may create its measurement, and other rules wait for
   /// that.
   private static final int FIRST_BATCHES_MAX = 64;
@@ -67,8 +65,18 @@ final class Follower implements Worker.Task {
   /// @param name of the sink
   /// @param key its name in streams
   /// @param isOnDuty whether this node writes to the sink now
+  /// @param forcesSyncs whether messages must not wait for the store's sync interval
   record Task(
-      String name, String key, int batchPoints, Duration batchTime, BooleanSupplier isOnDuty) {}
+      String name,
+      String key,
+      int batchPoints,
+      Duration batchTime,
+      BooleanSupplier isOnDuty,
+      boolean forcesSyncs) {
+    Task(String name, String key, int batchPoints, Duration batchTime, BooleanSupplier isOnDuty) {
+      this(name, key, batchPoints, batchTime, isOnDuty, false);
+    }
+  }
 
   /// Can replace the contents of the sink between two batches.
   interface Repair {
@@ -100,7 +108,8 @@ final class Follower implements Worker.Task {
         new DeliveryMachine(clock, Backoff.DEFAULT, PROBE_PAUSE, new SplittableRandom());
     final TreeMap<Long, Runnable> commits = new TreeMap<>(); // by the offset that they lead to
     final ArrayDeque<StreamBlock.Entry> page = new ArrayDeque<>(); // only during its turn
-    long end;
+    long end; // of the messages that the schedule has released
+    boolean isEndSynced;
     boolean hasAskedSink;
     boolean triesAlone;
     boolean couldSkip;
@@ -122,6 +131,7 @@ final class Follower implements Worker.Task {
 
   final Task task;
   final Failures failures;
+  final ReadSchedule schedule;
   private final Clock clock;
   private final OutageLog outage;
   private final Sink sink;
@@ -153,6 +163,7 @@ final class Follower implements Worker.Task {
     this.outage = new OutageLog(LOG, "sink " + task.name);
     this.sink = sink;
     this.store = store;
+    this.schedule = new ReadSchedule(store, clock, task);
     this.rules = List.of();
     this.lane = store.lane(Runnable::run);
     store.streams().all().forEach(stream -> endsAtStart.put(stream.id(), stream.next()));
@@ -205,6 +216,7 @@ final class Follower implements Worker.Task {
     boolean hasWritten = false;
     int firsts = 0;
     List<Place> small = new ArrayList<>();
+    schedule.beginTurn();
     for (ActiveRule active : current) {
       long lookedMillis = clock.millis();
       StreamState stream = store.streams().get(active.rule().name());
@@ -214,15 +226,17 @@ final class Follower implements Worker.Task {
       }
       followed.add(stream.name());
       Place place = place(active, stream, stored);
-      long waiting = stream.next() - place.offset;
-      if (waiting <= 0 && store.hasQuorum()) {
+      if (place.offset >= stream.next() && store.hasQuorum()) {
         place.upToMillis = lookedMillis;
       }
+      long waiting = place.end - place.offset;
       boolean isDue =
-          waiting >= task.batchPoints || waiting > 0 && clock.nanos() - place.dueNanos >= 0;
+          schedule.isRequested(stream, place.offset)
+              || waiting >= task.batchPoints
+              || waiting > 0 && clock.nanos() - place.dueNanos >= 0;
       if (isDue
           && sink instanceof History
-          && current.size() > FEW_RULES
+          && current.size() > 1
           && stream.bytes() < PAGE_BYTES / 16
           && !place.triesAlone
           && place.delivery.problem() == null) {
@@ -266,10 +280,12 @@ final class Follower implements Worker.Task {
             : Math.max(stored.offset(), place.offset);
     if (place == null || place.stream != stream.id() || !place.active.equals(active)) {
       place = new Place(stream.id(), active);
+      place.end = stream.next();
       places.put(stream.name(), place);
     }
     place.offset = offset;
-    place.end = stream.next();
+    place.end = Math.max(place.end, schedule.end(stream, offset));
+    place.isEndSynced = !store.isShared() && place.end <= store.streams().syncedOffset(stream);
     place.delivery.onQueued(offset, place.end);
     commit(place);
     return place;
@@ -401,7 +417,11 @@ final class Follower implements Worker.Task {
     ArrayDeque<StreamBlock.Entry> page = place.page;
     if (page.isEmpty() || page.getFirst().offset() != from) {
       var answer = new ArrayBlockingQueue<List<StreamBlock>>(1);
-      lane.readStream(place.stream, from, PAGE_BYTES, answer::add);
+      if (place.isEndSynced) {
+        lane.readSyncedStream(place.stream, from, PAGE_BYTES, answer::add);
+      } else {
+        lane.readStream(place.stream, from, PAGE_BYTES, answer::add);
+      }
       lane.flush();
       page.clear();
       answer.take().forEach(block -> page.addAll(block.entries()));
@@ -561,6 +581,41 @@ final class Follower implements Worker.Task {
       wokenNanos = clock.nanos();
       worker.wake();
     }
+  }
+
+  /// Lets the follower write the messages that are waiting only to save syncs.
+  ///
+  /// @param isChosen selects rules by name
+  /// @param includesUnsynced whether the store is made to sync its newest messages too
+  /// @return tells when there is nothing more to wait for
+  BooleanSupplier flush(Predicate<String> isChosen, boolean includesUnsynced) {
+    Map<Long, Long> ends = new HashMap<>(); // by stream
+    for (ActiveRule active : rules) {
+      String name = active.rule().name();
+      StreamState stream = isChosen.test(name) ? store.streams().get(name) : null;
+      if (stream != null) {
+        long end = includesUnsynced ? stream.next() : store.streams().syncedOffset(stream);
+        long offset = storedOffset(stream.id());
+        if (offset < end && !schedule.isBacklogLarge(stream, offset)) {
+          schedule.request(stream, end);
+          ends.put(stream.id(), end);
+        }
+      }
+    }
+    if (!ends.isEmpty()) {
+      worker.wake();
+    }
+    return () -> {
+      ends.entrySet().removeIf(end -> storedOffset(end.getKey()) >= end.getValue());
+      return ends.isEmpty() || worker.isStopped() || problem() != null;
+    };
+  }
+
+  /// @return the highest number if the stream no longer has this follower
+  private long storedOffset(long streamId) {
+    StreamState stream = store.streams().withId(streamId);
+    StreamState.Position position = stream == null ? null : stream.followers().get(task.key);
+    return position == null ? Long.MAX_VALUE : position.offset();
   }
 
   List<ActiveRule> rules() {

@@ -22,9 +22,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +44,12 @@ public final class Telemetry implements AutoCloseable {
   private static final Duration BATCH_TIME = Duration.ofMillis(250);
   private static final Duration REPUBLISH_TIME = Duration.ofMillis(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration FLUSH_POLL = Duration.ofMillis(2);
+
+  /// Unless somebody reads the history, it commits once in this many sync intervals of the store.
+  private static final int SYNCS_PER_COMMIT = 6;
 
   private record Running(NamedSink settings, Follower follower) {}
 
@@ -88,7 +98,10 @@ public final class Telemetry implements AutoCloseable {
             transfers == null
                 ? () -> false
                 : new HistoryRepair(store, transfers, history, keeper.ownHistory(), clock)::look);
-    alarms = new ValueAlarms(history.queries()::measurements, store::logTimeMillis, clock);
+    historyFollower.schedule.setWriteInterval(this::commitInterval);
+    alarms =
+        new ValueAlarms(
+            history.queries()::measurements, store::logTimeMillis, this::alarmLagMillis, clock);
     alarmFollower =
         new Follower(
             new Follower.Task(
@@ -99,7 +112,12 @@ public final class Telemetry implements AutoCloseable {
     republisher =
         new Follower(
             new Follower.Task(
-                Republisher.NAME, Republisher.KEY, BATCH_POINTS, REPUBLISH_TIME, store::leads),
+                Republisher.NAME,
+                Republisher.KEY,
+                BATCH_POINTS,
+                REPUBLISH_TIME,
+                store::leads,
+                true),
             new Republisher(store, rules, throttle, clock),
             store,
             clock);
@@ -109,6 +127,7 @@ public final class Telemetry implements AutoCloseable {
   /// changed continue undisturbed.
   public synchronized void change(TelemetrySettings next) {
     if (!(hasBegun && next.equals(settings)) && !checks.isStopped()) {
+      flushChangedRules(next);
       hasBegun = true;
       settings = next;
       apply();
@@ -199,6 +218,64 @@ public final class Telemetry implements AutoCloseable {
       watchValues(); // the leader may have changed
     }
     return BATCH_TIME.multipliedBy(1 + rules.size() / 500);
+  }
+
+  // ---- messages that wait to save syncs
+
+  private Duration commitInterval() {
+    return Collections.min(
+        List.of(
+            store.syncDelay().multipliedBy(SYNCS_PER_COMMIT), settings.backlogAge().dividedBy(4)));
+  }
+
+  /// For how long the value alarms have not seen the newest messages of a rule.
+  private long alarmLagMillis(String rule) {
+    Duration delay = store.syncDelay();
+    long lagMax = delay.isZero() ? 0 : delay.plus(BATCH_TIME.multipliedBy(2)).toMillis();
+    return Math.clamp(clock.millis() - alarmFollower.upToMillis(rule), 0, lagMax);
+  }
+
+  /// Brings the history up to date for a query, and waits for that for a short time.
+  ///
+  /// @param isChosen selects measurements by name
+  /// @param includesUnsynced false for a reader that polls all day, so that it causes no further
+  ///   syncs of the store
+  public void flushHistory(Predicate<String> isChosen, boolean includesUnsynced) {
+    flush(List.of(historyFollower), isChosen, includesUnsynced);
+  }
+
+  /// Brings the history, the sinks and the value alarms up to date for some rules.
+  public void flushAll(Predicate<String> isChosen) {
+    flush(followers(), isChosen, true);
+  }
+
+  /// Waiting messages belong to the rules as they were when the messages arrived.
+  private void flushChangedRules(TelemetrySettings next) {
+    Set<Rule> kept = Set.copyOf(next.rules());
+    flushAll(
+        settings.rules().stream()
+                .filter(rule -> !kept.contains(rule))
+                .map(Rule::name)
+                .collect(Collectors.toSet())
+            ::contains);
+  }
+
+  private void flush(
+      List<Follower> followers, Predicate<String> isChosen, boolean includesUnsynced) {
+    if (store.syncDelay().isZero()) {
+      return;
+    }
+    List<BooleanSupplier> flushes =
+        followers.stream().map(follower -> follower.flush(isChosen, includesUnsynced)).toList();
+    long start = clock.nanos();
+    try {
+      while (!flushes.stream().allMatch(BooleanSupplier::getAsBoolean)
+          && clock.nanos() - start < FLUSH_TIMEOUT.toNanos()) {
+        Thread.sleep(FLUSH_POLL);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   // ---- for operators
@@ -374,6 +451,7 @@ public final class Telemetry implements AutoCloseable {
   @Override
   public synchronized void close() {
     checks.stop();
+    flushAll(unused -> true);
     followers().forEach(Follower::stop);
     try {
       for (Follower follower : followers()) {

@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -88,11 +89,15 @@ final class ValueAlarms implements Sink {
   private final Clock clock;
   private final Past past;
   private final LongSupplier steadyMillis;
+  private final ToLongFunction<String> lagMillis;
   private final Map<Key, Watch> watches = new LinkedHashMap<>();
   private Map<String, List<Key>> byRule = Map.of();
   private long heapBytes;
 
-  ValueAlarms(Past past, LongSupplier steadyMillis, Clock clock) {
+  /// @param lagMillis for how long the newest messages of a rule have been waiting for a sync.
+  ///   Conditions are judged as of that much earlier, so that the wait does not look like silence
+  ValueAlarms(Past past, LongSupplier steadyMillis, ToLongFunction<String> lagMillis, Clock clock) {
+    this.lagMillis = lagMillis;
     this.clock = clock;
     this.past = past;
     this.steadyMillis = steadyMillis;
@@ -158,10 +163,26 @@ final class ValueAlarms implements Sink {
   @Override
   public synchronized void write(Batch batch, Rejections rejections) {
     long now = steadyMillis.getAsLong();
+    long wall = clock.millis();
+    long lag = lagMillis.applyAsLong(batch.measurement());
     for (Key key : byRule.getOrDefault(batch.measurement(), List.of())) {
       Watch watch = requireNonNull(watches.get(key));
-      batch.points().forEach(point -> see(key.condition, watch, point, batch.lastMillis(), now));
+      for (Point point : batch.points()) {
+        long pointMillis = TimeUnit.NANOSECONDS.toMillis(point.timeNanos());
+        long arrival = Math.min(Math.max(pointMillis, batch.firstMillis()), batch.lastMillis());
+        see(
+            key.condition,
+            watch,
+            point,
+            batch.lastMillis(),
+            now - Math.clamp(wall - arrival, 0, lag));
+      }
     }
+  }
+
+  /// The time up to which the messages of a condition's rule have been seen.
+  private long seenUpToMillis(Key key) {
+    return steadyMillis.getAsLong() - lagMillis.applyAsLong(key.rule);
   }
 
   private void see(
@@ -250,11 +271,10 @@ final class ValueAlarms implements Sink {
   synchronized List<Trouble> troubles() {
     List<Trouble> found = new ArrayList<>();
     heapBytes = 0;
-    long now = steadyMillis.getAsLong();
     Map<Key, Map<String, Watched>> met = new LinkedHashMap<>();
-    watches.forEach((key, watch) -> met.put(key, meeting(key, watch, now)));
+    watches.forEach((key, watch) -> met.put(key, meeting(key, watch, seenUpToMillis(key))));
     chooseListed(met.values());
-    met.forEach((key, series) -> describe(key, series, now, found));
+    met.forEach((key, series) -> describe(key, series, seenUpToMillis(key), found));
     if (heapBytes >= HEAP_BYTES_MAX) {
       found.addFirst(
           new Trouble(
@@ -270,9 +290,9 @@ final class ValueAlarms implements Sink {
   /// Whether the values are known to be in order. A missing alarm does not prove that, because it
   /// takes its time to come again after a start.
   synchronized boolean isNormal(Trouble.Origin origin) {
-    long now = steadyMillis.getAsLong();
     for (Map.Entry<Key, Watch> one : watches.entrySet()) {
       if (one.getKey().origin(origin.tags()).equals(origin)) {
+        long now = seenUpToMillis(one.getKey());
         Duration silence = one.getKey().condition.silence();
         Map<String, Watched> all = one.getValue().series;
         Collection<Watched> meant =

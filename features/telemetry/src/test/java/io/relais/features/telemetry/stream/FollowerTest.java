@@ -143,6 +143,74 @@ class FollowerTest {
     return IntStream.range(0, below).boxed().toList();
   }
 
+  /// Records a message as a QoS 0 publish does, which causes no sync.
+  private void record(int number) {
+    var outcome = new CompletableFuture<Outcome>();
+    lane.submitLater(
+        new Command.RecordMessage(
+            Message.of("" + number, "1".getBytes(UTF_8), 0, false), clock.millis()),
+        outcome::complete);
+    lane.flush();
+    outcome.join();
+  }
+
+  private void batchSyncs() throws InterruptedException {
+    store.setSyncInterval(Duration.ofMinutes(10));
+    follower.step();
+  }
+
+  @Test
+  void a_message_waits_for_the_next_sync_and_reading_it_causes_no_further_one() throws Exception {
+    batchSyncs();
+    record(0);
+    runTwoMinutes();
+    assertThat(taken).isEmpty();
+
+    awaitStore();
+    long syncs = store.syncs().count();
+    record(1);
+    runTwoMinutes();
+
+    assertThat(taken).containsExactly(0);
+    assertThat(store.syncs().count()).isEqualTo(syncs);
+  }
+
+  @Test
+  void a_flush_or_a_full_batch_forces_the_sync() throws Exception {
+    batchSyncs();
+    long syncs = store.syncs().count();
+    record(0);
+    assertThat(follower.flush(_ -> true, false).getAsBoolean()).as("nothing is synced").isTrue();
+    assertThat(follower.flush(_ -> true, true).getAsBoolean()).isFalse();
+    follower.step();
+    assertThat(taken).containsExactly(0);
+    assertThat(store.syncs().count()).isEqualTo(syncs + 1);
+
+    IntStream.rangeClosed(1, 100).forEach(this::record);
+    follower.step();
+
+    assertThat(taken).isEqualTo(numbers(101));
+  }
+
+  @Test
+  void synced_messages_wait_for_the_write_interval_unless_they_are_flushed() throws Exception {
+    batchSyncs();
+    follower.schedule.setWriteInterval(() -> Duration.ofMinutes(3));
+    publish(0, 1);
+    follower.step();
+    publish(1, 2);
+    runTwoMinutes();
+    assertThat(taken).containsExactly(0);
+    runTwoMinutes();
+    assertThat(taken).containsExactly(0, 1);
+
+    publish(2, 3);
+    var unused = follower.flush("r"::equals, false);
+    follower.step();
+
+    assertThat(taken).containsExactly(0, 1, 2);
+  }
+
   @Test
   void a_destination_that_asks_for_a_pause_gets_it() throws Exception {
     failure = new Sink.TryLater("busy", Duration.ofMinutes(3));

@@ -23,7 +23,9 @@ class ValueAlarmsTest {
   private static final long MINUTE = 60_000;
 
   private long now = 1_000 * MINUTE;
-  private final ValueAlarms alarms = new ValueAlarms(List::of, () -> now, new ManualClock());
+  private long lag;
+  private final ManualClock clock = new ManualClock();
+  private final ValueAlarms alarms = new ValueAlarms(List::of, () -> now, _ -> lag, clock);
 
   private void watch(@Nullable Double above, Duration duration, @Nullable Duration silence) {
     var condition = new Rule.Condition("check", "t", Map.of(), above, null, duration, silence);
@@ -62,6 +64,38 @@ class ValueAlarmsTest {
     assertThat(after(1)).containsExactly("fridge/check id:a: t is 9, above 8 for 5m");
     send("a", 7, now);
     assertThat(after(0)).isEmpty();
+  }
+
+  @Test
+  void messages_that_wait_for_a_sync_do_not_look_like_silence() {
+    watch(null, Duration.ZERO, Duration.ofMinutes(2));
+    send("a", 1, now);
+
+    lag = 2 * MINUTE;
+    assertThat(after(3)).isEmpty();
+    lag = 0;
+    assertThat(after(0)).containsExactly("fridge/check id:a: no value of t for 3m");
+  }
+
+  @Test
+  void values_that_share_a_sync_keep_their_distance_in_time() {
+    watch(8.0, Duration.ofMinutes(1), null);
+    lag = 5 * MINUTE;
+    long first = clock.millis() - 3 * MINUTE;
+    List<Point> points = new ArrayList<>();
+    for (int value : List.of(9, 9, 1)) {
+      points.add(
+          new Point(
+              (first + points.size() * MINUTE) * 1_000_000,
+              new TreeMap<>(),
+              List.of(Point.Field.of("t", value))));
+    }
+
+    alarms.write(
+        new StreamBatch("fridge", 1, 0, 3, first, first + 2 * MINUTE, points, List.of()),
+        (_, _) -> {});
+
+    assertThat(after(0)).containsExactly("fridge/check: t is 9, above 8 for 1m");
   }
 
   @Test

@@ -1,0 +1,67 @@
+package io.relais.cluster;
+
+import io.relais.storage.Command;
+import java.time.Duration;
+
+/// Decides when a single node syncs writes for which no client is waiting. Every sync wears flash
+/// memory, so QoS 0 messages and the offsets of sinks share one sync per interval.
+///
+/// Owner: the applier. Any thread may call [#setInterval] and [#interval].
+final class SyncSchedule {
+  /// How long a command whose outcome comes with the next sync can wait. This is also the shortest
+  /// interval.
+  static final Duration SHORTEST = Duration.ofMillis(5);
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private volatile Duration interval = SHORTEST;
+  private long lastSyncMillis;
+  private boolean hasUnsyncedWrites;
+  private long outcomesDueMillis = NEVER;
+
+  /// Whether nothing depends on this command being on disk, so that its outcome can leave as soon
+  /// as it is written.
+  static boolean canWaitForInterval(Command command) {
+    return switch (command) {
+      case Command.Append append -> append.message().qos() == 0;
+      case Command.RecordMessage unused -> true;
+      case Command.Followed unused -> true;
+      case Command.TrimStreams unused -> true;
+      case Command.TrimReplayStreams unused -> true;
+      default -> false;
+    };
+  }
+
+  void setInterval(Duration interval) {
+    this.interval = interval;
+  }
+
+  Duration interval() {
+    return interval;
+  }
+
+  void onUnsyncedWrite() {
+    hasUnsyncedWrites = true;
+  }
+
+  /// An outcome is waiting for the next sync.
+  void onOutcomeHeld(long nowMillis) {
+    outcomesDueMillis = Math.min(outcomesDueMillis, nowMillis + SHORTEST.toMillis());
+  }
+
+  void onSync(long nowMillis) {
+    lastSyncMillis = nowMillis;
+    hasUnsyncedWrites = false;
+    outcomesDueMillis = NEVER;
+  }
+
+  boolean isPending() {
+    return dueMillis() != NEVER;
+  }
+
+  /// The time of the next sync. After a quiet interval, the first write is synced at once.
+  long dueMillis() {
+    return Math.min(
+        outcomesDueMillis, hasUnsyncedWrites ? lastSyncMillis + interval.toMillis() : NEVER);
+  }
+}

@@ -1,0 +1,82 @@
+package io.relais.features.telemetry.stream;
+
+import io.relais.cluster.Store;
+import io.relais.runtime.Clock;
+import io.relais.storage.StreamState;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/// Decides how far a [Follower] reads its streams while the store batches its syncs. Reading a
+/// message forces its sync, so a follower normally reads only what is synced already. It reads
+/// further if somebody has requested the messages, or if many are waiting.
+///
+/// Owner: the follower's thread. Any thread may call [#request] and [#isBacklogLarge].
+final class ReadSchedule {
+  private static final long LARGE_BACKLOG_BYTES = 1 << 20;
+
+  private final Store store;
+  private final Clock clock;
+  private final Follower.Task task;
+  private final Map<Long, Long> requested = new ConcurrentHashMap<>(); // offsets, by stream
+  private volatile Supplier<Duration> writeInterval = () -> Duration.ZERO;
+  private long nextWriteNanos;
+  private boolean isWriteDue;
+
+  ReadSchedule(Store store, Clock clock, Follower.Task task) {
+    this.store = store;
+    this.clock = clock;
+    this.task = task;
+    nextWriteNanos = clock.nanos();
+  }
+
+  /// Makes even synced messages wait, for a sink whose writes cost a sync too.
+  void setWriteInterval(Supplier<Duration> interval) {
+    writeInterval = interval;
+  }
+
+  /// Asks for the messages below an offset to be written now.
+  void request(StreamState stream, long below) {
+    requested.merge(stream.id(), below, Math::max);
+  }
+
+  /// All streams become due in the same turn, so that they can share a write.
+  void beginTurn() {
+    isWriteDue = clock.nanos() - nextWriteNanos >= 0;
+  }
+
+  /// @param offset how far the follower has written the stream
+  boolean isRequested(StreamState stream, long offset) {
+    Long below = requested.get(stream.id());
+    if (below != null && below <= offset) {
+      requested.remove(stream.id(), below);
+    }
+    return below != null && below > offset;
+  }
+
+  /// The offset below which the follower may read now.
+  long end(StreamState stream, long offset) {
+    if (offset >= stream.next()
+        || task.forcesSyncs()
+        || store.syncDelay().isZero()
+        || isBacklogLarge(stream, offset)) {
+      return stream.next();
+    }
+    long synced = store.streams().syncedOffset(stream);
+    long end = Math.clamp(requested.getOrDefault(stream.id(), offset), offset, stream.next());
+    if (isWriteDue && synced > offset) {
+      nextWriteNanos = clock.nanos() + writeInterval.get().toNanos();
+      return Math.max(end, synced);
+    }
+    return end;
+  }
+
+  /// Whether a full batch is waiting, or so much that a further delay could lose messages.
+  boolean isBacklogLarge(StreamState stream, long offset) {
+    long waiting = stream.next() - offset;
+    long waitingBytes = stream.bytes() / Math.max(1, stream.next() - stream.first()) * waiting;
+    return waiting >= task.batchPoints()
+        || waitingBytes >= Math.min(LARGE_BACKLOG_BYTES, store.streams().fairShareBytes() / 4);
+  }
+}
