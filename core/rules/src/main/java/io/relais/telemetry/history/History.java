@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,13 @@ public interface History extends Sink {
     /// @param spareBytes how much more the disk can take
     /// @param heapBytes how much of the heap the node may use
     History open(@Nullable Path folder, LongSupplier spareBytes, long heapBytes);
+
+    /// Reads all data in the folder of a history that is not open, and changes nothing.
+    ///
+    /// @return empty if it has found no damage
+    default List<Damage> check(Path folder) throws IOException {
+      return List.of();
+    }
   }
 
   /// Fills an empty folder with the files that another history has lent.
@@ -65,6 +73,38 @@ public interface History extends Sink {
 
   /// The folders with damaged files that were set aside.
   List<Path> damaged() throws IOException;
+
+  /// All damage that an operator should know of. Does not wait.
+  default List<Damage> damages() throws IOException {
+    return damaged().stream().map(Damage::ofFilesSetAside).toList();
+  }
+
+  /// Keeps the files readable for the previous version while the condition holds. Call it before
+  /// [#change].
+  default void keepOldFormatWhile(BooleanSupplier condition) {}
+
+  /// What is waiting to be deleted, as of the last maintenance. Does not wait.
+  default List<PendingDeletion> knownPendingDeletions() {
+    return List.of();
+  }
+
+  /// What is waiting to be deleted with the current rules.
+  default List<PendingDeletion> pendingDeletions() throws IOException {
+    return List.of();
+  }
+
+  /// Lets a shorter retention apply now.
+  ///
+  /// @param measurement null: all
+  default void applyRetention(@Nullable String measurement) throws IOException {}
+
+  /// Lets retention follow the system clock, however far that has jumped.
+  default void trustClock() throws IOException {}
+
+  /// Null if this history can delete only whole series.
+  default @Nullable Corrections corrections() {
+    return null;
+  }
 
   Coverage coverage() throws IOException;
 

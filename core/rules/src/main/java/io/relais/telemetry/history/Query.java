@@ -1,6 +1,7 @@
 package io.relais.telemetry.history;
 
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param field null: all fields without aggregation, which only exports allow
 /// @param belowMillis the first time after the range
-/// @param stepMillis ignored for the aggregate `none`
+/// @param stepMillis ignored for the aggregate `none`. A multiple of [#MONTH_MILLIS] means calendar
+///   months
 /// @param zone in which steps begin at midnight; null: at multiples of their length in UTC
 /// @param withPrevious whether each curve begins with its last value before the range
 public record Query(
@@ -24,14 +26,21 @@ public record Query(
     long stepMillis,
     @Nullable ZoneId zone,
     boolean withPrevious) {
+  /// The average length of a month.
+  public static final long MONTH_MILLIS = ChronoUnit.MONTHS.getDuration().toMillis();
+
+  /// The aggregate that weights each value by the time until the next one.
+  public static final String TIME_WEIGHTED_MEAN = "time-weighted-mean";
+
   private static final Pattern AGGREGATE =
-      Pattern.compile("mean|min|max|last|count|sum|increase|none|p[1-9]\\d?");
+      Pattern.compile("mean|time-weighted-mean|min|max|last|count|sum|increase|none|p[1-9]\\d?");
   private static final int POINTS = 600;
 
-  /// From a minute on, steps are whole minutes, so that summaries can answer.
+  /// Steps are whole minutes, quarters of an hour or hours where possible, so that summaries can
+  /// answer.
   private static final int[] STEP_SECONDS = {
-    1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1_200, 1_800, 3_600, 7_200, 10_800,
-    14_400, 21_600, 43_200
+    1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 14_400,
+    21_600, 43_200
   };
 
   public Query {
@@ -65,6 +74,11 @@ public record Query(
         .filter(step -> step >= least)
         .findFirst()
         .orElse(TimeUnit.DAYS.toMillis(TimeUnit.MILLISECONDS.toDays(least) + 1));
+  }
+
+  /// The calendar months in a step; 0: steps have a fixed length.
+  public int stepMonths() {
+    return stepMillis % MONTH_MILLIS == 0 ? (int) (stepMillis / MONTH_MILLIS) : 0;
   }
 
   public boolean isRaw() {

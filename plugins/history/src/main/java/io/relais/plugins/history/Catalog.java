@@ -8,6 +8,7 @@ import io.relais.telemetry.history.Curves;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
@@ -22,14 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// All measurements of the history, and the connection that writes them. No table has a key or an
 /// index: with these, DuckDB needs much memory to recover from a crash.
 ///
-/// Owner: the writer of the history. Any thread may call [#measurements] and [#find]. Limits:
-/// series as configured, an eighth of the heap for their latest values, and a column for each
-/// [#COLUMN_BYTES] of the database's memory.
+/// Owner: the writer of the history. Any thread may call [#measurements], [#writers] and [#find].
+/// Limits: series as configured, an eighth of the heap for their latest values, and a column for
+/// each [#COLUMN_BYTES] of the database's memory.
 final class Catalog implements AutoCloseable {
   private static final long COLUMN_BYTES = 128 << 10;
-
-  /// With thousands of measurements, new points must not wait until all have been tidied.
-  private static final int SMALL_MAINTAINED_MAX = 4;
 
   private static final String SCHEMA =
       """
@@ -43,39 +41,54 @@ final class Catalog implements AutoCloseable {
      CREATE TABLE IF NOT EXISTS relais.latest (measurement INTEGER, series INTEGER, slot INTEGER, time_nanos BIGINT,
        number DOUBLE, text VARCHAR);
      CREATE TABLE IF NOT EXISTS relais.gaps (measurement INTEGER, from_millis BIGINT, to_millis BIGINT);
-     CREATE TABLE IF NOT EXISTS relais.summary_retentions (measurement INTEGER, millis BIGINT)
+     CREATE TABLE IF NOT EXISTS relais.summary_retentions (measurement INTEGER, millis BIGINT);
+     CREATE TABLE IF NOT EXISTS relais.retention_holds (measurement INTEGER, point_millis BIGINT, summary_millis BIGINT,
+       until_millis BIGINT);
+     CREATE TABLE IF NOT EXISTS relais.clock (trusted_millis BIGINT, doubted_jump_millis BIGINT, doubted_since_millis BIGINT)
      """;
 
-  private final Database database;
+  /// A history has the current format if it has this table. [Tables] migrate when they are opened.
+  private static final String SPANS =
+      "CREATE TABLE IF NOT EXISTS relais.spans (measurement INTEGER, from_millis BIGINT, below_millis BIGINT, bucket_millis BIGINT)";
+
+  /// Whether version 1.1.0 can still use the history.
+  final boolean hasOldFormat;
+
+  final Database database;
 
   /// Ignores case, as SQL does.
   private final NavigableMap<String, MeasurementWriter> writers =
       new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
 
   private final Map<String, Tables> tables = new HashMap<>(); // by suffix
-  private String maintainedLast = "";
 
-  private Catalog(Database database) {
+  private Catalog(Database database, boolean hasOldFormat) {
+    this.hasOldFormat = hasOldFormat;
     this.database = database;
   }
 
   /// @param database is closed with the catalog
-  static Catalog open(Database database) throws SQLException {
-    var catalog = new Catalog(database);
+  /// @param keepsOldFormat false: a history of an earlier version is migrated
+  static Catalog open(Database database, boolean keepsOldFormat) throws SQLException {
     try {
-      database.inTransaction(() -> database.run(SCHEMA));
+      database.inTransaction(() -> database.run(keepsOldFormat ? SCHEMA : SCHEMA + ";" + SPANS));
+      long spanTables =
+          database.number(
+              "SELECT count(*) FROM duckdb_tables() WHERE schema_name = 'relais' AND table_name = 'spans'",
+              0);
+      var catalog = new Catalog(database, spanTables == 0);
       catalog.read("true");
       catalog.loadSeries();
       return catalog;
     } catch (SQLException | RuntimeException e) {
-      catalog.close();
+      database.close();
       throw e;
     }
   }
 
   private void read(String condition) throws SQLException {
     database.each(
-        "SELECT * FROM relais.measurements LEFT JOIN relais.summary_retentions ON measurement = id WHERE "
+        "SELECT * FROM relais.measurements LEFT JOIN relais.summary_retentions s ON s.measurement = id LEFT JOIN relais.retention_holds h ON h.measurement = id WHERE "
             + condition,
         row ->
             writers.put(
@@ -86,7 +99,7 @@ final class Catalog implements AutoCloseable {
   private Tables tablesOf(int id) throws SQLException {
     Tables found = tables.get(Tables.suffix(id));
     if (found == null) {
-      found = new Tables(id);
+      found = new Tables(id, hasOldFormat);
       found.open(database);
       tables.put(Tables.suffix(id), found);
     }
@@ -160,6 +173,11 @@ final class Catalog implements AutoCloseable {
     return new Coverage(parts);
   }
 
+  /// By name.
+  NavigableMap<String, MeasurementWriter> writers() {
+    return Collections.unmodifiableNavigableMap(writers);
+  }
+
   @Nullable MeasurementWriter find(String name) {
     return writers.get(name);
   }
@@ -194,42 +212,23 @@ final class Catalog implements AutoCloseable {
     return room;
   }
 
-  /// @param retentions of the current rules. Other measurements keep the last retention that they
-  ///   had
-  void maintain(Map<String, Keeping> retentions, long nowMillis) throws SQLException {
-    String after = maintainedLast;
-    maintainedLast = "";
-    int worked = 0;
-    int looked = 0;
-    for (MeasurementWriter writer : writers.tailMap(after, false).values()) {
-      Keeping retention = retentions.get(writer.measurement.name());
-      if (retention != null) {
-        writer.setRetention(retention);
-      }
-      boolean hasExpired = writer.expire(nowMillis);
-      worked += writer.summarize() || hasExpired ? 1 : 0;
-      if (retention == null && writer.measurement.series.isEmpty()) {
-        drop(writer.measurement);
-      }
-      if (writer.measurement.tables.isShared
-          && (worked >= SMALL_MAINTAINED_MAX || ++looked == Tables.SHARING)) {
-        maintainedLast = writer.measurement.name();
-        return;
-      }
-    }
-  }
-
-  private void drop(StoredMeasurement empty) throws SQLException {
+  void drop(StoredMeasurement empty) throws SQLException {
     writers.remove(empty.name());
     database.inTransaction(
         () -> {
           database.run("DROP VIEW IF EXISTS " + Database.name(empty.name()));
-          if (!empty.tables.isShared) {
+          if (empty.tables.isShared) {
+            empty.delete(database, empty.tables.cache(), "true");
+          } else {
             empty.tables.drop(database);
             tables.remove(Tables.suffix(empty.id));
           }
-          database.run("DELETE FROM relais.summary_retentions WHERE measurement = ?", empty.id);
-          database.run("DELETE FROM relais.gaps WHERE measurement = ?", empty.id);
+          for (String table : List.of("summary_retentions", "retention_holds", "gaps")) {
+            database.run("DELETE FROM relais." + table + " WHERE measurement = ?", empty.id);
+          }
+          if (!hasOldFormat) {
+            new Spans().write(database, empty.id);
+          }
           database.run("DELETE FROM relais.measurements WHERE id = ?", empty.id);
         });
   }

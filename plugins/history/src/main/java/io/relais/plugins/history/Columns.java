@@ -159,7 +159,7 @@ final class Columns {
   private void remove(Column field) throws SQLException {
     measurement.tables.remove(database, field);
     // Another field can get this slot.
-    measurement.delete(database, measurement.tables.minutes(), "slot = " + field.slot());
+    measurement.delete(database, measurement.tables.cache(), "slot = " + field.slot());
     measurement.delete(database, measurement.tables.quarters(), "slot = " + field.slot());
     database.run(
         "DELETE FROM relais.latest WHERE measurement = ? AND slot = ?",

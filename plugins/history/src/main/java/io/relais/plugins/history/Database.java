@@ -8,6 +8,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -19,12 +20,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A connection to DuckDB. SQL can reach no other files than those of exports, and cannot change
-/// settings.
+/// A connection to DuckDB. SQL can reach no other files than those in the allowed folders, and
+/// cannot change settings.
 ///
 /// Owner: one thread at a time. Any thread may call [#another] and [#cancel].
 final class Database implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
+
+  /// The format of DuckDB's files. A newer library would otherwise write its own, which earlier
+  /// versions of Relais and other DuckDB clients cannot read.
+  static final String STORAGE_VERSION = "v2.0.0";
+
+  /// Each column that is being written holds a block. The default of 256 KiB allows too few.
+  static final int BLOCK_BYTES = 32 << 10;
+
   private static final Pattern UNPACKED = Pattern.compile("/.*/libduckdb_java\\d+\\.so$");
 
   interface Work {
@@ -35,9 +44,12 @@ final class Database implements AutoCloseable {
     void read(ResultSet row) throws SQLException;
   }
 
-  interface ResultReader<T> {
+  interface ResultReader<T extends @Nullable Object> {
     T read(ResultSet rows) throws SQLException;
   }
+
+  /// How many rows [#delete] has removed since the owner has reset this.
+  long deletedRows;
 
   private final DuckDBConnection connection;
   private volatile @Nullable Statement running;
@@ -47,14 +59,27 @@ final class Database implements AutoCloseable {
   }
 
   /// @param file null: everything stays in memory
-  static Database open(@Nullable Path file, Path exports, long memoryBytes) throws SQLException {
+  /// @param folders those that SQL can reach
+  static Database open(@Nullable Path file, List<Path> folders, long memoryBytes)
+      throws SQLException {
+    return open(file, folders, memoryBytes, new Properties());
+  }
+
+  static Database openToRead(Path file, long memoryBytes) throws SQLException {
     var options = new Properties();
+    options.setProperty(DuckDBDriver.DUCKDB_READONLY_PROPERTY, "true");
+    return open(file, List.of(), memoryBytes, options);
+  }
+
+  private static Database open(
+      @Nullable Path file, List<Path> folders, long memoryBytes, Properties options)
+      throws SQLException {
+    options.setProperty("storage_compatibility_version", STORAGE_VERSION);
     options.setProperty("threads", "1"); // each statement runs on the thread of its caller
     // DuckDB 2.0 can deadlock with its own threads for files when an export is cancelled.
     options.setProperty("async_threads", "0");
     options.setProperty("memory_limit", memoryBytes + "B");
-    // Each column that is being written holds a block. The default of 256 KiB allows too few.
-    options.setProperty("default_block_size", "32768");
+    options.setProperty("default_block_size", Integer.toString(BLOCK_BYTES));
     options.setProperty("temp_directory", file == null ? "" : file + ".tmp");
     options.setProperty("max_temp_directory_size", 4 * memoryBytes + "B");
     options.setProperty("autoinstall_known_extensions", "false");
@@ -74,7 +99,9 @@ final class Database implements AutoCloseable {
     }
     try {
       database.run("SET GLOBAL TimeZone = 'UTC'");
-      database.run("SET allowed_directories = [" + text(exports.toString()) + "]");
+      database.run(
+          "SET allowed_directories = "
+              + folders.stream().map(folder -> text(folder.toString())).toList());
       database.run("SET enable_external_access = false");
       database.run("SET lock_configuration = true");
       return database;
@@ -112,8 +139,12 @@ final class Database implements AutoCloseable {
   }
 
   void run(String sql, Object... values) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      execute(statement, values);
+    execute(sql, values).close();
+  }
+
+  void delete(String table, String condition) throws SQLException {
+    try (Statement statement = execute("DELETE FROM " + table + " WHERE " + condition)) {
+      deletedRows += statement.getLargeUpdateCount();
     }
   }
 
@@ -129,21 +160,41 @@ final class Database implements AutoCloseable {
         values);
   }
 
-  <T> T read(String sql, ResultReader<T> reader, Object... values) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      execute(statement, values);
-      try (ResultSet rows = statement.getResultSet()) {
-        return reader.read(rows);
-      }
+  <T extends @Nullable Object> T read(String sql, ResultReader<T> reader, Object... values)
+      throws SQLException {
+    try (Statement statement = execute(sql, values);
+        ResultSet rows = statement.getResultSet()) {
+      return reader.read(rows);
     }
   }
 
-  private void execute(PreparedStatement statement, Object[] values) throws SQLException {
-    for (int i = 0; i < values.length; i++) {
-      statement.setObject(i + 1, values[i]);
-    }
+  /// The first column of the first row.
+  ///
+  /// @param standard for a result without rows, or for NULL
+  long number(String sql, long standard) throws SQLException {
+    return read(sql, rows -> rows.next() && rows.getObject(1) != null ? rows.getLong(1) : standard);
+  }
+
+  /// A statement without values is not prepared, because DuckDB would then plan it twice.
+  private Statement execute(String sql, Object... values) throws SQLException {
+    Statement statement =
+        values.length == 0 ? connection.createStatement() : connection.prepareStatement(sql);
     running = statement;
-    statement.execute();
+    try {
+      if (values.length == 0) {
+        statement.execute(sql);
+      } else {
+        var prepared = (PreparedStatement) statement;
+        for (int i = 0; i < values.length; i++) {
+          prepared.setObject(i + 1, values[i]);
+        }
+        prepared.execute();
+      }
+      return statement;
+    } catch (SQLException | RuntimeException e) {
+      statement.close();
+      throw e;
+    }
   }
 
   /// @param table in the schema `relais`

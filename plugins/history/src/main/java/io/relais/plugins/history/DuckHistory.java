@@ -2,12 +2,17 @@ package io.relais.plugins.history;
 
 import io.relais.spi.Batch;
 import io.relais.storage.Backup;
+import io.relais.telemetry.history.Corrections;
 import io.relais.telemetry.history.Coverage;
+import io.relais.telemetry.history.Damage;
+import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.History;
+import io.relais.telemetry.history.PendingDeletion;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +20,16 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The history in DuckDB, which is loaded only when it is needed.
 ///
 /// Owner: see [History]. Limits: [HistorySettings]. It stops writing before the disk is so full
 /// that the broker refuses messages.
-public final class DuckHistory implements History {
+public final class DuckHistory implements History, Corrections {
   private static final long SPARE_BYTES_MIN = 128 << 20;
 
   /// @param retentions by rule
@@ -33,6 +40,8 @@ public final class DuckHistory implements History {
   private final LongSupplier spareBytes;
   private final long heapBytes;
   private final RetentionClock clock;
+  private final Maintenance maintenance;
+  private final Compaction compaction = new Compaction();
   private volatile Current settings;
   private volatile Set<String> small = Set.of();
 
@@ -57,11 +66,15 @@ public final class DuckHistory implements History {
     this.heapBytes = heapBytes;
     this.file =
         new HistoryFile(
-            folder == null ? null : folder.toAbsolutePath().normalize(), limits.memoryBytes());
+            folder == null ? null : folder.toAbsolutePath().normalize(),
+            limits.memoryBytes(),
+            clock);
     this.spareBytes = spareBytes;
     this.clock = clock;
+    this.maintenance = new Maintenance(clock);
     this.settings = new Current(limits, Map.of());
-    this.queries = new DuckQueries(file, () -> settings.limits.queryTimeout(), spareBytes);
+    this.queries =
+        new DuckQueries(file, () -> settings.limits.queryTimeout(), spareBytes, clock::wallMillis);
   }
 
   @Override
@@ -97,6 +110,16 @@ public final class DuckHistory implements History {
   @Override
   public List<Path> damaged() throws IOException {
     return file.damaged();
+  }
+
+  @Override
+  public List<Damage> damages() throws IOException {
+    return file.damages();
+  }
+
+  @Override
+  public void keepOldFormatWhile(BooleanSupplier condition) {
+    file.keepOldFormatWhile(condition);
   }
 
   @Override
@@ -152,45 +175,207 @@ public final class DuckHistory implements History {
 
   @Override
   public void write(List<History.Write> all) throws IOException {
+    requireSpace();
+    Current now = settings;
+    file.write(
+        catalog -> {
+          Room room = room(catalog, now);
+          List<MeasurementWriter.Admitted> admitted = new ArrayList<>();
+          for (History.Write one : all) {
+            MeasurementWriter.Admitted rows = admit(catalog, now, room, one);
+            if (rows != null) {
+              admitted.add(rows.writer().withoutRepeats(rows));
+            }
+          }
+          catalog.store(admitted);
+          file.onWritten();
+          maintenance.onWritten();
+          return true;
+        });
+  }
+
+  private void requireSpace() throws IOException {
     if (spareBytes.getAsLong() < SPARE_BYTES_MIN) {
       throw new IOException(
           "The disk is nearly full; the history continues when "
               + (SPARE_BYTES_MIN >> 20)
               + " MiB are free beyond limits.disk-reserve-bytes");
     }
+  }
+
+  private Room room(Catalog catalog, Current now) {
+    return catalog.room(now.limits.series(), file.memoryBytes, heapBytes / 8);
+  }
+
+  /// @return null if the rule was just deleted
+  private MeasurementWriter.@Nullable Admitted admit(
+      Catalog catalog, Current now, Room room, History.Write write) throws SQLException {
+    String name = write.batch().measurement();
+    Keeping retention = now.retentions.get(name);
+    if (retention == null) {
+      return null;
+    }
+    MeasurementWriter writer =
+        catalog.findOrCreate(name, retention.pointMillis(), small.contains(name));
+    writer.setRetention(retention, clock);
+    MeasurementWriter.Admitted admitted =
+        writer.admit(write.batch(), clock, room.lendTo(writer), write.rejections());
+    room.take(writer);
+    return admitted;
+  }
+
+  // ---- corrections
+
+  @Override
+  public Corrections corrections() {
+    return this;
+  }
+
+  @Override
+  public Deletion.Extent preview(String measurement, Deletion deletion) throws IOException {
+    return queries.preview(measurement, deletion);
+  }
+
+  @Override
+  public void delete(String measurement, Deletion deletion) throws IOException {
+    var unused =
+        queries.change(
+            catalog -> {
+              MeasurementWriter writer = currentFormat(catalog).find(measurement);
+              if (writer != null) {
+                new Deleter(catalog.database, writer).delete(deletion);
+              }
+              return true;
+            });
+  }
+
+  @Override
+  public void overwrite(Batch batch, Rejections rejections) throws IOException {
+    requireSpace();
     Current now = settings;
     file.write(
         catalog -> {
-          Room room = catalog.room(now.limits.series(), file.memoryBytes, heapBytes / 8);
-          List<MeasurementWriter.Admitted> admitted = new ArrayList<>();
-          for (History.Write one : all) {
-            String name = one.batch().measurement();
-            Keeping retention = now.retentions.get(name);
-            if (retention != null) { // or the rule was just deleted
-              MeasurementWriter writer =
-                  catalog.findOrCreate(name, retention.pointMillis(), small.contains(name));
-              writer.setRetention(retention);
-              admitted.add(
-                  writer.prepare(
-                      one.batch(), clock.millis(), room.lendTo(writer), one.rejections()));
-              room.take(writer);
-            }
+          MeasurementWriter.Admitted admitted =
+              admit(
+                  currentFormat(catalog),
+                  now,
+                  room(catalog, now),
+                  new History.Write(batch, rejections));
+          if (admitted != null && !new Overwrite(catalog.database, admitted).run()) {
+            rejections.add(
+                admitted.rows().size(),
+                "Too many stored points have the same time to replace their values; delete that range, and import again");
           }
-          catalog.store(admitted);
-          file.onWritten();
+          maintenance.onWritten();
           return true;
         });
   }
 
+  /// The follower tries again when this node has learned that the upgrade is finalized.
+  private static Catalog currentFormat(Catalog catalog) throws SQLException {
+    if (catalog.hasOldFormat) {
+      throw new SQLException("The history takes corrections after the upgrade is finalized");
+    }
+    return catalog;
+  }
+
+  // ---- retention
+
+  @Override
+  public List<PendingDeletion> knownPendingDeletions() {
+    Catalog catalog = file.current();
+    return catalog == null
+        ? List.of()
+        : catalog.writers().values().stream()
+            .flatMap(writer -> Stream.ofNullable(writer.expiry.knownPending()))
+            .toList();
+  }
+
+  @Override
+  public List<PendingDeletion> pendingDeletions() throws IOException {
+    changeRetention(unused -> {});
+    return knownPendingDeletions();
+  }
+
+  @Override
+  public void applyRetention(@Nullable String measurement) throws IOException {
+    changeRetention(
+        writer -> {
+          if (measurement == null || measurement.equalsIgnoreCase(writer.measurement.name())) {
+            writer.retention.endHold();
+          }
+        });
+  }
+
+  @Override
+  public void trustClock() throws IOException {
+    changeRetention(unused -> clock.trustSystemClock());
+  }
+
+  private interface RetentionChange {
+    void apply(MeasurementWriter writer) throws SQLException;
+  }
+
+  /// Gives all measurements the retention of their rules first, and counts again afterwards.
+  private void changeRetention(RetentionChange change) throws IOException {
+    if (!file.exists()) {
+      return;
+    }
+    var unused =
+        queries.change(
+            catalog -> {
+              for (MeasurementWriter writer : catalog.writers().values()) {
+                Keeping ofRule = settings.retentions.get(writer.measurement.name());
+                if (ofRule != null) {
+                  writer.setRetention(ofRule, clock);
+                }
+                change.apply(writer);
+                writer.expiry.countPending(clock);
+              }
+              return true;
+            });
+  }
+
   @Override
   public void maintain() throws IOException {
-    if (isUsed()) {
-      file.write(
-          catalog -> {
-            catalog.maintain(settings.retentions, clock.millis());
-            return true;
-          });
+    var unused = maintainOnce();
+  }
+
+  /// Takes one turn of maintenance.
+  ///
+  /// @return whether there is nothing more to do
+  boolean maintainOnce() throws IOException {
+    if (!isUsed()) {
+      return true;
     }
+    try {
+      return file.write(this::maintain);
+    } catch (IOException e) {
+      if (file.isOpen() && Failures.isUnreadableBlock(String.valueOf(e.getMessage()))) {
+        return false; // it has its own alarm, and new points can still be written
+      }
+      throw e;
+    }
+  }
+
+  private boolean maintain(Catalog catalog) throws IOException, SQLException {
+    clock.storeIfDue(catalog.database);
+    boolean isIdle;
+    try {
+      isIdle = maintenance.turn(catalog, settings.retentions);
+    } catch (SQLException e) {
+      if (Failures.isUnreadableBlock(Database.problem(e))) {
+        maintenance.onDamage();
+      }
+      throw e;
+    }
+    long now = clock.steadyMillis();
+    if (isIdle
+        && compaction.isDue(catalog.database, spareBytes.getAsLong(), now)
+        && !file.compact(catalog)) {
+      compaction.tryAgainLater(now);
+    }
+    return isIdle;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Curves;
+import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.ExportFormat;
 import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Queries;
@@ -90,11 +91,17 @@ public final class DuckQueries implements Queries {
   private final HistoryFile file;
   private final Supplier<Duration> timeout;
   private final LongSupplier spareBytes;
+  private final LongSupplier nowMillis;
   private final Semaphore exporting = new Semaphore(1);
   private final ExecutorService threads = pool(THREADS);
   private final ExecutorService sqlThread = pool(1); // so that no statement blocks the charts
 
-  DuckQueries(HistoryFile file, Supplier<Duration> timeout, LongSupplier spareBytes) {
+  DuckQueries(
+      HistoryFile file,
+      Supplier<Duration> timeout,
+      LongSupplier spareBytes,
+      LongSupplier nowMillis) {
+    this.nowMillis = nowMillis;
     this.file = file;
     this.timeout = timeout;
     this.spareBytes = spareBytes;
@@ -129,7 +136,7 @@ public final class DuckQueries implements Queries {
           MeasurementWriter found = catalog.find(query.measurement());
           return found == null
               ? Curves.NONE
-              : new QueryPlan(database, found.measurement, query).curves();
+              : new QueryPlan(database, found.measurement, query, nowMillis.getAsLong()).curves();
         });
   }
 
@@ -151,7 +158,7 @@ public final class DuckQueries implements Queries {
           if (found == null) {
             throw new QueryFailure("The history has no measurement '" + query.measurement() + "'");
           }
-          return new QueryPlan(database, found.measurement, query).table();
+          return new QueryPlan(database, found.measurement, query, nowMillis.getAsLong()).table();
         },
         format,
         query.measurement());
@@ -268,16 +275,30 @@ public final class DuckQueries implements Queries {
     if (!file.exists()) {
       return 0;
     }
-    return await(
-        threads,
-        () ->
-            file.write(
-                catalog -> {
-                  MeasurementWriter found = catalog.find(measurement);
-                  return found == null ? 0 : found.delete(tags);
-                }),
-        () -> null,
-        () -> {});
+    return change(
+        catalog -> {
+          MeasurementWriter found = catalog.find(measurement);
+          return found == null ? 0 : new Deleter(catalog.database, found).deleteSeries(tags);
+        });
+  }
+
+  /// Writes on a platform thread, for a caller that may be a virtual one.
+  <T> T change(HistoryFile.Writing<T> work) throws IOException {
+    return Thread.currentThread().isVirtual()
+        ? await(threads, () -> file.write(work), () -> null, () -> {})
+        : file.write(work);
+  }
+
+  Deletion.Extent preview(String measurement, Deletion deletion) throws IOException {
+    var nothing = new Deletion.Extent(0, 0, deletion.fromMillis(), deletion.belowMillis());
+    if (!file.exists()) {
+      return nothing;
+    }
+    return read(
+        (catalog, database) -> {
+          MeasurementWriter found = catalog.find(measurement);
+          return found == null ? nothing : new Deleter(database, found).preview(deletion);
+        });
   }
 
   private void requireHistory() {
@@ -359,6 +380,8 @@ public final class DuckQueries implements Queries {
       throw stopping(e);
     } catch (ExecutionException e) {
       switch (e.getCause()) {
+        case SQLException failure when Failures.isUnreadableBlock(Database.problem(failure)) ->
+            throw new IOException(Database.problem(failure), failure);
         case SQLException failure ->
             throw new QueryFailure(exceeded == null ? Database.problem(failure) : exceeded);
         case QueryFailure failure -> throw failure;

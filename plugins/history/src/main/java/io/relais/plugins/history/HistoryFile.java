@@ -5,46 +5,44 @@ import static java.util.Objects.requireNonNull;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
+import io.relais.telemetry.history.Damage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.regex.Pattern;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the database when it is needed, and again after a failure. If DuckDB reports damage twice
-/// in a row, this sets the file aside and begins a new one.
+/// Opens the database when it is needed, and again after a failure. If the database is so damaged
+/// that it cannot be opened or stops working twice in a row, this sets the file aside and begins a
+/// new one. A single unreadable block is only reported, because all other data is still of use.
 ///
 /// Owner: any thread. One thread at a time writes, while others read. Limits: [#SET_ASIDE_MAX]
 /// damaged files.
 final class HistoryFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryFile.class);
-  private static final String NAME = "history.duckdb";
-  private static final String LOG_NAME = NAME + ".wal";
+  static final String NAME = "history.duckdb";
+  static final String LOG_NAME = NAME + ".wal";
   private static final String COPY = "copy";
   private static final String DAMAGED = "damaged-";
   private static final int SET_ASIDE_MAX = 3;
-  private static final Pattern DAMAGE =
-      Pattern.compile(
-          "FATAL|INTERNAL|Serialization Error|[Cc]orrupt|not a valid DuckDB|replaying WAL|Could not read enough bytes");
-
-  /// A new file would not help with these. "Previous" errors can come from a query.
-  private static final Pattern NO_DAMAGE =
-      Pattern.compile(
-          "(?i)no space|quota|memory|allocate|pin block|permission|read-only|too many open|too large|version|previous fatal");
+  private static final Duration WAIT_FOR_QUERIES = Duration.ofSeconds(5);
 
   interface Writing<T> {
-    T write(Catalog catalog) throws SQLException;
+    T write(Catalog catalog) throws IOException, SQLException;
   }
 
   interface Reading<T> {
@@ -54,6 +52,7 @@ final class HistoryFile implements AutoCloseable {
   final Path exports;
   final long memoryBytes;
   private final @Nullable Path folder;
+  private final RetentionClock clock;
   private final ReentrantLock writing = new ReentrantLock(true);
   private final ReentrantReadWriteLock using =
       new ReentrantReadWriteLock(); // closing excludes readers
@@ -61,10 +60,14 @@ final class HistoryFile implements AutoCloseable {
   private volatile @Nullable Database database;
   private volatile @Nullable Catalog catalog;
   private int damages; // since the last points were written
+  private volatile @Nullable String unreadable; // why a block could not be read
+  private volatile BooleanSupplier keepsOldFormat = () -> false;
+  private boolean isClockRestored;
   private boolean closed;
 
   /// @param folder null: everything stays in memory
-  HistoryFile(@Nullable Path folder, long memoryBytes) {
+  HistoryFile(@Nullable Path folder, long memoryBytes, RetentionClock clock) {
+    this.clock = clock;
     this.folder = folder;
     this.memoryBytes = memoryBytes;
     exports =
@@ -75,8 +78,16 @@ final class HistoryFile implements AutoCloseable {
             : folder.resolve("export");
   }
 
+  void keepOldFormatWhile(BooleanSupplier condition) {
+    keepsOldFormat = condition;
+  }
+
   boolean exists() {
     return database != null || folder != null && Files.exists(folder.resolve(NAME));
+  }
+
+  boolean isOpen() {
+    return database != null;
   }
 
   /// Null if the database is not open.
@@ -91,10 +102,14 @@ final class HistoryFile implements AutoCloseable {
 
   <T> T write(Writing<T> work) throws IOException {
     writing.lock();
+    boolean isOpen = false;
     try {
-      return work.write(open());
+      Catalog open = open();
+      isOpen = true;
+      clock.update();
+      return work.write(open);
     } catch (SQLException | RuntimeException e) {
-      recover(e);
+      recover(e, isOpen);
       throw new IOException(Database.problem(e), e);
     } finally {
       writing.unlock();
@@ -138,7 +153,7 @@ final class HistoryFile implements AutoCloseable {
   /// database or the other one.
   void replaceByCopy() throws IOException {
     Path copy = requireNonNull(folder).resolve(COPY);
-    try (Database other = Database.open(copy.resolve(NAME), exports, memoryBytes)) {
+    try (Database other = Database.open(copy.resolve(NAME), List.of(), memoryBytes)) {
       other.run("CHECKPOINT"); // so that it is one file
     } catch (SQLException e) {
       throw new IOException("The copy cannot be read: " + Database.problem(e), e);
@@ -146,16 +161,55 @@ final class HistoryFile implements AutoCloseable {
     PrivateFiles.syncAll(copy);
     writing.lock();
     try {
-      closeCatalog();
-      closeDatabase(); // which empties its log
-      Files.deleteIfExists(folder.resolve(LOG_NAME));
-      PrivateFiles.sync(folder);
-      Files.move(copy.resolve(NAME), folder.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
-      PrivateFiles.sync(folder);
-      var unused = catalog();
+      isClockRestored = false;
+      unreadable = null;
+      switchTo(copy);
     } finally {
       writing.unlock();
     }
+  }
+
+  private void switchTo(Path copy) throws IOException {
+    closeCatalog();
+    closeDatabase(); // which empties its log
+    Files.deleteIfExists(requireNonNull(folder).resolve(LOG_NAME));
+    PrivateFiles.sync(folder);
+    Files.move(copy.resolve(NAME), folder.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+    PrivateFiles.sync(folder);
+    var unused = catalog();
+  }
+
+  /// Continues with a copy that has no free blocks. Call this at the end of a [#write].
+  ///
+  /// @return false if queries have kept the database busy
+  boolean compact(Catalog open) throws IOException, SQLException {
+    if (folder == null) {
+      return true;
+    }
+    long bytes = Files.size(folder.resolve(NAME));
+    try {
+      Path copy = beginCopy();
+      Compaction.copy(open.database, copy.resolve(NAME));
+      PrivateFiles.syncAll(copy);
+      if (!using.writeLock().tryLock(WAIT_FOR_QUERIES.toMillis(), TimeUnit.MILLISECONDS)) {
+        return false;
+      }
+      try {
+        switchTo(copy);
+      } finally {
+        using.writeLock().unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } finally {
+      deleteCopy();
+    }
+    LOG.info(
+        "Compacted the history from {} MiB to {} MiB",
+        bytes >> 20,
+        Files.size(folder.resolve(NAME)) >> 20);
+    return true;
   }
 
   void deleteCopy() throws IOException {
@@ -171,39 +225,79 @@ final class HistoryFile implements AutoCloseable {
     if (closed) {
       throw new IOException("The node is stopping");
     }
+    boolean mayHaveLostPoints = false;
     Database root = database;
     if (root == null) {
-      if (folder != null && !Files.isDirectory(folder)) {
-        PrivateFiles.createFolder(folder);
-      }
-      root = Database.open(folder == null ? null : folder.resolve(NAME), exports, memoryBytes);
+      LogRecovery.Opened opened = openDatabase();
+      mayHaveLostPoints = opened.mayHaveLostPoints();
+      root = opened.database();
       database = root;
     }
     Catalog open = catalog;
+    if (open != null && open.hasOldFormat && !keepsOldFormat.getAsBoolean()) {
+      closeCatalog();
+      open = null;
+    }
     if (open == null) {
-      open = Catalog.open(root.another());
+      open = Catalog.open(root.another(), keepsOldFormat.getAsBoolean());
       catalog = open;
+    }
+    if (!isClockRestored) {
+      clock.restore(open.database);
+      isClockRestored = true;
+    }
+    if (mayHaveLostPoints) {
+      for (MeasurementWriter writer : open.writers().values()) {
+        writer.noteGap(clock.wallMillis());
+      }
     }
     return open;
   }
 
-  private void recover(Exception failure) throws IOException {
+  private LogRecovery.Opened openDatabase() throws IOException, SQLException {
+    if (folder == null) {
+      return new LogRecovery.Opened(Database.open(null, List.of(exports), memoryBytes), false);
+    }
+    if (!Files.isDirectory(folder)) {
+      PrivateFiles.createFolder(folder);
+    }
+    List<Path> reachable = List.of(exports, folder.resolve(COPY));
+    return LogRecovery.open(
+        () -> Database.open(folder.resolve(NAME), reachable, memoryBytes),
+        folder.resolve(LOG_NAME),
+        clock.wallMillis());
+  }
+
+  private void onUnreadableBlock(String problem) {
+    if (unreadable == null) {
+      LOG.error("A part of the history cannot be read: {}", problem);
+    }
+    unreadable = problem;
+  }
+
+  /// @param wasOpen whether the failure came after the database was opened
+  private void recover(Exception failure, boolean wasOpen) throws IOException {
     String message = Database.problem(failure);
     closeCatalog();
-    if (!DAMAGE.matcher(message).find()) {
+    if (wasOpen && Failures.isUnreadableBlock(message)) {
+      onUnreadableBlock(message);
+      return;
+    }
+    if (!Failures.mayBeDamage(message)) {
       return;
     }
     closeDatabase();
     if (folder != null
-        && !NO_DAMAGE.matcher(message.replace(folder.toString(), "")).find()
+        && !Failures.isOfSurroundings(message, folder)
         && ++damages >= 2
         && damaged().size() < SET_ASIDE_MAX) {
-      Path aside = Files.createDirectory(folder.resolve(DAMAGED + System.currentTimeMillis()));
+      Path aside = Files.createDirectory(folder.resolve(DAMAGED + clock.wallMillis()));
       // The log goes first, so that a new file never meets an old log.
       for (Path file : list(folder, NAME).reversed()) {
         Files.move(file, aside.resolve(file.getFileName()));
       }
       damages = 0;
+      unreadable = null;
       LOG.error(
           "The history is damaged and begins again. Its files are now in {}: {}", aside, message);
     }
@@ -214,7 +308,11 @@ final class HistoryFile implements AutoCloseable {
     try {
       return readOpen(work);
     } catch (SQLException e) {
-      if (DAMAGE.matcher(Database.problem(e)).find()) {
+      String problem = Database.problem(e);
+      if (Failures.isUnreadableBlock(problem)) {
+        onUnreadableBlock(problem);
+      }
+      if (Failures.mayBeDamage(problem)) {
         write(Catalog::check); // fails, and so recovers, if the database has stopped working
       }
       throw e;
@@ -241,9 +339,32 @@ final class HistoryFile implements AutoCloseable {
     }
   }
 
-  /// The folders with files that were set aside.
+  /// The folders with databases that were set aside.
   List<Path> damaged() throws IOException {
-    return folder == null ? List.of() : list(folder, DAMAGED);
+    List<Path> found = new ArrayList<>(folder == null ? List.of() : list(folder, DAMAGED));
+    found.removeIf(aside -> aside.getFileName().toString().startsWith(LogRecovery.DAMAGED));
+    return found;
+  }
+
+  List<Damage> damages() throws IOException {
+    List<Damage> found = new ArrayList<>();
+    damaged().forEach(aside -> found.add(Damage.ofFilesSetAside(aside)));
+    for (Path copy : folder == null ? List.<Path>of() : list(folder, LogRecovery.DAMAGED)) {
+      found.add(
+          new Damage(
+              copy.getFileName().toString(),
+              "the write-ahead log of the history was damaged, so the points that were written last before the start may be missing. Older points are intact. Move the copy of the log in %s elsewhere to end this alarm"
+                  .formatted(copy)));
+    }
+    String problem = unreadable;
+    if (problem != null) {
+      found.add(
+          new Damage(
+              NAME,
+              "a part of the history cannot be read, so some queries fail. Check the disk, keep your earlier backups, and restore one that 'relais store verify' accepts: "
+                  + problem));
+    }
+    return found;
   }
 
   static List<Path> list(Path in, String prefix) throws IOException {
@@ -280,11 +401,24 @@ final class HistoryFile implements AutoCloseable {
     }
   }
 
+  private void storeClock() {
+    Catalog open = catalog;
+    try {
+      if (open != null) {
+        clock.update();
+        clock.store(open.database);
+      }
+    } catch (SQLException e) {
+      LOG.warn("The history could not store the time: {}", Database.problem(e));
+    }
+  }
+
   @Override
   public void close() {
     writing.lock();
     try {
       closed = true;
+      storeClock();
       closeCatalog();
       closeDatabase();
     } finally {

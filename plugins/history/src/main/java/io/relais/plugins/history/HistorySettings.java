@@ -5,9 +5,11 @@ import io.relais.server.config.Effect;
 import io.relais.spi.Key;
 import io.relais.spi.Units;
 import io.relais.spi.Violations;
+import io.relais.telemetry.history.Damage;
 import io.relais.telemetry.history.History;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,5 +43,10 @@ public record HistorySettings(
   @Override
   public History open(@Nullable Path folder, LongSupplier spareBytes, long heapBytes) {
     return new DuckHistory(folder, this, spareBytes, heapBytes);
+  }
+
+  @Override
+  public List<Damage> check(Path folder) {
+    return HistoryCheck.of(folder, memoryBytes);
   }
 }

@@ -4,4 +4,12 @@ package io.relais.plugins.history;
 ///
 /// @param summaryMillis how long summaries stay, which is at least as long as the points
 /// @param repeatsValues see [Repeats]
-record Keeping(long pointMillis, long summaryMillis, boolean repeatsValues) {}
+record Keeping(long pointMillis, long summaryMillis, boolean repeatsValues) {
+  boolean isShorterThan(Keeping other) {
+    return pointMillis < other.pointMillis || summaryMillis < other.summaryMillis;
+  }
+
+  boolean hasLastingSummaries() {
+    return summaryMillis > pointMillis;
+  }
+}

@@ -7,7 +7,6 @@ import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Coverage;
 import io.relais.telemetry.history.Curves;
 import io.relais.telemetry.history.Series;
-import io.relais.telemetry.history.TagFilter;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -25,43 +24,46 @@ import tools.jackson.databind.json.JsonMapper;
 /// Writes the tables of one measurement.
 ///
 /// `points_N` has a row for each point, in the order of arrival. The rows form chunks. When a chunk
-/// is full, `minutes_N` gets a summary for each field, series and minute in it. A minute can have
-/// several summaries, which queries add up. So a late point changes nothing that is already stored.
+/// is full, the latest values are stored, so a start has to read only the newest chunk.
 ///
 /// Owner: the writer of the history. After an exception, its memory may be ahead of the tables, and
 /// it must not be used again.
 final class MeasurementWriter {
-  /// A query reads the newest chunk point by point, which takes a few milliseconds.
   static final int CHUNK_ROWS = 200_000;
-
-  /// In one statement. A longer list needs much memory.
-  private static final int DELETED_SERIES_MAX = 5_000;
 
   private static final TypeReference<TreeMap<String, String>> TAGS = new TypeReference<>() {};
 
   /// @param isLate whether its series has a point that is as new
-  record Row(StoredSeries series, Point point, boolean isLate) {}
+  record Row(StoredSeries series, Point point, boolean isLate) {
+    Row with(List<Point.Field> fields) {
+      return new Row(series, new Point(point.timeNanos(), point.tags(), fields), isLate);
+    }
+  }
 
   final StoredMeasurement measurement;
+  final Retention retention;
+  final LatestValues latest;
+  final SummaryCache cache;
+  final Expiry expiry;
   long heapBytes;
   private final Database database;
   private final Columns columns;
-  private Keeping keeping;
   private long stream;
   private long offset;
   private long lastMillis;
   private int chunk;
   private long chunkRows;
   private int lastSeries;
-  private long expiredBelowMillis;
 
   /// @param row of `relais.measurements`
   MeasurementWriter(Database database, ResultSet row, Tables tables) throws SQLException {
     this.database = database;
     measurement = new StoredMeasurement(row.getInt("id"), row.getString("name"), tables);
     columns = new Columns(database, measurement, row.getString("layout"));
-    long retention = row.getLong("retention_millis");
-    keeping = new Keeping(retention, Math.max(retention, row.getLong("millis")), false);
+    retention = new Retention(database, row);
+    latest = new LatestValues(database, measurement);
+    cache = new SummaryCache(database, measurement);
+    expiry = new Expiry(database, this);
     stream = row.getLong("stream");
     offset = row.getLong("stream_offset");
     lastMillis = row.getLong("last_millis");
@@ -85,25 +87,8 @@ final class MeasurementWriter {
     return new Coverage.Part(stream, offset, gaps);
   }
 
-  void setRetention(Keeping next) throws SQLException {
-    if (!next.equals(keeping)) {
-      database.inTransaction(
-          () -> {
-            database.run(
-                "UPDATE relais.measurements SET retention_millis = ? WHERE id = ?",
-                next.pointMillis(),
-                measurement.id);
-            database.run(
-                "DELETE FROM relais.summary_retentions WHERE measurement = ?", measurement.id);
-            if (next.summaryMillis() > next.pointMillis()) {
-              database.run(
-                  "INSERT INTO relais.summary_retentions VALUES (?, ?)",
-                  measurement.id,
-                  next.summaryMillis());
-            }
-          });
-      keeping = next;
-    }
+  void setRetention(Keeping next, RetentionClock clock) throws SQLException {
+    retention.change(next, clock.latestMillis(), !measurement.series.isEmpty());
   }
 
   /// What a batch adds. The measurement has the columns for it.
@@ -111,10 +96,11 @@ final class MeasurementWriter {
       MeasurementWriter writer, Batch batch, List<StoredSeries> added, List<Row> rows) {}
 
   /// [#store] must follow.
-  Admitted prepare(Batch batch, long nowMillis, Room room, Sink.Rejections rejections)
+  Admitted admit(Batch batch, RetentionClock clock, Room room, Sink.Rejections rejections)
       throws SQLException {
     long oldestNanos =
-        TimeUnit.MILLISECONDS.toNanos(oldestMillis(nowMillis, keeping.summaryMillis()));
+        TimeUnit.MILLISECONDS.toNanos(
+            oldestMillis(clock.millis(), retention.current().summaryMillis()));
     List<Point> points =
         batch.points().stream().filter(point -> point.timeNanos() >= oldestNanos).toList();
     if (points.size() < batch.points().size()) {
@@ -126,7 +112,7 @@ final class MeasurementWriter {
     List<Row> admitted = new ArrayList<>(points.size());
     for (Point point : points) {
       String problem =
-          admit(
+          admitPoint(
               point,
               TimeUnit.MILLISECONDS.toNanos(batch.lastMillis() + 60_000),
               room,
@@ -136,14 +122,17 @@ final class MeasurementWriter {
         rejections.add(1, problem);
       }
     }
+    expiry.onWriting(admitted, clock);
+    return new Admitted(this, batch, added, admitted);
+  }
+
+  /// Leaves out the values that the history has already, as points or in summaries.
+  Admitted withoutRepeats(Admitted all) throws SQLException {
     List<Row> rows =
-        new Repeats(columns, keeping.repeatsValues()).without(admitted, database, measurement);
-    if (keeping.summaryMillis() > keeping.pointMillis()) {
-      rows =
-          Quarters.uncovered(
-              database, measurement, columns, rows, oldestMillis(nowMillis, keeping.pointMillis()));
-    }
-    return new Admitted(this, batch, added, rows);
+        new Repeats(columns, retention.wanted().repeatsValues())
+            .without(all.rows, database, measurement);
+    rows = Quarters.uncovered(database, measurement, columns, rows);
+    return new Admitted(this, all.batch, all.added, rows);
   }
 
   /// Stores points and offsets. Call it in a transaction.
@@ -162,6 +151,7 @@ final class MeasurementWriter {
     var progress = new StringJoiner(", ");
     for (Admitted one : all) {
       one.writer.appendSeries(one.added);
+      one.writer.cache.onWritten(one.rows);
       progress.add(one.writer.advance(one));
     }
     database.run(
@@ -184,7 +174,7 @@ final class MeasurementWriter {
   /// Finds or creates the series of a point, and updates its latest values.
   ///
   /// @return why the point or one of its fields is left out; null: nothing is
-  private @Nullable String admit(
+  private @Nullable String admitPoint(
       Point point, long futureNanos, Room room, List<StoredSeries> added, List<Row> rows) {
     String key = Series.key(point.tags());
     StoredSeries known = measurement.series.get(key);
@@ -265,40 +255,33 @@ final class MeasurementWriter {
     }
   }
 
-  private void noteGap(long untilMillis) throws SQLException {
+  /// Messages that have arrived since the last batch may be missing.
+  void noteGap(long untilMillis) throws SQLException {
+    database.run(
+        "DELETE FROM relais.gaps WHERE measurement = ? AND from_millis = ?",
+        measurement.id,
+        lastMillis);
     database.run(
         "INSERT INTO relais.gaps VALUES (?, ?, ?)", measurement.id, lastMillis, untilMillis);
   }
 
-  /// Summarizes the newest chunk if it is full. The summaries are sorted, so that a query for one
-  /// series can skip most of them.
+  /// Does one step of whatever is due.
   ///
-  /// @return whether it was
-  boolean summarize() throws SQLException {
+  /// @return false if there was nothing to do
+  boolean maintain(RetentionClock clock) throws SQLException {
+    return closeFullChunk() || expiry.step(clock) || cache.step(clock.wallMillis());
+  }
+
+  private boolean closeFullChunk() throws SQLException {
     if (chunkRows < (measurement.tables.isShared ? CHUNK_ROWS / 10 : CHUNK_ROWS)) {
       return false;
     }
     database.inTransaction(
         () -> {
-          for (Column column : measurement.columns(Column.Kind.NUMBER)) {
-            // A value that equals the last one is left out, so a minute with one point is small.
-            database.run(
-                """
-        INSERT INTO %s
-        SELECT %s, series, max(time), count(*), arg_max(v, time) AS newest,
-          nullif(sum(v), newest), nullif(min(v), newest), nullif(max(v), newest)%s
-        FROM (SELECT series, time, %s AS v FROM %s WHERE chunk = ?)
-        WHERE v IS NOT NULL GROUP BY series, epoch_ns(time) // 60000000000 ORDER BY 2, 3
-        """
-                    .formatted(
-                        measurement.tables.minutes(),
-                        column.slot(),
-                        measurement.andOwner(),
-                        Columns.sql(column),
-                        measurement.points()),
-                chunk);
+          if (measurement.tables.hasOldFormat) {
+            MinuteSummaries.add(database, measurement, chunk);
           }
-          storeLatest();
+          latest.store();
           database.run(
               "UPDATE relais.measurements SET chunk = ?, chunk_rows = 0 WHERE id = ?",
               chunk + 1,
@@ -309,100 +292,35 @@ final class MeasurementWriter {
     return true;
   }
 
-  private void storeLatest() throws SQLException {
-    database.run("DELETE FROM relais.latest WHERE measurement = ?", measurement.id);
-    try (DuckDBAppender to = database.appender("latest")) {
-      for (StoredSeries series : measurement.series.values()) {
-        for (Series.Value value : series.values()) {
-          to.beginRow().append(measurement.id).append(series.id).append(value.column().slot());
-          to.append(value.timeNanos()).append(value.number()).append(value.text()).endRow();
-        }
-      }
-      to.flush();
-    }
-  }
-
-  /// The start of a minute, so that summaries and points expire together.
   private static long oldestMillis(long nowMillis, long retentionMillis) {
-    return Math.max(0, nowMillis - retentionMillis) / 60_000 * 60_000;
+    return TimeRange.floor(Math.max(0, nowMillis - retentionMillis), TimeRange.MINUTE);
   }
 
-  /// Deletes points that are older than the retention: once an hour, or more often if the retention
-  /// is short.
-  ///
-  /// @return whether it was time for that
-  boolean expire(long nowMillis) throws SQLException {
-    long oldest = oldestMillis(nowMillis, keeping.pointMillis());
-    if (Math.abs(oldest - expiredBelowMillis)
-        < Math.clamp(keeping.pointMillis() / 10, 1, TimeUnit.HOURS.toMillis(1))) {
-      return false;
+  /// Removes the series and columns that have no values any more.
+  void removeEmptySeries() throws SQLException {
+    List<StoredSeries> empty =
+        measurement.series.values().stream().filter(series -> series.values().isEmpty()).toList();
+    if (!empty.isEmpty()) {
+      database.inTransaction(() -> deleteSeriesRows(empty));
     }
-    expiredBelowMillis = oldest;
-    long oldestSummary = oldestMillis(nowMillis, keeping.summaryMillis());
-    long oldestNanos = TimeUnit.MILLISECONDS.toNanos(oldestSummary);
-    List<StoredSeries> ended = new ArrayList<>();
-    for (StoredSeries series : measurement.series.values()) {
-      if (series.forgetBefore(TimeUnit.MILLISECONDS.toNanos(oldest), oldestNanos)
-          && series.values().isEmpty()) {
-        ended.add(series);
-      }
-    }
-    if (oldestSummary < oldest) {
-      database.inTransaction(
-          () -> {
-            Quarters.add(database, measurement, oldest);
-            storeLatest(); // the newest chunk may lose them
-            deletePoints("time < " + Database.time(oldest));
-          });
-    }
-    delete(ended, "time < " + Database.time(oldestSummary), "time_nanos < " + oldestNanos);
-    database.run(
-        "DELETE FROM relais.gaps WHERE measurement = ? AND to_millis < ?",
-        measurement.id,
-        oldestSummary);
-    return true;
+    forget(empty);
   }
 
-  /// The offset stays, so that deleted points do not come back from the stream.
-  ///
-  /// @return how many series it has deleted
-  int delete(TagFilter filter) throws SQLException {
-    List<StoredSeries> chosen =
-        measurement.series.values().stream().filter(filter::matches).toList();
-    String all = Boolean.toString(filter.tags().isEmpty());
-    delete(chosen, all, all);
-    return chosen.size();
+  /// Call this in a transaction, and then [#forget].
+  void deleteSeriesRows(List<StoredSeries> ended) throws SQLException {
+    for (List<StoredSeries> group : StoredMeasurement.inGroups(ended)) {
+      String ids = StoredMeasurement.ids(group);
+      database.run(
+          "DELETE FROM relais.latest WHERE measurement = ? AND series IN " + ids, measurement.id);
+      database.run(
+          "DELETE FROM relais.series WHERE measurement = ? AND id IN " + ids, measurement.id);
+    }
   }
 
-  /// Deletes these series, and the rows of others that meet a condition.
-  private void delete(List<StoredSeries> ended, String ofPoints, String ofLatest)
-      throws SQLException {
-    database.inTransaction(
-        () -> {
-          deleteRows(ofPoints, ofLatest);
-          for (int from = 0; from < ended.size(); from += DELETED_SERIES_MAX) {
-            String ids =
-                StoredMeasurement.ids(
-                    ended.subList(from, Math.min(ended.size(), from + DELETED_SERIES_MAX)));
-            deleteRows("series IN " + ids, "series IN " + ids);
-            database.run(
-                "DELETE FROM relais.series WHERE measurement = ? AND id IN " + ids, measurement.id);
-          }
-        });
+  void forget(List<StoredSeries> ended) throws SQLException {
     ended.forEach(series -> measurement.series.remove(series.key()));
     columns.narrow();
     countHeap();
-  }
-
-  private void deletePoints(String condition) throws SQLException {
-    measurement.delete(database, measurement.tables.points(), condition);
-    measurement.delete(database, measurement.tables.minutes(), condition);
-  }
-
-  private void deleteRows(String ofPoints, String ofLatest) throws SQLException {
-    deletePoints(ofPoints);
-    measurement.delete(database, measurement.tables.quarters(), ofPoints);
-    database.run("DELETE FROM relais.latest WHERE measurement = ? AND " + ofLatest, measurement.id);
   }
 
   void countHeap() {

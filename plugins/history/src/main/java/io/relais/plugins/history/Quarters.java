@@ -1,12 +1,14 @@
 package io.relais.plugins.history;
 
+import io.relais.plugins.history.MeasurementWriter.Row;
+import io.relais.spi.Point;
 import io.relais.telemetry.history.Column;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /// The summaries that outlive their points: one for each number field, series and quarter of an
 /// hour, because every local day begins with such a quarter. They cover only deleted points.
@@ -15,57 +17,85 @@ final class Quarters {
 
   private Quarters() {}
 
-  /// What a counter has counted between two values. As in Home Assistant, it has begun again at 0
-  /// if it falls by more than a tenth. A smaller fall is noise.
-  static String increase(String before, String now) {
-    return "CASE WHEN %2$s < %1$s - abs(%1$s) / 10 THEN %2$s ELSE coalesce(%2$s - %1$s, 0) END"
-        .formatted(before, now);
-  }
-
-  /// Summarizes the points before a time, unless they lie within a summary. Those came a second
-  /// time.
-  static void add(Database database, StoredMeasurement measurement, long belowMillis)
+  /// Summarizes the points in a range, unless they lie within a summary. Those came a second time.
+  static void add(Database database, StoredMeasurement measurement, TimeRange range)
       throws SQLException {
     for (Column column : measurement.columns(Column.Kind.NUMBER)) {
-      database.run(
+      String uncovered =
 """
-INSERT INTO %8$s
-SELECT %2$s, series, max(time), count(*), arg_max(v, time), sum(v), min(v), max(v),
-  min(time), arg_min(v, time), sum(%3$s)%9$s
-FROM (
-  SELECT *, lag(v) OVER (PARTITION BY series, quarter ORDER BY time, v) AS earlier
-  FROM (SELECT series, time, %4$s AS quarter, %5$s::DOUBLE AS v FROM %6$s WHERE time < %7$s AND v IS NOT NULL) p
-  ANTI JOIN (SELECT *, %4$s AS quarter FROM %1$s WHERE slot = %2$s) q
-    ON q.series = p.series AND q.quarter = p.quarter AND p.time BETWEEN q.since AND q.time)
-GROUP BY series, quarter
+(FROM (SELECT *, %1$s AS quarter FROM %2$s) p
+ANTI JOIN (SELECT series, since, time, %1$s AS quarter FROM %3$s WHERE slot = %4$s AND %5$s) q
+  ON q.series = p.series AND q.quarter = p.quarter AND p.time BETWEEN q.since AND q.time)
 """
               .formatted(
+                  QUARTER,
+                  measurement.values(column, range),
                   measurement.quarters(),
                   column.slot(),
-                  increase("earlier", "v"),
-                  QUARTER,
-                  Columns.sql(column),
-                  measurement.points(),
-                  Database.time(belowMillis),
+                  new TimeRange(range.from(), TimeRange.ceil(range.below(), TimeRange.QUARTER))
+                      .sql());
+      database.run(
+          "INSERT INTO %s BY NAME SELECT *%s FROM (%s)"
+              .formatted(
                   measurement.tables.quarters(),
-                  measurement.andOwner()));
+                  measurement.tables.hasOldFormat
+                      ? " EXCLUDE (" + String.join(", ", Summaries.NEW_COLUMNS) + ")"
+                      : "",
+                  Summaries.of(measurement, column.slot(), uncovered, TimeRange.QUARTER)));
     }
   }
 
-  /// Leaves out the points that [#add] would. Until then, they would count beside their summaries.
-  static List<MeasurementWriter.Row> uncovered(
-      Database database,
-      StoredMeasurement measurement,
-      Columns columns,
-      List<MeasurementWriter.Row> rows,
-      long belowMillis)
+  /// The table, with the columns of the current format.
+  static String withAllColumns(StoredMeasurement measurement) {
+    return measurement.tables.hasOldFormat
+        ? "(SELECT *, NULL::DOUBLE AS second_oldest, NULL::DOUBLE AS second_newest, NULL::DOUBLE AS area FROM %s)"
+            .formatted(measurement.quarters())
+        : measurement.quarters();
+  }
+
+  /// Deletes the summaries that cover the values of some rows.
+  static void deleteCovering(Database database, StoredMeasurement measurement, List<Row> rows)
       throws SQLException {
-    List<MeasurementWriter.Row> old =
+    List<Integer> series = new ArrayList<>();
+    List<Integer> slots = new ArrayList<>();
+    List<Long> times = new ArrayList<>();
+    for (Row row : rows) {
+      for (Point.Field field : row.point().fields()) {
+        Column column = measurement.column(Column.Kind.NUMBER, field.name());
+        if (column != null) {
+          series.add(row.series().id);
+          slots.add(column.slot());
+          times.add(row.point().timeNanos());
+        }
+      }
+    }
+    database.run(
+"""
+DELETE FROM %s USING (SELECT unnest(?::INTEGER[]) AS s, unnest(?::INTEGER[]) AS f, unnest(?::BIGINT[]) AS t)
+WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN epoch_ns(since) AND epoch_ns(time)
+"""
+            .formatted(measurement.tables.quarters(), measurement.isOwn(), QUARTER),
+        series.toString(),
+        slots.toString(),
+        times.toString());
+  }
+
+  /// Leaves out the values that [#add] would. Until then, they would count beside their summaries.
+  static List<Row> uncovered(
+      Database database, StoredMeasurement measurement, Columns columns, List<Row> rows)
+      throws SQLException {
+    if (rows.stream().noneMatch(Row::isLate)) {
+      return rows;
+    }
+    // Not the retention, because that may have become longer since the summaries were made.
+    long newestNanos =
+        database.number(
+            "SELECT epoch_ns(time) FROM %s ORDER BY time DESC LIMIT 1"
+                .formatted(measurement.quarters()),
+            -1);
+    List<Row> old =
         rows.stream()
-            .filter(
-                row ->
-                    row.isLate()
-                        && row.point().timeNanos() < TimeUnit.MILLISECONDS.toNanos(belowMillis))
+            .filter(row -> row.isLate() && row.point().timeNanos() <= newestNanos)
             .toList();
     if (old.isEmpty()) {
       return rows;
@@ -80,16 +110,21 @@ GROUP BY series, quarter
                 .set(row.getInt(3)),
         old.stream().map(row -> row.series().id).toList().toString(),
         old.stream().map(row -> row.point().timeNanos()).toList().toString());
-    return rows.stream()
-        .filter(
-            row -> {
-              BitSet slots = covered.get(List.of((long) row.series().id, row.point().timeNanos()));
-              return slots == null
-                  || row.point().fields().stream()
-                      .filter(field -> field.text() == null)
-                      .map(columns::of)
-                      .anyMatch(column -> column != null && !slots.get(column.slot()));
-            })
-        .toList();
+    List<Row> uncovered = new ArrayList<>(rows.size());
+    for (Row row : rows) {
+      BitSet slots = covered.get(List.of((long) row.series().id, row.point().timeNanos()));
+      List<Point.Field> fields = new ArrayList<>(row.point().fields());
+      if (slots != null) {
+        fields.removeIf(
+            field -> {
+              Column column = columns.of(field);
+              return column == null || field.text() != null || slots.get(column.slot());
+            });
+      }
+      if (!fields.isEmpty()) {
+        uncovered.add(row.with(fields));
+      }
+    }
+    return uncovered;
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,32 +24,30 @@ import org.jspecify.annotations.Nullable;
 final class QueryPlan {
   private static final int SERIES_MAX = 100;
   private static final int POINTS_MAX = 100_000;
-  private static final long MINUTE = 60_000;
-  private static final String SUMMARY = "SELECT series, time, n, newest, total, low, high FROM ";
 
-  /// How summaries give an aggregate.
-  private static final Map<String, String> OF_SUMMARIES =
+  /// How the rows of [Readings] give an aggregate.
+  private static final Map<String, String> OF_READINGS =
       Map.of(
-          "mean",
-          "sum(coalesce(total, newest)) / sum(n)",
-          "sum",
-          "sum(coalesce(total, newest))",
-          "min",
-          "min(coalesce(low, newest))",
-          "max",
-          "max(coalesce(high, newest))",
-          "last",
-          "arg_max(newest, time)",
-          "count",
-          "sum(n)");
+          "mean", "sum(total) / sum(n)",
+          "sum", "sum(total)",
+          "min", "min(low)",
+          "max", "max(high)",
+          "last", "arg_max(newest, time)",
+          "count", "sum(n)");
 
   private final Database database;
   private final StoredMeasurement measurement;
   private final Query query;
+  private final TimeRange range;
+  private final Steps steps;
+  private final long nowMillis;
   private final @Nullable Column number;
   private final @Nullable Column text;
 
-  QueryPlan(Database database, StoredMeasurement measurement, Query query) {
+  QueryPlan(Database database, StoredMeasurement measurement, Query query, long nowMillis) {
+    this.nowMillis = nowMillis;
+    range = new TimeRange(query.fromMillis(), query.belowMillis());
+    steps = new Steps(query);
     this.database = database;
     this.measurement = measurement;
     this.query = query;
@@ -70,7 +69,7 @@ final class QueryPlan {
         "SELECT series, at_nanos // 1000000, number, left(text, %s) FROM (%s) ORDER BY at_nanos LIMIT %s"
             .formatted(
                 StoredSeries.TEXT_CHARS_MAX,
-                values("series IN " + StoredMeasurement.ids(chosen)),
+                values(chosen, StoredMeasurement.isOneOf(chosen)),
                 POINTS_MAX + 1);
     boolean hasMore =
         database.read(
@@ -107,15 +106,14 @@ final class QueryPlan {
 
   /// A statement with the columns of an export: time, tags and fields.
   String table() throws SQLException {
-    String series =
-        query.tags().tags().isEmpty()
-            ? "true"
-            : "series IN " + StoredMeasurement.ids(matching().toList());
+    List<StoredSeries> chosen = matching().toList();
+    String series = query.tags().tags().isEmpty() ? "true" : StoredMeasurement.isOneOf(chosen);
     if (query.field() == null) {
       return measurement.select(measurement.columns(), measurement.points())
           + " WHERE "
           + series
-          + within(query.fromMillis(), query.belowMillis())
+          + " AND "
+          + range.sql()
           + " ORDER BY 1";
     }
     Column field = number == null ? text : number;
@@ -133,7 +131,7 @@ final class QueryPlan {
                 ? "number"
                 : "coalesce(text, number::VARCHAR)",
             Database.name(field.label()),
-            values(series),
+            values(chosen, series),
             measurement.withTags());
   }
 
@@ -142,25 +140,25 @@ final class QueryPlan {
   }
 
   /// A statement with the columns `series`, `at_nanos`, `number` and `text`.
-  private String values(String series) throws SQLException {
-    String inRange = valuesInRange(series);
+  ///
+  /// @param series a condition for the chosen ones
+  private String values(List<StoredSeries> chosen, String series) throws SQLException {
+    String inRange = valuesInRange(chosen, series);
     return query.withPrevious()
         ? inRange
             + " UNION ALL SELECT series, epoch_ns(time), number, text FROM "
-            + previous(series)
+            + previous(chosen, series)
         : inRange;
   }
 
   /// The last value of each series before the range.
-  private String previous(String series) {
-    String before = series + within(0, query.fromMillis());
-    return
-"""
-(SELECT series, max(t) AS time, arg_max_null(n, t) AS number, arg_max_null(s, t) AS text
-FROM (SELECT series, time AS t, %s AS n, %s AS s FROM %s WHERE %s UNION ALL SELECT series, time, newest, NULL FROM %s)
-WHERE n IS NOT NULL OR s IS NOT NULL GROUP BY series)
-"""
-        .formatted(numbers(), texts(), measurement.points(), before, quarters(before));
+  private String previous(List<StoredSeries> chosen, String series) throws SQLException {
+    TimeRange searched =
+        number != null && text == null
+            ? new Readings(database, measurement, number).before(range.from(), chosen)
+            : new TimeRange(0, range.from());
+    return "(SELECT series, max(t) AS time, arg_max_null(v, t) AS number, arg_max_null(s, t) AS text FROM (SELECT *, time AS t FROM %s) GROUP BY series)"
+        .formatted(withTexts(series, searched));
   }
 
   private String numbers() {
@@ -171,114 +169,125 @@ WHERE n IS NOT NULL OR s IS NOT NULL GROUP BY series)
     return text == null ? "NULL::VARCHAR" : Columns.sql(text);
   }
 
-  private String quarters(String condition) {
-    return "%s WHERE slot = %s AND %s"
-        .formatted(measurement.quarters(), number == null ? -1 : number.slot(), condition);
+  private String points(String series, TimeRange within) {
+    return "%s WHERE %s AND (%s IS NOT NULL OR %s IS NOT NULL) AND %s"
+        .formatted(measurement.points(), series, numbers(), texts(), within.sql());
   }
 
-  /// What a counter has counted between two values belongs to the step of the later one.
-  private String increases(String series, String points) {
-    String from =
-"""
-(SELECT *, lag(newest) OVER (PARTITION BY series ORDER BY time, newest) AS earlier
-FROM (SELECT series, time, oldest, newest, increase FROM %1$s
-  UNION ALL SELECT series, time, %2$s, %2$s, 0 FROM %3$s
-  UNION ALL SELECT series, time, number, number, NULL FROM %4$s))
-WHERE increase IS NOT NULL
-"""
-            .formatted(
-                quarters(series + within(query.fromMillis(), query.belowMillis())),
-                numbers(),
-                points,
-                previous(series));
-    return grouped(
-        "round(fsum(increase + " + Quarters.increase("earlier", "oldest") + "), 9)", "NULL", from);
+  /// A table with a count `n`, a number `v` and a text `s` for each point and lasting summary.
+  private String withTexts(String series, TimeRange within) {
+    return "(SELECT series, time, 1 AS n, %s AS v, %s AS s FROM %s UNION ALL SELECT series, time, n, newest, NULL FROM %s WHERE slot = %s AND %s AND %s)"
+        .formatted(
+            numbers(),
+            texts(),
+            points(series, within),
+            measurement.quarters(),
+            number == null ? -1 : number.slot(),
+            series,
+            within.sql());
   }
 
-  private String valuesInRange(String series) throws SQLException {
-    String n = numbers();
-    String t = texts();
-    String points =
-        "%s WHERE %s AND (%s IS NOT NULL OR %s IS NOT NULL)"
-            .formatted(measurement.points(), series, n, t);
-    String inRange = points + within(query.fromMillis(), query.belowMillis());
-    if (query.isRaw()) {
+  private String valuesInRange(List<StoredSeries> chosen, String series) throws SQLException {
+    String aggregate = query.aggregate();
+    if (query.isRaw() || (number == null && text == null)) {
       return "SELECT series, epoch_ns(time) AS at_nanos, %s AS number, %s AS text FROM %s"
-          .formatted(n, t, inRange);
+          .formatted(numbers(), texts(), points(series, range));
     }
-    String summed = OF_SUMMARIES.get(query.aggregate());
-    if (summed != null
-        && number != null
-        && text == null
-        && query.stepMillis() % MINUTE == 0
-        && query.belowMillis() - query.fromMillis() >= 2 * MINUTE) {
-      return grouped(summed, "NULL", summaries(number, series, points));
+    if (number == null || text != null) {
+      return aggregate.equals("count")
+          ? grouped("sum(n)", "NULL", withTexts(series, range))
+          : grouped("arg_max_null(v, time)", "arg_max_null(s, time)", withTexts(series, range));
     }
-    String summarized = quarters(series + within(query.fromMillis(), query.belowMillis()));
-    String withTexts =
-        "(SELECT series, time, 1 AS n, %s AS v, %s AS s FROM %s UNION ALL SELECT series, time, n, newest, NULL FROM %s)"
-            .formatted(n, t, inRange, summarized);
-    return switch (query.aggregate()) {
-      case "increase" -> increases(series, inRange);
-      case "last" -> grouped("arg_max_null(v, time)", "arg_max_null(s, time)", withTexts);
-      case "count" -> grouped("sum(n)", "NULL", withTexts);
-      case "mean", "min", "max", "sum" ->
-          grouped(
-              requireNonNull(summed),
-              "NULL",
-              "("
-                  + SUMMARY
-                  + summarized
-                  + " UNION ALL SELECT series, time, 1, "
-                  + n
-                  + ", NULL, NULL, NULL FROM "
-                  + inRange
-                  + ")");
+    if (aggregate.startsWith("p")) {
+      return grouped(
+          "quantile_cont(%s, %s / 100)".formatted(numbers(), aggregate.substring(1)),
+          "NULL",
+          points(series, range));
+    }
+    var readings = new Readings(database, measurement, number);
+    return switch (aggregate) {
+      case "increase" -> increases(readings, chosen, series);
+      case Query.TIME_WEIGHTED_MEAN -> timeWeightedMeans(readings, chosen, series);
       default ->
           grouped(
-              "quantile_cont(%s, %s / 100)".formatted(n, query.aggregate().substring(1)),
+              requireNonNull(OF_READINGS.get(aggregate)),
               "NULL",
-              inRange);
+              readings.totals(range, series, steps::consistOf));
     };
   }
 
+  /// What a counter has counted between two values belongs to the step of the later one. A summary
+  /// has left out the dips within it, but only its neighbors show whether its first or last value
+  /// is one.
+  private String increases(Readings readings, List<StoredSeries> chosen, String series)
+      throws SQLException {
+    List<TimeRange> ranges =
+        List.of(
+            readings.before(range.from(), chosen), range, readings.after(range.below(), chosen));
+    String increase =
+"""
+increase + CASE WHEN %s THEN CASE WHEN n = 1 THEN 0 ELSE %s - %s END ELSE %s END - CASE WHEN %s THEN %s ELSE 0 END
+"""
+            .formatted(
+                Summaries.isDip("earlier", "oldest", "coalesce(second_oldest, later)"),
+                Summaries.increase("earlier", "second_oldest"),
+                Summaries.increase("oldest", "second_oldest"),
+                Summaries.increase(
+                    Summaries.lastGoodValue("second_earlier", "earlier", "oldest"), "oldest"),
+                Summaries.isDip("second_newest", "newest", "later"),
+                Summaries.increase("second_newest", "newest"));
+    return grouped(
+        "round(fsum(" + increase + "), 9)",
+        "NULL",
+        withNeighbors(
+            "lead(oldest) OVER w AS later, coalesce(lag(second_newest) OVER w, lag(newest, 2) OVER w) AS second_earlier",
+            readings.counts(ranges, series, steps::consistOf)));
+  }
+
+  /// Each value lasts until the next one, also from one step into the next. The time before the
+  /// first value of a series does not count, and neither does the future.
+  private String timeWeightedMeans(Readings readings, List<StoredSeries> chosen, String series)
+      throws SQLException {
+    String rows =
+        withNeighbors(
+            "lag(epoch_ns(time)) OVER w AS earlier_nanos",
+            readings.areas(
+                List.of(readings.before(range.from(), chosen), range), series, steps::consistOf));
+    return
+"""
+SELECT series, at_nanos,
+  CASE WHEN end_nanos > start_nanos
+    THEN (integral + last_value * (end_nanos - last_nanos) / 1e9) / ((end_nanos - start_nanos) / 1e9)
+    ELSE last_value END AS number,
+  NULL::VARCHAR AS text
+FROM (
+  SELECT series, %1$s AS at_nanos, min(lasted_from) AS start_nanos, max(epoch_ns(time)) AS last_nanos,
+    greatest(last_nanos, least(%2$s, %3$d)) AS end_nanos, arg_max(newest, time) AS last_value,
+    sum(coalesce(area, 0) + coalesce(earlier * (epoch_ns(since) - lasted_from) / 1e9, 0)) AS integral
+  FROM (
+    SELECT *, CASE WHEN earlier IS NULL THEN epoch_ns(since) ELSE greatest(earlier_nanos, %1$s, %4$d) END AS lasted_from
+    FROM (SELECT *, %5$s AS step FROM %6$s))
+  GROUP BY series, step)
+"""
+        .formatted(
+            steps.utc("step"),
+            steps.utc(steps.next("step")),
+            TimeUnit.MILLISECONDS.toNanos(Math.min(range.below(), nowMillis)),
+            TimeUnit.MILLISECONDS.toNanos(range.from()),
+            steps.local(),
+            rows);
+  }
+
+  /// The rows in the range of the query, with the column `earlier` for the value before each.
+  ///
+  /// @param columns further ones, over the window `w`
+  private String withNeighbors(String columns, String rows) {
+    return "(SELECT *, lag(newest) OVER w AS earlier, %s FROM %s WINDOW w AS (PARTITION BY series ORDER BY time, newest)) WHERE %s"
+        .formatted(columns, rows, range.sql());
+  }
+
   private String grouped(String ofNumber, String ofText, String from) {
-    var steps = new Steps(query);
     return "SELECT series, %s AS at_nanos, number, text FROM (SELECT series, %s AS step, (%s)::DOUBLE AS number, %s::VARCHAR AS text FROM %s GROUP BY 1, 2)"
         .formatted(steps.utc("step"), steps.local(), ofNumber, ofText, from);
-  }
-
-  /// The summaries of the whole minutes in the range, and the points that they do not cover: those
-  /// of the newest chunk, and those at both ends.
-  private String summaries(Column column, String series, String points) throws SQLException {
-    // The transaction of the query makes sure that this number fits the tables.
-    int chunk =
-        database.read(
-            "SELECT chunk FROM relais.measurements WHERE id = ?",
-            row -> row.next() ? row.getInt(1) : 0,
-            measurement.id);
-    long from = Math.ceilDiv(query.fromMillis(), MINUTE) * MINUTE;
-    long below = query.belowMillis() / MINUTE * MINUTE;
-    String single =
-        " UNION ALL SELECT series, time, 1, "
-            + Columns.sql(column)
-            + ", NULL, NULL, NULL FROM "
-            + points;
-    return "(%s%s WHERE slot = %s AND %s"
-            .formatted(SUMMARY, measurement.minutes(), column.slot(), series + within(from, below))
-        + (" UNION ALL "
-            + SUMMARY
-            + quarters(series + within(query.fromMillis(), query.belowMillis())))
-        + (single + within(from, below) + " AND chunk = " + chunk)
-        + (single + within(query.fromMillis(), from))
-        + (single + within(below, query.belowMillis()))
-        + ")";
-  }
-
-  private static String within(long fromMillis, long belowMillis) {
-    return " AND time >= "
-        + Database.time(fromMillis)
-        + " AND time < "
-        + Database.time(belowMillis);
   }
 }

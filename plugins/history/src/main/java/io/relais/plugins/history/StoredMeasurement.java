@@ -3,7 +3,10 @@ package io.relais.plugins.history;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.TagFilter;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the writer of the history. Any thread may read.
 public final class StoredMeasurement implements Measurement {
+  private static final int GROUP_SIZE = 5_000;
+
   final int id;
   final Tables tables;
   final NavigableMap<String, StoredSeries> series = new ConcurrentSkipListMap<>();
@@ -80,8 +85,19 @@ public final class StoredMeasurement implements Measurement {
             .collect(Collectors.joining("", "time, series, chunk", "")));
   }
 
-  String minutes() {
-    return own(tables.minutes(), "*");
+  /// A table with the columns `series`, `time` and `v` for the values of a number field.
+  String values(Column field, TimeRange range) {
+    return "(SELECT series, time, %1$s::DOUBLE AS v FROM %2$s WHERE %3$s AND %1$s IS NOT NULL)"
+        .formatted(Columns.sql(field), points, range.sql());
+  }
+
+  /// The number of points that meet a condition.
+  long count(Database database, String condition) throws SQLException {
+    return database.number("SELECT count(*) FROM " + points + " WHERE " + condition, 0);
+  }
+
+  String cache() {
+    return own(tables.cache(), "*");
   }
 
   String quarters() {
@@ -96,16 +112,20 @@ public final class StoredMeasurement implements Measurement {
 
   /// Ends the values of a new summary.
   String andOwner() {
-    return tables.isShared ? ", " + id : "";
+    return tables.isShared ? ", " + id + " AS owner" : "";
   }
 
   void delete(Database database, String table, String condition) throws SQLException {
-    database.run(
-        "DELETE FROM "
-            + table
-            + " WHERE "
-            + condition
-            + (tables.isShared ? " AND owner = " + id : ""));
+    database.delete(table, condition + " AND " + isOwn());
+  }
+
+  /// A condition for the rows of this measurement in its tables.
+  String isOwn() {
+    return tables.isShared ? "owner = " + id : "true";
+  }
+
+  List<StoredSeries> series(TagFilter filter) {
+    return series.values().stream().filter(filter::matches).toList();
   }
 
   /// Follows a table with the column `series`, and adds what [Columns#sql] needs for tags.
@@ -123,7 +143,21 @@ public final class StoredMeasurement implements Measurement {
     return "SELECT time" + list + " FROM " + from + withTags();
   }
 
-  static String ids(List<StoredSeries> some) {
+  /// Divides series into groups for one statement each. A longer list needs much memory.
+  static List<List<StoredSeries>> inGroups(List<StoredSeries> series) {
+    List<List<StoredSeries>> groups = new ArrayList<>();
+    for (int from = 0; from < series.size(); from += GROUP_SIZE) {
+      groups.add(series.subList(from, Math.min(series.size(), from + GROUP_SIZE)));
+    }
+    return groups;
+  }
+
+  /// A condition on the column `series`.
+  static String isOneOf(Collection<StoredSeries> some) {
+    return "series IN " + ids(some);
+  }
+
+  static String ids(Collection<StoredSeries> some) {
     return some.isEmpty()
         ? "(NULL)"
         : some.stream()

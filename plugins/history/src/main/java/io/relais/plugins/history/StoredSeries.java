@@ -89,15 +89,15 @@ public final class StoredSeries implements Series {
         0, TEXT_CHARS_MAX - (Character.isLowSurrogate(text.charAt(TEXT_CHARS_MAX)) ? 1 : 0));
   }
 
-  /// @return whether there was such a value
-  boolean forgetBefore(long textNanos, long numberNanos) {
-    List<Value> old =
-        values().stream()
-            .filter(value -> value.timeNanos() < (value.text() == null ? numberNanos : textNanos))
-            .toList();
+  boolean hasLatestIn(Column column, TimeRange range) {
     @Nullable Value[] all = latest;
-    old.forEach(value -> all[value.column().slot()] = null);
-    return !old.isEmpty();
+    Value value = column.slot() < all.length ? all[column.slot()] : null;
+    return value != null && range.containsNanos(value.timeNanos());
+  }
+
+  /// @param value null: the series has no values of this column any more
+  void setLatest(Column column, @Nullable Value value) {
+    latest[column.slot()] = value;
   }
 
   long heapBytes() {

@@ -27,10 +27,15 @@ final class Tables {
   }
 
   final boolean isShared;
+
+  /// Whether version 1.1.0 can still use them.
+  final boolean hasOldFormat;
+
   private final String suffix;
   private final List<Slot> slots = new ArrayList<>(); // in the order of a shared table
 
-  Tables(int measurement) {
+  Tables(int measurement, boolean hasOldFormat) {
+    this.hasOldFormat = hasOldFormat;
     isShared = measurement < 0;
     suffix = suffix(measurement);
   }
@@ -45,23 +50,32 @@ final class Tables {
     return "relais.points_" + suffix;
   }
 
-  String minutes() {
-    return "relais.minutes_" + suffix;
+  /// The table of the [SummaryCache], or in the old format that of the [MinuteSummaries].
+  String cache() {
+    return (hasOldFormat ? "relais.minutes_" : "relais.summaries_") + suffix;
   }
 
-  /// Like the summaries of minutes, each with its first time and value, and the increase from
-  /// there.
+  /// See [Quarters].
   String quarters() {
     return "relais.quarters_" + suffix;
   }
 
-  /// Creates those that are missing.
+  /// Creates those that are missing, and migrates those of the old format.
   void open(Database database) throws SQLException {
-    String summary =
-        "slot INTEGER, series INTEGER, time TIMESTAMP_NS, n INTEGER, newest DOUBLE, total DOUBLE, low DOUBLE, high DOUBLE";
     create(database, points(), "time TIMESTAMP_NS, series INTEGER, chunk INTEGER");
-    create(database, minutes(), summary);
-    create(database, quarters(), summary + ", since TIMESTAMP_NS, oldest DOUBLE, increase DOUBLE");
+    create(database, quarters(), Summaries.OLD_COLUMNS);
+    if (hasOldFormat) {
+      create(database, cache(), MinuteSummaries.COLUMNS);
+    } else {
+      database.run("DROP TABLE IF EXISTS relais.minutes_" + suffix);
+      create(database, cache(), Summaries.OLD_COLUMNS);
+      for (String table : List.of(quarters(), cache())) {
+        for (String column : Summaries.NEW_COLUMNS) {
+          database.run(
+              "ALTER TABLE %s ADD COLUMN IF NOT EXISTS %s DOUBLE".formatted(table, column));
+        }
+      }
+    }
     if (isShared) {
       database.each(
           "DESCRIBE " + points(),
@@ -80,7 +94,7 @@ final class Tables {
   }
 
   void drop(Database database) throws SQLException {
-    for (String table : List.of(points(), minutes(), quarters())) {
+    for (String table : List.of(points(), cache(), quarters())) {
       database.run("DROP TABLE " + table);
     }
   }
@@ -121,6 +135,14 @@ final class Tables {
     if (!isShared) {
       database.run("ALTER TABLE " + points() + " DROP COLUMN " + column(field, false));
     }
+  }
+
+  /// Assignments for an UPDATE that removes the values of a field.
+  String clear(Column field) {
+    String column = column(field, false);
+    boolean hasIntegers =
+        field.kind() == Column.Kind.NUMBER && slots.contains(new Slot('i', field.slot()));
+    return column + " = NULL" + (hasIntegers ? ", " + column(field, true) + " = NULL" : "");
   }
 
   DuckDBAppender appender(Database database) throws SQLException {

@@ -395,7 +395,7 @@ class HistoryTest {
       assertThat(csv.file()).hasContent("time,site,t\n2027-01-01T00:00:00Z,\"a,b\",1.5");
     }
     try (var parquet = history.queries().export(query(null, "none"), ExportFormat.PARQUET);
-        Database other = Database.open(null, folder, 64 << 20)) {
+        Database other = Database.open(null, List.of(folder), 64 << 20)) {
       List<Double> found = new ArrayList<>();
       other.each(
           "SELECT t FROM read_parquet(?)",
@@ -438,7 +438,7 @@ class HistoryTest {
     write(point(1, "a", "t", 1));
     close();
 
-    try (Database database = Database.open(folder.resolve("history.duckdb"), folder, 64 << 20)) {
+    try (Database database = Database.open(folder.resolve("history.duckdb"), List.of(), 64 << 20)) {
       database.run("ALTER TABLE relais.gaps ADD COLUMN obstacle INTEGER");
     } catch (SQLException e) {
       throw new IOException(e);
@@ -475,7 +475,8 @@ class HistoryTest {
     history.maintain();
     reopen();
 
-    assertThat(sql("SELECT count(*) FROM relais.points_1")).isEqualTo("[[0]]");
+    assertThat(sql("SELECT t FROM plant")).as("it is within the retention").isEqualTo("[[1.0]]");
+    assertThat(latest()).extracting(Series.Value::number).containsExactly(1.0);
   }
 
   @ParameterizedTest

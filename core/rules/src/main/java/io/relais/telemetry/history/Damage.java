@@ -1,0 +1,17 @@
+package io.relais.telemetry.history;
+
+import java.nio.file.Path;
+
+/// Damage in the files of a history.
+///
+/// @param subject distinguishes it from other damage
+/// @param message says what has happened, and what the operator can do
+public record Damage(String subject, String message) {
+  /// @param folder has the files of a history that could not be opened
+  public static Damage ofFilesSetAside(Path folder) {
+    return new Damage(
+        folder.getFileName().toString(),
+        "the history was damaged, so Relais has started a new one. The old files are in %s. Restore a backup or rescue their data, and then move that folder elsewhere to end this alarm"
+            .formatted(folder));
+  }
+}

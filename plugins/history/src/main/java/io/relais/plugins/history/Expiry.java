@@ -1,0 +1,192 @@
+package io.relais.plugins.history;
+
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.PendingDeletion;
+import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Deletes the data of one measurement that is older than its [Retention], and turns points into
+/// [Quarters] first if those are kept longer. Each step is one short transaction that leaves the
+/// tables consistent, so new points can be written between steps, and a restart loses no progress.
+///
+/// Owner: the writer of the history. Any thread may call [#knownPending].
+final class Expiry {
+  /// A step can be this large to keep a quarter of an hour in one piece.
+  private static final long QUARTER_VALUES_MAX = 10 * Slice.VALUES;
+
+  /// A batch with this many expired points is taken for a part of an import.
+  private static final int IMPORTED_POINTS_MIN = 100;
+
+  private static final long PAUSE_MILLIS = 10_000;
+
+  /// The first times that stay.
+  private record Cutoff(long points, long summaries) {
+    static Cutoff of(Keeping keeping, long nowMillis) {
+      return new Cutoff(
+          oldest(nowMillis, keeping.pointMillis()), oldest(nowMillis, keeping.summaryMillis()));
+    }
+
+    /// Moves once an hour, or more often if the retention is short.
+    private static long oldest(long nowMillis, long retentionMillis) {
+      long unit = TimeRange.MINUTE;
+      if (retentionMillis >= 10 * TimeRange.QUARTER) {
+        unit = retentionMillis >= 10 * TimeRange.HOUR ? TimeRange.HOUR : TimeRange.QUARTER;
+      }
+      return TimeRange.floor(Math.max(0, nowMillis - retentionMillis), unit);
+    }
+  }
+
+  /// Everything that a [PendingDeletion] depends on.
+  private record Delay(Cutoff current, Cutoff wanted, @Nullable Long dueMillis) {}
+
+  private final Database database;
+  private final MeasurementWriter writer;
+  private final StoredMeasurement measurement;
+  private @Nullable Cutoff finished;
+  private long doneBelowMillis; // in the current round
+  private long pausedUntilSteadyMillis = Long.MIN_VALUE;
+  private @Nullable Delay counted;
+  private volatile @Nullable PendingDeletion pending;
+
+  Expiry(Database database, MeasurementWriter writer) {
+    this.database = database;
+    this.writer = writer;
+    measurement = writer.measurement;
+  }
+
+  /// Waits for the end of an import of old points. Its later batches would otherwise meet summaries
+  /// of its earlier ones, and count as repeats or delete those summaries.
+  void onWriting(List<MeasurementWriter.Row> rows, RetentionClock clock) {
+    Keeping keeping = writer.retention.current();
+    if (keeping.hasLastingSummaries()) {
+      var expired = new TimeRange(0, Cutoff.of(keeping, clock.millis()).points);
+      if (rows.stream().filter(row -> expired.containsNanos(row.point().timeNanos())).count()
+          >= IMPORTED_POINTS_MIN) {
+        pausedUntilSteadyMillis = clock.steadyMillis() + PAUSE_MILLIS;
+        finished = null;
+      }
+    }
+  }
+
+  /// @return false if there was nothing to do
+  boolean step(RetentionClock clock) throws SQLException {
+    Cutoff cutoff = Cutoff.of(writer.retention.current(), clock.millis());
+    if (cutoff.equals(finished) || clock.steadyMillis() < pausedUntilSteadyMillis) {
+      return false;
+    }
+    Slice slice = nextSlice(new TimeRange(doneBelowMillis, cutoff.points), cutoff);
+    if (slice != null) {
+      database.inTransaction(() -> expire(slice.range(), cutoff));
+      doneBelowMillis = slice.range().below();
+    } else if (doneBelowMillis > 0) {
+      doneBelowMillis = 0; // an import may have added older points meanwhile
+    } else {
+      finish(cutoff);
+      finished = cutoff;
+    }
+    return true;
+  }
+
+  private @Nullable Slice nextSlice(TimeRange expired, Cutoff cutoff) throws SQLException {
+    if (cutoff.summaries >= cutoff.points) {
+      return Slice.first(database, measurement, expired, 20 * Slice.VALUES); // deleting is quick
+    }
+    Slice slice = Slice.first(database, measurement, expired, Slice.VALUES);
+    if (slice == null) {
+      return null;
+    }
+    long quarterEnd =
+        Math.min(expired.below(), TimeRange.ceil(slice.range().below(), TimeRange.QUARTER));
+    return quarterEnd == slice.range().below()
+        ? slice
+        : Slice.first(
+            database, measurement, new TimeRange(expired.from(), quarterEnd), QUARTER_VALUES_MAX);
+  }
+
+  private void expire(TimeRange range, Cutoff cutoff) throws SQLException {
+    var summarized = new TimeRange(Math.max(range.from(), cutoff.summaries), range.below());
+    if (!summarized.isEmpty()) {
+      Quarters.add(database, measurement, summarized);
+      // After a start, the latest values of the newest chunk are read from its points.
+      if (measurement.series.values().stream()
+          .flatMap(series -> series.values().stream())
+          .anyMatch(value -> summarized.containsNanos(value.timeNanos()))) {
+        writer.latest.store();
+      }
+    }
+    measurement.delete(database, measurement.tables.points(), range.sql());
+    writer.cache.onDeleted(range, "true");
+  }
+
+  private void finish(Cutoff cutoff) throws SQLException {
+    var withoutPoints = new TimeRange(0, cutoff.points);
+    var withoutSummaries = new TimeRange(0, cutoff.summaries);
+    database.inTransaction(
+        () -> {
+          measurement.delete(database, measurement.tables.quarters(), withoutSummaries.sql());
+          database.run(
+              "DELETE FROM relais.gaps WHERE measurement = ? AND to_millis < ?",
+              measurement.id,
+              cutoff.summaries);
+          writer.latest.repair(
+              measurement.series.values(),
+              column -> column.kind() == Column.Kind.TEXT ? withoutPoints : withoutSummaries);
+        });
+    writer.removeEmptySeries();
+  }
+
+  @Nullable PendingDeletion knownPending() {
+    return pending;
+  }
+
+  /// Counts what only a delay keeps, if the cutoffs have moved since the last time.
+  void countPending(RetentionClock clock) throws SQLException {
+    Retention retention = writer.retention;
+    boolean isOfClock = clock.needsConfirmation();
+    Long due = isOfClock ? null : retention.dueMillis();
+    if (!isOfClock && due == null) {
+      counted = null;
+      pending = null;
+      return;
+    }
+    var delay =
+        new Delay(
+            Cutoff.of(retention.current(), clock.millis()),
+            Cutoff.of(retention.wanted(), isOfClock ? clock.wallMillis() : clock.millis()),
+            due);
+    if (!delay.equals(counted)) {
+      counted = delay;
+      pending =
+          count(
+              delay,
+              due == null ? null : due + Math.min(0, clock.wallMillis() - clock.latestMillis()));
+    }
+  }
+
+  private @Nullable PendingDeletion count(Delay delay, @Nullable Long dueMillis)
+      throws SQLException {
+    Cutoff wanted = delay.wanted;
+    return database.read(
+"""
+SELECT count(*) FILTER (WHERE is_point), count(*) FILTER (WHERE NOT is_point), epoch_ns(min(since)) // 1000000
+FROM (SELECT true AS is_point, time AS since FROM %s WHERE %s UNION ALL SELECT false, since FROM %s WHERE %s)
+"""
+            .formatted(
+                measurement.points(),
+                new TimeRange(delay.current.points, wanted.points).sql(),
+                measurement.quarters(),
+                new TimeRange(delay.current.summaries, wanted.summaries).sql()),
+        row ->
+            !row.next() || row.getLong(1) + row.getLong(2) == 0
+                ? null
+                : new PendingDeletion(
+                    measurement.name(),
+                    row.getLong(1),
+                    row.getLong(2),
+                    row.getLong(3) >= wanted.summaries,
+                    row.getLong(3),
+                    row.getLong(1) > 0 ? wanted.points : wanted.summaries,
+                    dueMillis));
+  }
+}
