@@ -106,6 +106,7 @@ function isMeasured(of: Alarm): boolean {
     "points-rejected",
     "limit-reached",
     "history-damaged",
+    "history-deletion-pending",
   ].includes(of.name);
 }
 

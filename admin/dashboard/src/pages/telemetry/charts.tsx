@@ -1,6 +1,7 @@
 import { useRef, useState } from "preact/hooks";
 import { CalendarRange, ChevronLeft, ChevronRight, ListFilter, Pause, Play, Plus, X, ZoomIn, ZoomOut } from "lucide";
 import { call, send } from "../../api/call";
+import { may } from "../../api/session";
 import type { Measurement } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { go, route } from "../../route";
@@ -9,6 +10,7 @@ import { dateTime, duration, num } from "../../text/format";
 import { Button, Card, CheckField, cut, Dialog, FormActions, Problem, Select, TextField, Unanswered } from "../../ui";
 import { save } from "../save";
 import { aggregateName, Curve, fittingRange, mostTelling, queryOf } from "./curve";
+import { DeleteRange } from "./deletions";
 import { LINES_MAX } from "./lines";
 import { SeriesDialog } from "./series";
 import { DownloadMenu } from "./shared";
@@ -215,6 +217,7 @@ function ChartCard({
   const { charts, range } = view;
   const chart = charts[index]!;
   const [choosing, setChoosing] = useState(false);
+  const [deletions, setDeletions] = useState(0);
   const measurement = measurements.find((one) => one.name === chart.measurement);
   const isText = measurement?.textFields.includes(chart.field) && !measurement.fields.includes(chart.field);
   const aggregate = isText && !OF_TEXTS.includes(view.aggregate) ? "last" : view.aggregate;
@@ -266,6 +269,9 @@ function ChartCard({
           <div class="history-buttons">
             <AddToBoard of={{ ...chart, tags: [...chart.tags], ...charting(aggregate, range) }} />
             <DownloadMenu onChoose={download.run} />
+            {may("administrator") && chart.field !== "" && (
+              <DeleteRange choice={chart} range={range} onDeleted={() => setDeletions(deletions + 1)} />
+            )}
             {charts.length > 1 && (
               <Button
                 kind="plain"
@@ -279,6 +285,7 @@ function ChartCard({
         {download.failure && <Problem of={download.failure} />}
         {chart.field !== "" && (
           <Curve
+            key={deletions}
             choice={chart}
             range={range}
             aggregate={aggregate}

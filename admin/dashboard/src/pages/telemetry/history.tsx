@@ -3,6 +3,7 @@ import { useAsked } from "../../api/use";
 import { t } from "../../text";
 import { Card, Page, Tabs, Unanswered } from "../../ui";
 import { Charts } from "./charts";
+import { PendingDeletions } from "./deletions";
 import { Latest } from "./latest";
 import { allMeasurements, HowToBegin } from "./shared";
 import { Sql } from "./sql";
@@ -13,6 +14,7 @@ export default function History() {
   const measurements = asked.data?.filter((one) => one.series > 0);
   return (
     <Page title={t().frame.pages.history} about={words.historyAbout}>
+      <PendingDeletions />
       {measurements?.length ? (
         <Tabs
           label={t().frame.pages.history}

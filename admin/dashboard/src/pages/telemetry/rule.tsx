@@ -26,6 +26,7 @@ import {
 } from "../../ui";
 import { useRates } from "../rates";
 import { FailedMessages, reasonName } from "../failures";
+import { PendingDeletions } from "./deletions";
 import { RuleEditor } from "./editor";
 import { formatName } from "./payload-form";
 import {
@@ -81,6 +82,7 @@ export default function Rule({ name = "" }: Record<string, string>) {
       {rules.data && !rule && <Empty icon={SearchX} title={words.noSuchRule} />}
       {rule && (
         <>
+          <PendingDeletions measurement={name} revision={JSON.stringify(rule.definition)} />
           <div class="stats">
             <Stat
               label={words.received}

@@ -348,6 +348,8 @@ export const access = {
       "PUT /rewrite": "Changed the rewrite rules",
       "PUT /rules/{name}": "Saved a data rule",
       "DELETE /rules/{name}": "Removed a data rule",
+      "DELETE /history/points": "Deleted a time range from the history",
+      "POST /history/expire": "Applied a pending deletion in the history",
       "DELETE /history/measurements/{name}": "Deleted series from the history",
       "POST /traces": "Started a trace",
       "POST /traces/{name}/stop": "Stopped a trace",

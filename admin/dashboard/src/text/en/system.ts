@@ -220,6 +220,7 @@ export const system = {
     "points-rejected": "A sink has rejected points",
     "limit-reached": "A limit was reached",
     "backlog-high": "A backlog is filling up",
+    "history-deletion-pending": "History data is about to expire",
     "history-damaged": "The history was damaged",
     "value-out-of-range": "A value is out of range",
     "value-missing": "A series sends no data",

@@ -52,6 +52,7 @@ export const telemetry = {
   aggregation: "Aggregation",
   aggregates: {
     mean: "Mean",
+    "time-weighted-mean": "Time-weighted mean",
     min: "Minimum",
     max: "Maximum",
     last: "Last value",
@@ -79,6 +80,22 @@ export const telemetry = {
   updated: "Updated",
   delete: "Delete",
   deleted: "The points have been deleted.",
+  deleteRange: "Delete the values in this time range",
+  deleteRangeText: (count: string, field: string, from: string, to: string) =>
+    `This deletes ${count} values of ${field} from ${from} to ${to}.`,
+  ofTags: (tags: string) => `Only series with the tags ${tags} are affected.`,
+  ofAllSeries: "All series of the measurement are affected.",
+  wholeSummaries: (count: string) =>
+    `It also deletes ${count} summaries. Where only summaries remain, whole quarters of an hour are deleted.`,
+  cannotUndo: "You cannot undo this.",
+  expiredData: (name: string, points: string, summaries: string, from: string, to: string) =>
+    `${name} has ${points} points and ${summaries} summaries beyond its retention, from ${from} to ${to}.`,
+  deletesAt: (time: string) =>
+    `The retention has become shorter. Unless you restore it, this data expires on ${time}.`,
+  clockJumped:
+    "The system clock has jumped ahead, so Relais keeps this data. If the clock is right, run “relais ctl history expire --trust-clock”.",
+  deleteNow: "Delete now",
+  morePending: (count: number) => `Further measurements affected: ${count}.`,
   deleteSeries: "Delete this series",
   deleteSeriesText: (name: string, tags: string) =>
     `This deletes all points of ${name} that have the tags ${tags}, with all their fields. You cannot undo it.`,

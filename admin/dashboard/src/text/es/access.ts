@@ -349,6 +349,8 @@ export const access: typeof English = {
       "PUT /rewrite": "Cambió las reglas de reescritura",
       "PUT /rules/{name}": "Guardó una regla de datos",
       "DELETE /rules/{name}": "Eliminó una regla de datos",
+      "DELETE /history/points": "Eliminó un periodo del historial",
+      "POST /history/expire": "Aplicó una eliminación pendiente en el historial",
       "DELETE /history/measurements/{name}": "Eliminó series del historial",
       "POST /traces": "Inició una traza",
       "POST /traces/{name}/stop": "Detuvo una traza",

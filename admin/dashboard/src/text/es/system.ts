@@ -227,6 +227,7 @@ export const system: typeof English = {
     "points-rejected": "Un destino ha rechazado puntos",
     "limit-reached": "Se alcanzó un límite",
     "backlog-high": "Demasiados mensajes esperan a un destino",
+    "history-deletion-pending": "Hay datos del historial a punto de caducar",
     "history-damaged": "El historial se ha dañado",
     "value-out-of-range": "Un valor está fuera de rango",
     "value-missing": "Una serie no envía datos",

@@ -53,6 +53,7 @@ export const telemetry: Text["telemetry"] = {
   aggregation: "Agregación",
   aggregates: {
     mean: "Media",
+    "time-weighted-mean": "Media ponderada en el tiempo",
     min: "Mínimo",
     max: "Máximo",
     last: "Último valor",
@@ -81,6 +82,20 @@ export const telemetry: Text["telemetry"] = {
   updated: "Actualizado",
   delete: "Eliminar",
   deleted: "Se han eliminado los puntos.",
+  deleteRange: "Eliminar los valores de este periodo",
+  deleteRangeText: (count, field, from, to) => `Se eliminarán ${count} valores de ${field}, del ${from} al ${to}.`,
+  ofTags: (tags) => `Solo afecta a las series con las etiquetas ${tags}.`,
+  ofAllSeries: "Afecta a todas las series de la medición.",
+  wholeSummaries: (count) =>
+    `También se eliminarán ${count} resúmenes. Donde solo quedan resúmenes, se eliminan cuartos de hora enteros.`,
+  cannotUndo: "No se puede deshacer.",
+  expiredData: (name, points, summaries, from, to) =>
+    `${name} tiene ${points} puntos y ${summaries} resúmenes más antiguos que su retención, del ${from} al ${to}.`,
+  deletesAt: (time) => `La retención se ha acortado. Si no se restablece, estos datos caducarán el ${time}.`,
+  clockJumped:
+    "El reloj del sistema ha saltado hacia delante, así que Relais conserva estos datos. Si la hora es correcta, ejecute «relais ctl history expire --trust-clock».",
+  deleteNow: "Eliminar ahora",
+  morePending: (count) => `Otras mediciones afectadas: ${count}.`,
   deleteSeries: "Eliminar esta serie",
   deleteSeriesText: (name, tags) =>
     `Se eliminarán todos los puntos de ${name} con las etiquetas ${tags}, con todos sus campos. No se puede deshacer.`,

@@ -354,6 +354,8 @@ export const access: typeof English = {
       "PUT /rewrite": "A modifié les règles de réécriture",
       "PUT /rules/{name}": "A enregistré une règle de données",
       "DELETE /rules/{name}": "A supprimé une règle de données",
+      "DELETE /history/points": "A supprimé une période de l’historique",
+      "POST /history/expire": "A appliqué une suppression en attente dans l’historique",
       "DELETE /history/measurements/{name}": "A supprimé des séries de l’historique",
       "POST /traces": "A démarré une trace",
       "POST /traces/{name}/stop": "A arrêté une trace",

@@ -227,6 +227,7 @@ export const system: typeof English = {
     "points-rejected": "Une destination a rejeté des points",
     "limit-reached": "Une limite a été atteinte",
     "backlog-high": "Trop de messages attendent une destination",
+    "history-deletion-pending": "Des données de l’historique vont expirer",
     "history-damaged": "L’historique a été endommagé",
     "value-out-of-range": "Une valeur est hors plage",
     "value-missing": "Une série n’envoie plus de données",

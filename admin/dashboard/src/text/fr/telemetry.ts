@@ -53,6 +53,7 @@ export const telemetry: Text["telemetry"] = {
   aggregation: "Agrégation",
   aggregates: {
     mean: "Moyenne",
+    "time-weighted-mean": "Moyenne pondérée par le temps",
     min: "Minimum",
     max: "Maximum",
     last: "Dernière valeur",
@@ -81,6 +82,21 @@ export const telemetry: Text["telemetry"] = {
   updated: "Mise à jour",
   delete: "Supprimer",
   deleted: "Les points ont été supprimés.",
+  deleteRange: "Supprimer les valeurs de cette période",
+  deleteRangeText: (count, field, from, to) => `${count} valeurs de ${field} seront supprimées, du ${from} au ${to}.`,
+  ofTags: (tags) => `Seules les séries portant les étiquettes ${tags} sont concernées.`,
+  ofAllSeries: "Toutes les séries de la mesure sont concernées.",
+  wholeSummaries: (count) =>
+    `${count} résumés seront aussi supprimés. Là où il ne reste que des résumés, la suppression porte sur des quarts d’heure entiers.`,
+  cannotUndo: "C’est irréversible.",
+  expiredData: (name, points, summaries, from, to) =>
+    `${name} a ${points} points et ${summaries} résumés au-delà de sa durée de conservation, du ${from} au ${to}.`,
+  deletesAt: (time) =>
+    `La durée de conservation a été raccourcie. Si vous ne la rétablissez pas, ces données expireront le ${time}.`,
+  clockJumped:
+    "L’horloge du système a fait un bond en avant, Relais conserve donc ces données. Si l’heure est juste, exécutez « relais ctl history expire --trust-clock ».",
+  deleteNow: "Supprimer maintenant",
+  morePending: (count) => `Autres mesures concernées : ${count}.`,
   deleteSeries: "Supprimer cette série",
   deleteSeriesText: (name, tags) =>
     `Tous les points de ${name} portant les étiquettes ${tags} seront supprimés, avec tous leurs champs. C’est irréversible.`,

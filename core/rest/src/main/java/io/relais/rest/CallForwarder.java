@@ -77,9 +77,10 @@ public final class CallForwarder {
             clientId == null ? null : broker.clients().nodeOf(clientId), operation, call);
       }
       case NodeScope.OfNode of -> handleOn(of.node().apply(call), operation, call);
-      case NodeScope.OnAll unused -> {
-        var unused2 = operation.handler().handle(call);
-        List<String> missing = askOthers(operation, call).missing();
+      case NodeScope.OnAll all -> {
+        boolean reachesOthers = all.reachesOthers().test(call);
+        var unused = operation.handler().handle(call);
+        List<String> missing = reachesOthers ? null : askOthers(operation, call).missing();
         if (missing != null) {
           throw ApiException.unavailable(
               "This worked on all nodes except %s; repeat it when they answer again"

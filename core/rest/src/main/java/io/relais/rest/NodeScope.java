@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 
@@ -19,9 +20,10 @@ public sealed interface NodeScope {
   NodeScope CHOSEN = new OfNode(call -> null);
 
   /// All nodes, for a change that has no answer. It fails if a node is missing.
-  NodeScope ALL = new OnAll();
+  NodeScope ALL = new OnAll(call -> false);
 
-  record OnAll() implements NodeScope {}
+  /// @param reachesOthers whether the handler itself brings this call to the other nodes
+  record OnAll(Predicate<Call> reachesOthers) implements NodeScope {}
 
   /// The node to which a client is connected, or else this one.
   record OfClient(Function<Call, @Nullable String> clientId) implements NodeScope {}

@@ -6,6 +6,7 @@ import io.relais.node.Isolation;
 import io.relais.node.secrets.BackupSecrets;
 import io.relais.node.secrets.Keyring;
 import io.relais.plugins.rocksdb.RocksEngine;
+import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.SecretsConfiguration;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
@@ -18,6 +19,7 @@ import io.relais.storage.tools.InvalidItem;
 import io.relais.storage.tools.StoreCheck;
 import io.relais.storage.tools.StoreImport;
 import io.relais.storage.tools.StoreReader;
+import io.relais.telemetry.history.History;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -61,7 +63,7 @@ public final class StoreFiles {
       long messageBytes,
       long diskBytes) {}
 
-  /// @param damages the first [StoreCheck#DAMAGES_MAX]
+  /// @param damages those of the history, and the first [StoreCheck#DAMAGES_MAX] of the store
   /// @param damageCount of all
   public record Checked(Contents contents, List<Damage> damages, int damageCount) {
     public boolean isSound() {
@@ -75,11 +77,28 @@ public final class StoreFiles {
   public static Checked check(Path path) throws IOException {
     try (var held = DataDirectory.openExisting(path, new RocksEngine())) {
       StoreCheck.Report report = StoreCheck.check(held);
-      return new Checked(
-          contents(report),
-          report.damages().stream().map(one -> new Damage(one.where(), one.what())).toList(),
-          report.damageCount());
+      List<Damage> damages = new ArrayList<>(checkHistory(path));
+      int ofHistory = damages.size();
+      report.damages().forEach(one -> damages.add(new Damage(one.where(), one.what())));
+      return new Checked(contents(report), damages, ofHistory + report.damageCount());
     }
+  }
+
+  /// The slim archive has no history, and so cannot read one.
+  private static List<Damage> checkHistory(Path path) throws IOException {
+    History.Settings history =
+        hasHistory(path)
+            ? ConfigurationLoader.load(ConfigurationLoader.Sources.none())
+                .configuration()
+                .telemetry()
+                .history()
+            : null;
+    if (history == null) {
+      return List.of();
+    }
+    return history.check(path.resolve(DataDirectory.HISTORY)).stream()
+        .map(damage -> new Damage(DataDirectory.HISTORY + "/" + damage.subject(), damage.message()))
+        .toList();
   }
 
   private static Contents contents(StoreCheck.Report report) {

@@ -205,7 +205,11 @@ final class BoardCalls {
     check.require(
         Query.isAggregate(aggregate) && !aggregate.equals("none"),
         at + "aggregate",
-        "must be mean, min, max, last, count, sum, increase, or p1 to p99");
+        "must be mean, time-weighted-mean, min, max, last, count, sum, increase, or p1 to p99");
+    check.require(
+        !aggregate.equals(Query.TIME_WEIGHTED_MEAN) || store.hasFormat(ClusterFormats.FIFTH),
+        at + "aggregate",
+        "cannot be time-weighted-mean: " + Store.NOT_FINALIZED);
     var unused = Times.zone(at + "timeZone", tile.timeZone());
   }
 

@@ -11,9 +11,7 @@ import io.relais.api.SqlResult;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
 import io.relais.features.telemetry.stream.Telemetry;
-import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
-import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
 import io.relais.rest.Pages;
 import io.relais.rest.Times;
@@ -45,6 +43,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -52,24 +52,24 @@ import tools.jackson.databind.node.JsonNodeFactory;
 /// API calls that read the telemetry history. Each node has all of it, so the node that is asked
 /// answers.
 final class HistoryCalls {
-  private static final String TAG_IS =
+  static final String TAG_IS =
       "Only series with this tag, like `site:lyon`. Repeat it for other tags, or for more values of one";
   private static final String FORMAT_IS = "`csv` (default) or `parquet`";
   private static final String RAW_IS =
       "Whether CSV has texts as they are, even those that a spreadsheet runs as formulas";
+
+  private static final Pattern CALENDAR_STEP = Pattern.compile("(\\d{1,2})(mo|y)");
 
   private interface Asking<T extends @Nullable Object> {
     T ask(Queries queries) throws IOException;
   }
 
   private final Telemetry telemetry;
-  private final AuditLog audit;
   private final Clock clock;
 
-  HistoryCalls(Telemetry telemetry, AuditLog audit, Clock clock) {
+  HistoryCalls(Telemetry telemetry, Clock clock) {
     this.clock = clock;
     this.telemetry = telemetry;
-    this.audit = audit;
   }
 
   void addTo(Operations operations) {
@@ -80,14 +80,6 @@ final class HistoryCalls {
             "List the measurements in the history, with their tags and fields")
         .givesPageOf(io.relais.api.Measurement.class)
         .by(this::measurements);
-    operations
-        .delete(
-            "/api/v1/history/measurements/{name}",
-            Role.ADMINISTRATOR,
-            "Delete a measurement from the history, or some of its series")
-        .query("tag", String[].class, TAG_IS)
-        .of(NodeScope.ALL)
-        .does(this::delete);
     ofSeries(
             operations.get("/api/v1/history/series", Role.VIEWER, "List the series in the history"))
         .givesPageOf(io.relais.api.Series.class)
@@ -158,8 +150,11 @@ final class HistoryCalls {
         .query(
             "aggregate",
             String.class,
-            "`mean` (default), `min`, `max`, `last`, `count`, `sum`, `increase` for a counter, `p1` to `p99`, or `none` for raw points")
-        .query("step", String.class, "Like `10s`; by default, about 600 points")
+            "`mean` (default), `time-weighted-mean`, `min`, `max`, `last`, `count`, `sum`, `increase` for a counter, `p1` to `p99`, or `none` for raw points")
+        .query(
+            "step",
+            String.class,
+            "Like `10s`, or `1mo` and `1y` for calendar months and years; by default, about 600 points")
         .query(
             "timeZone", String.class, "Like `Europe/Paris`: dates and steps begin at its midnight")
         .query(
@@ -310,16 +305,6 @@ final class HistoryCalls {
     return new TagFilter(tags);
   }
 
-  /// It is no error if there is nothing to delete, so the call can be repeated for a node that was
-  /// away.
-  private void delete(Call call) {
-    TagFilter tags = tags(call);
-    int deleted = ask(unused -> telemetry.delete(call.path("name"), tags));
-    if (deleted > 0) {
-      audit.note(call, Map.of("series", deleted, "tags", call.repeated("tag")), null);
-    }
-  }
-
   // ---- values
 
   private Query query(Call call, boolean needsField) {
@@ -346,7 +331,7 @@ final class HistoryCalls {
     check.require(
         Query.isAggregate(aggregate),
         "aggregate",
-        "is '%s'; use mean, min, max, last, count, sum, increase, p1 to p99, or none"
+        "is '%s'; use mean, time-weighted-mean, min, max, last, count, sum, increase, p1 to p99, or none"
             .formatted(aggregate));
     check.require(
         needsField || field != null || aggregate.equals("none"), "aggregate", "needs a field");
@@ -356,17 +341,25 @@ final class HistoryCalls {
         "previous",
         "needs a field, and another aggregate than count, sum or increase");
     String given = call.query("step");
-    long step =
-        given == null
-            ? Query.stepFor(below - from)
-            : Objects.requireNonNullElse(Times.duration(given), Duration.ZERO).toMillis();
-    check.require(step > 0, "step", "is '" + given + "'; write it like 10s, 5m or 1h");
+    long step = given == null ? Query.stepFor(below - from) : stepMillis(given);
+    check.require(step > 0, "step", "is '" + given + "'; write it like 10s, 5m, 1h, 1mo or 1y");
     check.throwIfAny();
     return new Query(measurement, field, tags(call), from, below, aggregate, step, zone, previous);
   }
 
+  /// @return 0 if it is no step
+  private static long stepMillis(String written) {
+    Matcher calendar = CALENDAR_STEP.matcher(written);
+    if (calendar.matches()) {
+      return Long.parseLong(calendar.group(1))
+          * (calendar.group(2).equals("y") ? 12 : 1)
+          * Query.MONTH_MILLIS;
+    }
+    return Objects.requireNonNullElse(Times.duration(written), Duration.ZERO).toMillis();
+  }
+
   /// A date alone means its midnight in the zone.
-  private static long millis(@Nullable String written, @Nullable ZoneId zone, Instant inUtc) {
+  static long millis(@Nullable String written, @Nullable ZoneId zone, Instant inUtc) {
     return zone != null && written != null && written.matches("\\d+-\\d+-\\d+")
         ? Math.max(
             0, inUtc.atZone(ZoneOffset.UTC).withZoneSameLocal(zone).toInstant().toEpochMilli())

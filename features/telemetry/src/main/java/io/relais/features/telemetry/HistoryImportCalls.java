@@ -6,6 +6,7 @@ import io.relais.api.HistoryImport;
 import io.relais.api.Role;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
+import io.relais.cluster.Store;
 import io.relais.features.telemetry.imports.Import;
 import io.relais.features.telemetry.stream.Telemetry;
 import io.relais.rest.AuditLog;
@@ -22,9 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// The API call that brings a file into the history.
 final class HistoryImportCalls {
   private final Telemetry telemetry;
+  private final Store store;
   private final AuditLog audit;
 
-  HistoryImportCalls(Telemetry telemetry, AuditLog audit) {
+  HistoryImportCalls(Telemetry telemetry, Store store, AuditLog audit) {
+    this.store = store;
     this.telemetry = telemetry;
     this.audit = audit;
   }
@@ -47,6 +50,10 @@ final class HistoryImportCalls {
             String.class,
             "The decimal mark, `point` or `comma`; default: the file tells")
         .query("raw", boolean.class, "The file was exported with `raw`")
+        .query(
+            "replace",
+            boolean.class,
+            "Values of the file replace stored ones with the same series, time and field")
         .query("dryRun", boolean.class, "Only show how the file is read")
         .query(
             "timeColumn",
@@ -85,7 +92,10 @@ final class HistoryImportCalls {
             timeFormat(call),
             decimal == null ? null : decimal.equals("point") ? (Character) '.' : (Character) ',',
             call.flag("raw"));
-    Import into = telemetry.importTo(name);
+    if (call.flag("replace")) {
+      HistoryDeletionCalls.requireCorrections(telemetry, store);
+    }
+    Import into = telemetry.importTo(name, call.flag("replace"));
     if (into == null) {
       throw ApiException.notFound(
           "No data rule '"
@@ -96,7 +106,11 @@ final class HistoryImportCalls {
       HistoryImport result =
           into.run(call.exchange().getRequestBody(), options, call.flag("dryRun"));
       if (!call.flag("dryRun")) {
-        audit.note(call, null, Map.of("measurement", name, "points", result.points()));
+        audit.note(
+            call,
+            null,
+            Map.of(
+                "measurement", name, "points", result.points(), "replace", call.flag("replace")));
       }
       return result;
     } catch (QueryFailure e) {

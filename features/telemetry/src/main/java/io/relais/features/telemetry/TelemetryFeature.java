@@ -77,7 +77,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
         throw e;
       }
     }
-    history = new HistoryCalls(telemetry, node.api().audit(), node.clock());
+    history = new HistoryCalls(telemetry, node.clock());
     boards =
         new BoardCalls(
             context.broker(),
@@ -104,7 +104,8 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     new TelemetryCalls(telemetry, store, node.running(), audit, clock).addTo(operations);
     history.addTo(operations);
     boards.addTo(operations);
-    new HistoryImportCalls(telemetry, audit).addTo(operations);
+    new HistoryDeletionCalls(telemetry, store, audit, clock).addTo(operations);
+    new HistoryImportCalls(telemetry, store, audit).addTo(operations);
     ruleChanges.addTo(operations);
   }
 

@@ -116,6 +116,12 @@ class HistoryPagesTest {
       Path file = page.waitForDownload(() -> visitor.button("CSV").click()).path();
       assertThat(file).content().contains("power", "nantes").doesNotContain("lyon");
 
+      visitor.button("Delete the values in this time range").first().click();
+      assertThat(visitor.dialog()).containsText("values of power from");
+      assertThat(visitor.dialog()).containsText("site:nantes");
+      visitor.button("Delete").click();
+      assertThat(curve.locator(".curve-none")).isVisible();
+
       visitor.turn("/history?tab=latest&find=sevilla").button("Delete this series").click();
       visitor.button("Delete").click();
       assertThat(page.locator("main")).containsText("No series found");
@@ -123,6 +129,16 @@ class HistoryPagesTest {
       input(visitor, "Query").fill("SELECT DISTINCT site FROM plant ORDER BY site");
       visitor.button("Run").click();
       assertThat(page.locator("main td")).hasText(new String[] {"lyon", "nantes"});
+
+      api.put(
+              "/api/v1/rules/plant",
+              Api.json("{'filter': 'plant/{site}/{machine}', 'retentionSeconds': 3600}"))
+          .is(204);
+      visitor.turn("/rules/plant");
+      assertThat(page.locator("main")).containsText("The retention has become shorter");
+      visitor.button("Delete now").click();
+      visitor.button("Delete").click();
+      assertThat(page.locator("main")).not().containsText("The retention has become shorter");
     }
   }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// New installations get a changed default, and the data of earlier releases keeps the old one.
 class ChangedDefaultsTest {
   private static final String SETTING = "mqtt.maintenance-reason-codes";
+  private static final String SYNC_INTERVAL = "mqtt.sync-interval";
   static final String LAST_WITH_OLD_DEFAULT = "f1594ca0";
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
@@ -39,7 +40,9 @@ class ChangedDefaultsTest {
 
     try (EmbeddedRelais relais = start();
         var clients = new Clients(relais)) {
-      assertThat(shownValue(Api.ready(relais))).isEqualTo("never");
+      Api api = Api.ready(relais);
+      assertThat(shownValue(api)).isEqualTo("never");
+      assertThat(shownValue(api, SYNC_INTERVAL)).isEqualTo("10s");
       stopWithClient(relais, clients).expectClosed();
     }
   }
@@ -58,6 +61,16 @@ class ChangedDefaultsTest {
     sample.unpack(cluster.home());
 
     assertSendsReasonCode(start());
+  }
+
+  @Test
+  void an_upgraded_node_keeps_syncing_at_once() throws IOException {
+    new Sample(LAST_WITH_OLD_DEFAULT, Sample.Kind.NODE).unpack(cluster.home());
+
+    try (EmbeddedRelais relais = start();
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      assertThat(shownValue(api, SYNC_INTERVAL)).isEqualTo("5ms");
+    }
   }
 
   @Test
@@ -113,11 +126,15 @@ class ChangedDefaultsTest {
   }
 
   static String shownValue(Api api) {
+    return shownValue(api, SETTING);
+  }
+
+  private static String shownValue(Api api, String setting) {
     return api.get("/api/v1/configuration?limit=1000")
         .is(200)
         .get("items")
         .valueStream()
-        .filter(key -> key.get("key").asString().equals(SETTING))
+        .filter(key -> key.get("key").asString().equals(setting))
         .map(key -> key.get("value").asString())
         .findFirst()
         .orElseThrow();

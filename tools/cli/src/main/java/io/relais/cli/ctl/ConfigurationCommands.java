@@ -147,6 +147,7 @@ final class ConfigurationCommands implements Callable<Integer> {
         api ->
             print(
                 asked,
+                api,
                 dryRun.only,
                 api.call(
                     "PATCH",
@@ -155,7 +156,18 @@ final class ConfigurationCommands implements Callable<Integer> {
                     JsonNode.class)));
   }
 
-  private static void print(ApiOptions asked, boolean dryRun, JsonNode result) {
+  private static void print(ApiOptions asked, ApiClient api, boolean dryRun, JsonNode result) {
+    printChanges(asked, dryRun, result);
+    if (!dryRun
+        && result
+            .get("changes")
+            .valueStream()
+            .anyMatch(change -> change.get("key").asString().startsWith("telemetry"))) {
+      RetentionWarnings.print(asked, api);
+    }
+  }
+
+  private static void printChanges(ApiOptions asked, boolean dryRun, JsonNode result) {
     if (asked.json) {
       asked.print(result);
       return;
@@ -183,7 +195,10 @@ final class ConfigurationCommands implements Callable<Integer> {
     return asked.run(
         api ->
             print(
-                asked, true, api.call("POST", PATH + "/reload?dryRun=true", null, JsonNode.class)));
+                asked,
+                api,
+                true,
+                api.call("POST", PATH + "/reload?dryRun=true", null, JsonNode.class)));
   }
 
   @Command(
@@ -195,7 +210,7 @@ final class ConfigurationCommands implements Callable<Integer> {
       })
   int reload(@Mixin ApiOptions asked) throws IOException {
     return asked.run(
-        api -> print(asked, false, api.call("POST", PATH + "/reload", null, JsonNode.class)));
+        api -> print(asked, api, false, api.call("POST", PATH + "/reload", null, JsonNode.class)));
   }
 
   @Command(
@@ -252,6 +267,7 @@ final class ConfigurationCommands implements Callable<Integer> {
         api ->
             print(
                 asked,
+                api,
                 dryRun.only,
                 api.call(
                     "POST",

@@ -82,6 +82,7 @@ final class DeclarationCommands {
       send(api, files, Map.of("fingerprint", difference.fingerprint()));
       if (differs) {
         options.say("Applied.");
+        RetentionWarnings.print(options, api);
       }
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -75,13 +76,14 @@ final class HistoryCommands implements Callable<Integer> {
         names = "--aggregate",
         paramLabel = "FUNCTION",
         description =
-            "mean, min, max, last, count, sum, increase, p1 to p99, or none. Default: mean.")
+            "mean, time-weighted-mean, min, max, last, count, sum, increase, p1 to p99, or none. Default: mean.")
     @Nullable String aggregate;
 
     @Option(
         names = "--step",
         paramLabel = "DURATION",
-        description = "Time for each point, like 10s. Default: gives about 600 points.")
+        description =
+            "Time for each point, like 10s, or 1mo and 1y by the calendar. Default: gives about 600 points.")
     @Nullable String step;
 
     @Option(
@@ -118,7 +120,7 @@ final class HistoryCommands implements Callable<Integer> {
   public Integer call() {
     throw new ParameterException(
         spec.commandLine(),
-        "Add a command: measurements, series, latest, query, sql, export, import or delete");
+        "Add a command: measurements, series, latest, query, sql, export, import, delete, pending or expire");
   }
 
   @Command(
@@ -362,6 +364,10 @@ final class HistoryCommands implements Callable<Integer> {
               description = "The decimal mark. Default: the file tells.")
           @Nullable String decimal,
       @Option(names = "--raw", description = "The file was exported with --raw.") boolean raw,
+      @Option(
+              names = "--replace",
+              description = "Replace stored values that have the same series, time and field.")
+          boolean replace,
       @Option(names = "--dry-run", description = "Only show how the file is read.") boolean dryRun,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
       @Parameters(paramLabel = "FILE", description = "Up to 256 MiB.") Path file)
@@ -375,6 +381,7 @@ final class HistoryCommands implements Callable<Integer> {
     query.put("timeFormat", format);
     query.put("decimal", decimal);
     query.put("raw", raw ? true : null);
+    query.put("replace", replace ? true : null);
     var tags = new Tags();
     tags.tags.addAll(requireNonNullElse(named, List.of()));
     return asked.run(
@@ -409,16 +416,54 @@ final class HistoryCommands implements Callable<Integer> {
         });
   }
 
+  /// Selects values within series.
+  static final class DeletedRange {
+    @Option(
+        names = "--from",
+        paramLabel = "TIME",
+        description = "Delete only from this time on, like -10m or 2027-01-31T12:00:00Z.")
+    @Nullable String from;
+
+    @Option(
+        names = "--to",
+        paramLabel = "TIME",
+        description = "With --from: the first time that stays, or now.")
+    @Nullable String to;
+
+    @Option(
+        names = "--field",
+        paramLabel = "NAME",
+        description = "With --from: delete only the values of this field.")
+    @Nullable String field;
+
+    @Option(
+        names = "--time-zone",
+        paramLabel = "ZONE",
+        description = "With --from: dates begin at midnight there. Default: UTC.")
+    @Nullable String timeZone;
+
+    @Option(names = "--dry-run", description = "With --from: only show how much would be deleted.")
+    boolean dryRun;
+
+    boolean isGiven() {
+      return from != null || to != null || field != null || timeZone != null || dryRun;
+    }
+  }
+
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
-      description = "Deletes series, or a whole measurement. You cannot undo this.")
+      description = "Deletes a time range, series, or a whole measurement. You cannot undo this.")
   int delete(
       @Mixin ApiOptions asked,
       @Mixin Tags tags,
+      @Mixin DeletedRange range,
       @Option(names = "--all", description = "Delete all series of the measurement.") boolean all,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement)
       throws IOException {
+    if (range.isGiven() && !(all && !tags.tags.isEmpty())) {
+      return deleteRange(asked, tags, range, measurement);
+    }
     if (all != tags.tags.isEmpty()) {
       throw asked.wrong("Use either --tag or --all");
     }
@@ -429,6 +474,91 @@ final class HistoryCommands implements Callable<Integer> {
               tags.addTo(ApiClient.path(PATH + "measurements/{}", Map.of(), measurement)),
               null);
           asked.say("deleted");
+        });
+  }
+
+  private static int deleteRange(
+      ApiOptions asked, Tags tags, DeletedRange range, String measurement) throws IOException {
+    if (range.from == null || range.to == null) {
+      throw asked.wrong("A time range needs both --from and --to");
+    }
+    Map<String, @Nullable Object> query = of(measurement);
+    query.put("field", range.field);
+    query.put("from", range.from);
+    query.put("to", range.to);
+    query.put("timeZone", range.timeZone);
+    query.put("dryRun", range.dryRun ? true : null);
+    return asked.run(
+        api -> {
+          JsonNode result =
+              api.call(
+                  "DELETE",
+                  tags.addTo(ApiClient.path(PATH + "points", query)),
+                  null,
+                  JsonNode.class);
+          long summaries = result.get("summaries").longValue();
+          asked.tell(
+              result,
+              "%s %s points%s from %s to %s%s"
+                  .formatted(
+                      range.dryRun ? "Would delete" : "Deleted",
+                      result.get("points"),
+                      summaries == 0 ? "" : " and " + summaries + " summaries",
+                      result.get("from").asString(),
+                      result.get("to").asString(),
+                      summaries == 0
+                          ? ""
+                          : ". Where only summaries remain, whole quarters of an hour are deleted"));
+        });
+  }
+
+  @Command(
+      name = "pending",
+      mixinStandardHelpOptions = true,
+      description =
+          "Lists the data that a shorter retention or a jump of the clock is about to delete.")
+  int pending(@Mixin ApiOptions asked) throws IOException {
+    return asked.list(
+        RetentionWarnings.PATH,
+        Map.of(),
+        Lists.ALL,
+        "measurement",
+        "node",
+        "points",
+        "summaries",
+        "from",
+        "to",
+        "deletesAt");
+  }
+
+  @Command(
+      name = "expire",
+      mixinStandardHelpOptions = true,
+      description = "Lets pending deletions happen now. You cannot undo this.")
+  int expire(
+      @Mixin ApiOptions asked,
+      @Option(names = "--all", description = "Apply the shorter retentions of all measurements.")
+          boolean all,
+      @Option(
+              names = "--trust-clock",
+              description = "Confirm that the system clock is right, although it has jumped ahead.")
+          boolean trustsClock,
+      @Parameters(
+              paramLabel = "MEASUREMENT",
+              description = "Apply the shorter retention of this measurement.",
+              arity = "0..1")
+          @Nullable String measurement)
+      throws IOException {
+    if (Stream.of(measurement != null, all, trustsClock).filter(isGiven -> isGiven).count() != 1) {
+      throw asked.wrong("Give exactly one of MEASUREMENT, --all and --trust-clock");
+    }
+    Map<String, @Nullable Object> query = of(measurement);
+    query.put("all", all ? true : null);
+    query.put("trustClock", trustsClock ? true : null);
+    return asked.run(
+        api -> {
+          api.call("POST", ApiClient.path(PATH + "expire", query), null);
+          asked.say("The history now deletes the expired data in the background");
         });
   }
 

@@ -108,6 +108,7 @@ final class TelemetryCommands implements Callable<Integer> {
         api -> {
           api.call("PUT", path(name), rule);
           asked.say("saved");
+          RetentionWarnings.print(asked, api);
         });
   }
 

@@ -1,39 +1,31 @@
 package io.relais.features.telemetry.imports;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.HistoryImport;
-import io.relais.cluster.Lane;
-import io.relais.cluster.Store;
 import io.relais.runtime.Clock;
-import io.relais.storage.Command;
-import io.relais.storage.Outcome;
-import io.relais.storage.StreamState;
+import io.relais.storage.Message;
 import io.relais.storage.table.ByteWriter;
+import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Queries;
+import io.relais.telemetry.history.TagFilter;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Brings the rows of a file into the history of a rule. It checks all rows first. The points then
 /// pass through the rule's stream, so that every node gets them, also one that is away.
 ///
-/// Owner: the thread that imports. Limits: about [#AHEAD_BYTES_MAX] wait for this node's history.
+/// Owner: the thread that imports.
 public final class Import {
   private static final int ENTRY_BYTES = 128 << 10;
-  private static final long AHEAD_BYTES_MAX = 16 << 20;
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration LOOKS_EACH = Duration.ofMillis(20);
 
   /// @param tags each the name of a column, like `site=Plant` for one with another name, or like
   ///   `site:lyon` for all rows
@@ -50,32 +42,32 @@ public final class Import {
       @Nullable Character decimalMark,
       boolean isRaw) {}
 
+  /// The stream of the rule.
+  public interface Destination {
+    void add(Message entry) throws IOException, InterruptedException;
+
+    /// Returns when the history of this node has everything that was added.
+    void awaitHistory() throws IOException, InterruptedException;
+
+    /// How many points of the rule that history has rejected so far.
+    long rejectedPoints() throws IOException;
+  }
+
   private final Clock clock;
   private final Rule rule;
-  private final Store store;
-  private final Lane lane;
   private final History history;
-  private final String follower;
-  private final Supplier<@Nullable String> problem;
-  private final ByteWriter entry = new ByteWriter(ENTRY_BYTES);
-  private long aheadBytes;
+  private final Destination destination;
+  private final boolean replaces;
 
-  /// @param follower the name of this node's history in streams
-  /// @param problem says why that history fails
+  /// @param replaces whether the values take the place of stored ones with the same series, time
+  ///   and field
   public Import(
-      Rule rule,
-      Store store,
-      History history,
-      String follower,
-      Supplier<@Nullable String> problem,
-      Clock clock) {
+      Rule rule, History history, Destination destination, boolean replaces, Clock clock) {
     this.clock = clock;
     this.rule = rule;
-    this.store = store;
     this.history = history;
-    this.follower = follower;
-    this.problem = problem;
-    lane = store.lane(Runnable::run);
+    this.destination = destination;
+    this.replaces = replaces;
   }
 
   /// Returns when the history of this node has the points.
@@ -100,69 +92,66 @@ public final class Import {
                       "Its time is older than the retention of the rule. Raise that, or its summary retention.");
                 }
               });
-      if (isDryRun) {
-        return checked;
+      if (replaces) {
+        checked = withNoteOnSummaries(checked);
       }
-      long rejected = position().rejected();
+      return isDryRun
+          ? checked
+          : new HistoryImport(checked.points(), send(points), checked.reading());
+    }
+  }
+
+  private HistoryImport withNoteOnSummaries(HistoryImport checked) throws IOException {
+    HistoryImport.Reading read = requireNonNull(checked.reading());
+    if (read.from() == null || read.to() == null) {
+      return checked;
+    }
+    var range =
+        new Deletion(TagFilter.ALL, null, read.from().toEpochMilli(), read.to().toEpochMilli() + 1);
+    if (requireNonNull(history.corrections()).preview(rule.name(), range).summaries() == 0) {
+      return checked;
+    }
+    List<String> notes = new ArrayList<>(read.notes());
+    notes.add(
+        "For some of these times, the history has only summaries of a quarter of an hour. A value of the file replaces the whole summary that covers it.");
+    return new HistoryImport(
+        checked.points(),
+        checked.rejected(),
+        new HistoryImport.Reading(
+            read.format(),
+            read.time(),
+            read.timeZone(),
+            read.from(),
+            read.to(),
+            read.series(),
+            read.tags(),
+            read.fields(),
+            notes,
+            read.firstRows()));
+  }
+
+  /// @return how many points the history has rejected
+  private long send(FilePoints points) throws IOException, InterruptedException {
+    var entry = new ByteWriter(ENTRY_BYTES);
+    try {
+      long rejected = destination.rejectedPoints();
       points.read(
           point -> {
             ImportedPoints.write(point, entry);
             if (entry.length() >= ENTRY_BYTES) {
-              send();
+              destination.add(ImportedPoints.message(entry, replaces));
+              entry.clear();
             }
           });
-      send();
-      awaitHistory();
-      return new HistoryImport(
-          checked.points(), position().rejected() - rejected, checked.reading());
+      destination.add(ImportedPoints.message(entry, replaces));
+      destination.awaitHistory();
+      return destination.rejectedPoints() - rejected;
+    } catch (IOException e) {
+      throw new IOException(
+          "The import has stopped: "
+              + e.getMessage()
+              + ". You can repeat it, because equal points count once",
+          e);
     }
-  }
-
-  private void send() throws IOException, InterruptedException {
-    var answer = new ArrayBlockingQueue<Outcome>(1);
-    lane.submit(new Command.AddToStream(stream().id(), ImportedPoints.message(entry)), answer::add);
-    lane.flush();
-    Outcome outcome = answer.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    if (!new Outcome.Found(true).equals(outcome)) {
-      throw stopped(
-          outcome instanceof Outcome.Refused refused
-              ? refused.why()
-              : "the store did not take its points");
-    }
-    aheadBytes += entry.length();
-    entry.clear();
-    if (aheadBytes > Math.min(AHEAD_BYTES_MAX, store.streams().bytesMax() / 4)) {
-      awaitHistory();
-    }
-  }
-
-  private void awaitHistory() throws IOException, InterruptedException {
-    long end = stream().next();
-    long deadline = clock.nanos() + TIMEOUT.toNanos();
-    while (position().offset() < end) {
-      String why = problem.get();
-      if (why != null || clock.nanos() - deadline > 0) {
-        throw stopped(requireNonNullElse(why, "the history is far behind"));
-      }
-      Thread.sleep(LOOKS_EACH);
-    }
-    aheadBytes = 0;
-  }
-
-  private StreamState stream() throws IOException {
-    StreamState stream = store.streams().get(rule.name());
-    if (stream == null || !stream.followers().containsKey(follower)) {
-      throw stopped("the rule no longer writes to the history");
-    }
-    return stream;
-  }
-
-  private StreamState.Position position() throws IOException {
-    return requireNonNull(stream().followers().get(follower));
-  }
-
-  private static IOException stopped(String why) {
-    return new IOException(
-        "The import has stopped: " + why + ". You can repeat it, because equal points count once");
   }
 }

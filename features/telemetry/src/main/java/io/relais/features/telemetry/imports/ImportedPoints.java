@@ -12,6 +12,7 @@ import java.util.TreeMap;
 /// can publish one. The bytes are part of the store's format.
 public final class ImportedPoints {
   private static final String TOPIC = "$import";
+  private static final String REPLACING_TOPIC = "$replace"; // from cluster format 5 on
   private static final int NUMBER = 0;
   private static final int INTEGER = 1;
   private static final int TEXT = 2;
@@ -34,12 +35,17 @@ public final class ImportedPoints {
     }
   }
 
-  static Message message(ByteWriter points) {
-    return Message.of(TOPIC, points.copy(), 1, false);
+  static Message message(ByteWriter points, boolean replaces) {
+    return Message.of(replaces ? REPLACING_TOPIC : TOPIC, points.copy(), 1, false);
   }
 
   public static boolean isIn(Message message) {
-    return message.topic().equals(TOPIC);
+    return message.topic().equals(TOPIC) || replacesValues(message);
+  }
+
+  /// Whether the points take the place of stored values.
+  public static boolean replacesValues(Message message) {
+    return message.topic().equals(REPLACING_TOPIC);
   }
 
   public static List<Point> read(Message message) {

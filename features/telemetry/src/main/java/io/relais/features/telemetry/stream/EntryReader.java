@@ -1,16 +1,20 @@
 package io.relais.features.telemetry.stream;
 
 import io.relais.features.telemetry.imports.ImportedPoints;
+import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Sink;
 import io.relais.storage.Births;
 import io.relais.storage.StreamBlock;
+import io.relais.telemetry.history.Corrections;
+import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.rule.Arrival;
 import io.relais.telemetry.rule.Decoded;
 import io.relais.telemetry.rule.PointReader;
 import io.relais.telemetry.rule.Points;
 import io.relais.telemetry.rule.Unreadable;
+import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,9 @@ final class EntryReader {
 
   /// @return null if the entry is not for this sink
   @Nullable List<Point> read(StreamBlock.Entry entry) throws Unreadable {
+    if (DeletionEntry.isIn(entry.message())) {
+      return null;
+    }
     if (ImportedPoints.isIn(entry.message())) {
       return sink instanceof History ? ImportedPoints.read(entry.message()) : null;
     }
@@ -68,6 +75,36 @@ final class EntryReader {
       }
     }
     return points.points();
+  }
+
+  /// Whether an entry changes what the sink has already. Such an entry needs a batch of its own.
+  boolean isCorrection(StreamBlock.Entry entry) {
+    return DeletionEntry.isIn(entry.message())
+        ? sink instanceof History || sink instanceof ValueAlarms
+        : sink instanceof History && ImportedPoints.replacesValues(entry.message());
+  }
+
+  /// Writes the batch of a [correction][#isCorrection].
+  void correct(StreamBlock.Entry entry, Batch batch, Sink.Rejections rejections)
+      throws IOException, InterruptedException {
+    Deletion deletion =
+        DeletionEntry.isIn(entry.message()) ? DeletionEntry.read(entry.message()) : null;
+    if (sink instanceof ValueAlarms alarms) {
+      if (deletion != null && deletion.isOfWholeSeries()) {
+        alarms.forget(batch.measurement(), deletion.tags());
+      }
+      return;
+    }
+    Corrections corrections = ((History) sink).corrections();
+    if (corrections == null) {
+      throw new IOException("The history of this node cannot delete or replace values");
+    }
+    if (deletion == null) {
+      corrections.overwrite(batch, rejections);
+    } else {
+      corrections.delete(batch.measurement(), deletion);
+      sink.write(batch, rejections); // stores the offset
+    }
   }
 
   private boolean isStored(SortedMap<String, String> tags) {

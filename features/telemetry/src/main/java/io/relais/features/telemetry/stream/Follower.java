@@ -89,6 +89,8 @@ final class Follower implements Worker.Task {
   private record Attempt(Action.Send send, Answer answer, Runnable commit) {}
 
   /// A batch that is ready to be written.
+  ///
+  /// @param correction its only entry, if that changes what the sink has already
   private record Prepared(
       Place place,
       Action.Send send,
@@ -96,7 +98,8 @@ final class Follower implements Worker.Task {
       BatchResult result,
       int points,
       long unread,
-      long bytes) {}
+      long bytes,
+      StreamBlock.@Nullable Entry correction) {}
 
   /// The place in the stream of one rule.
   private final class Place {
@@ -439,10 +442,14 @@ final class Follower implements Worker.Task {
     long unread = 0;
     int count = 0;
     List<Batch.Entry> messages = new ArrayList<>();
+    boolean corrects = place.reader.isCorrection(first);
     while (!entries.isEmpty()
         && entries.getFirst().offset() < send.below()
         && count < task.batchPoints
-        && bytes < BATCH_BYTES) {
+        && bytes < BATCH_BYTES
+        && (corrects
+            ? entries.getFirst().offset() == first.offset()
+            : !place.reader.isCorrection(entries.getFirst()))) {
       last = entries.remove();
       try {
         List<Point> read = place.reader.read(last);
@@ -477,7 +484,8 @@ final class Follower implements Worker.Task {
         new BatchResult(batch),
         count,
         unread,
-        bytes);
+        bytes,
+        corrects ? first : null);
   }
 
   private void writeTogether(List<Place> all) throws InterruptedException {
@@ -490,8 +498,11 @@ final class Follower implements Worker.Task {
           if (!skipsStored(place)
               && place.next() instanceof Action.Send send
               && read(place, send.from(), send.below())) {
-            group.add(prepare(place, send));
-            bytes += group.getLast().bytes;
+            place.triesAlone = place.reader.isCorrection(place.page.getFirst());
+            if (!place.triesAlone) {
+              group.add(prepare(place, send));
+              bytes += group.getLast().bytes;
+            }
           }
           place.page.clear();
           place.dueNanos = due;
@@ -513,7 +524,11 @@ final class Follower implements Worker.Task {
   }
 
   private Attempt write(Prepared one) throws IOException, InterruptedException {
-    sink.write(one.batch, one.result);
+    if (one.correction == null) {
+      sink.write(one.batch, one.result);
+    } else {
+      one.place.reader.correct(one.correction, one.batch, one.result);
+    }
     return written(one);
   }
 

@@ -1,5 +1,7 @@
 package io.relais.features.telemetry.stream;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.cluster.Store;
 import io.relais.cluster.peer.Transfers;
 import io.relais.features.telemetry.imports.Import;
@@ -10,9 +12,11 @@ import io.relais.node.feature.Trouble;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
 import io.relais.storage.Backup;
+import io.relais.storage.ClusterFormats;
 import io.relais.storage.StreamState;
 import io.relais.telemetry.Failures;
 import io.relais.telemetry.RuleErrors;
+import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.Queries;
 import io.relais.telemetry.history.TagFilter;
@@ -86,6 +90,7 @@ public final class Telemetry implements AutoCloseable {
     keeper = new StreamKeeper(store);
     throttle = new Throttle(heapBytes);
     history = settings.history().open(folder, store::spareBytes, heapBytes);
+    history.keepOldFormatWhile(() -> store.format() < ClusterFormats.FIFTH);
     historyAddress = folder == null ? "memory" : "disk";
     Transfers transfers = store.transfers();
     historyFollower =
@@ -360,13 +365,22 @@ public final class Telemetry implements AutoCloseable {
     return settings;
   }
 
+  /// @param replaces needs [#canCorrect]
   /// @return null if no rule of this name writes to the history
-  public @Nullable Import importTo(String rule) {
+  public @Nullable Import importTo(String rule, boolean replaces) {
     ActiveRule active = rules.get(rule);
     return active == null || !active.rule().to().contains(Rule.HISTORY)
         ? null
         : new Import(
-            active.rule(), store, history, keeper.ownHistory(), historyFollower::problem, clock);
+            active.rule(),
+            history,
+            new HistoryFeed(rule, store, historyFollower, clock),
+            replaces,
+            clock);
+  }
+
+  public History history() {
+    return history;
   }
 
   public Queries queries() {
@@ -397,8 +411,48 @@ public final class Telemetry implements AutoCloseable {
   ///
   /// @return how many there were
   public int delete(String measurement, TagFilter tags) throws IOException {
+    flushAll(measurement::equalsIgnoreCase);
     alarms.forget(measurement, tags);
     return queries().delete(measurement, tags);
+  }
+
+  /// Whether time ranges can be deleted, and values replaced.
+  public boolean canCorrect() {
+    return history.corrections() != null && store.format() >= ClusterFormats.FIFTH;
+  }
+
+  /// Whether [#delete(String, Deletion)] reaches the other nodes of a cluster.
+  public boolean deletesOnAllNodes(String measurement) {
+    return store.isShared() && canCorrect() && ruleOf(measurement) != null;
+  }
+
+  /// Deletes values, including those of messages that the history has yet to write. Without a rule,
+  /// there is no stream that could bring this to other nodes. Needs [#canCorrect].
+  public void delete(String measurement, Deletion deletion)
+      throws IOException, InterruptedException {
+    String rule = ruleOf(measurement);
+    // On a full disk the history takes nothing from its streams, but a deletion can make room.
+    if (rule == null || (!store.isShared() && historyFollower.problem() != null)) {
+      requireNonNull(history.corrections()).delete(measurement, deletion);
+      return;
+    }
+    var feed = new HistoryFeed(rule, store, historyFollower, clock);
+    feed.add(DeletionEntry.of(deletion));
+    try {
+      feed.awaitHistory();
+    } catch (IOException e) {
+      throw new IOException(
+          "the deletion is recorded, but waits for the history of this node: " + e.getMessage(), e);
+    }
+    feed.awaitOtherHistories();
+  }
+
+  private @Nullable String ruleOf(String measurement) {
+    return historyFollower.rules().stream()
+        .map(active -> active.rule().name())
+        .filter(measurement::equalsIgnoreCase)
+        .findFirst()
+        .orElse(null);
   }
 
   /// What should have an alarm now. Only one caller may ask, because a short excursion of a value
@@ -415,21 +469,7 @@ public final class Telemetry implements AutoCloseable {
         found.add(new Trouble(TelemetryHealth.SINK_FAILING, follower.task.name(), problem));
       }
     }
-    try {
-      for (Path aside : history.damaged()) {
-        found.add(
-            new Trouble(
-                TelemetryHealth.HISTORY_DAMAGED,
-                aside.getFileName().toString(),
-                "the history was damaged and has begun again; move or delete "
-                    + aside
-                    + " to end this alarm"));
-      }
-    } catch (IOException e) {
-      found.add(
-          new Trouble(
-              TelemetryHealth.HISTORY_DAMAGED, Rule.HISTORY, "its folder cannot be read: " + e));
-    }
+    found.addAll(HistoryTroubles.of(history));
     found.addAll(alarms.troubles());
     return found;
   }

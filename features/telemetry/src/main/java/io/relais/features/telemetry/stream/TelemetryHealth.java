@@ -11,6 +11,7 @@ public final class TelemetryHealth {
   static final AlarmKind POINTS_REJECTED = AlarmKind.warning("points-rejected");
   static final AlarmKind BACKLOG_HIGH = AlarmKind.critical("backlog-high");
   static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
+  static final AlarmKind DELETION_PENDING = AlarmKind.warning("history-deletion-pending");
 
   public static final List<AlarmKind> ALARMS =
       List.of(
@@ -18,6 +19,7 @@ public final class TelemetryHealth {
           POINTS_REJECTED,
           BACKLOG_HIGH,
           HISTORY_DAMAGED,
+          DELETION_PENDING,
           ValueConditions.OUT_OF_RANGE,
           ValueConditions.MISSING);
 

@@ -1,0 +1,171 @@
+package io.relais.systemtests.telemetry;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.telemetry.Asking.alarms;
+import static io.relais.systemtests.telemetry.Asking.rule;
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static io.relais.systemtests.telemetry.Asking.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.server.store.StoreFiles;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.testkit.Clients;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Shows that the API, `relais ctl` and the store fit the history, whose own tests cover the years.
+class LastingHistoryTest {
+  private static final String COUNT = "SELECT count(*) FROM meter";
+  private static final String READINGS =
+      "time,kwh\n2026-01-31T12:00:00Z,5000\n2026-02-01T12:00:00Z,5003\n2026-02-02T12:00:00Z,0\n2026-02-03T12:00:00Z,0\n2026-03-01T12:00:00Z,5010\n";
+
+  @RegisterExtension private final ProcessCluster nodes = new ProcessCluster();
+  private final Path data = nodes.home().resolve("data");
+
+  private EmbeddedRelais start(String... settings) {
+    return EmbeddedRelais.start(
+        Stream.concat(
+                Stream.of("store=disk", "data=" + data, "admin.password=" + Api.PASSWORD),
+                Stream.of(settings))
+            .toArray(String[]::new));
+  }
+
+  private String ctl(EmbeddedRelais relais, String command) {
+    return nodes.run(
+        ("ctl " + command + " --url http://127.0.0.1:" + relais.api().getPort()).split(" ", -1));
+  }
+
+  private static Api.Answer upload(Api api, String options, String file) {
+    return api.post("/api/v1/history/import?measurement=meter" + options, file);
+  }
+
+  private static double syncs(Api api) {
+    return api.get("/metrics")
+        .is(200)
+        .body()
+        .lines()
+        .filter(line -> line.startsWith("relais_store_syncs_total"))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static String monthlyConsumption(Api api) {
+    return api.get(
+            "/api/v1/history/query?measurement=meter&field=kwh&aggregate=increase&step=1mo&from=2026-01-01&to=2026-04-01")
+        .is(200)
+        .content()
+        .at("/series/0/points")
+        .valueStream()
+        .map(point -> point.get(1).asString())
+        .collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void an_operator_is_warned_of_a_shorter_retention_and_corrects_the_past() throws IOException {
+    try (EmbeddedRelais relais = start();
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      rule(api, "meter", "{'filter': 'meter', 'retentionSeconds': 3000000000}");
+      upload(api, "", READINGS).is(200);
+      assertThat(monthlyConsumption(api)).isEqualTo("0.0 3.0 5010.0");
+
+      assertThat(ctl(relais, "history delete meter --from 2026-02-02 --to 2026-02-04 --dry-run"))
+          .contains("Would delete 2 points");
+      assertThat(ctl(relais, "history delete meter --from 2026-02-02 --to 2026-02-03"))
+          .contains("Deleted 1 points");
+      Path file =
+          Files.writeString(
+              nodes.home().resolve("fix.csv"), "time,kwh\n2026-02-03T12:00:00Z,5009\n");
+      ctl(relais, "history import meter --replace " + file);
+      assertThat(monthlyConsumption(api)).isEqualTo("0.0 9.0 1.0");
+      api.delete("/api/v1/history/points?measurement=meter&from=2026-02-02").is(400);
+      api.delete("/api/v1/history/points?measurement=meter&field=kWh&from=-1h&to=now").is(404);
+
+      assertThat(ctl(relais, "data-rules set meter --filter meter"))
+          .contains(
+              "saved", "4 points from 2026-01-31T12:00:00Z", "relais ctl history expire meter");
+      soon(() -> assertThat(alarms(api)).contains("history-deletion-pending history"));
+      assertThat(sql(api, COUNT)).isEqualTo("[[4]]");
+
+      ctl(relais, "history expire meter");
+      soon(() -> assertThat(api.get("/api/v1/history/series").get("items")).isEmpty());
+      soon(() -> assertThat(alarms(api)).doesNotContain("history-deletion-pending history"));
+    }
+  }
+
+  @Test
+  void qos_0_causes_no_sync_until_a_query_needs_it() {
+    try (EmbeddedRelais relais = start("mqtt.sync-interval=10m");
+        Api api = Api.ready(relais, Api.PASSWORD);
+        var clients = new Clients(relais)) {
+      rule(api, "meter", "{'filter': 'meter'}");
+      MqttSocket device = clients.connected(MQTT_5).subscribe("meter", 0);
+      device.publish("meter", "0", 1).receive();
+      soon(() -> assertThat(sql(api, COUNT)).isEqualTo("[[1]]"));
+      double syncs = syncs(api);
+
+      for (int i = 1; i <= 20; i++) {
+        assertThat(MqttSocket.text(device.publish("meter", "" + i, 0).receive())).isEqualTo("" + i);
+      }
+
+      assertThat(syncs(api)).isLessThan(syncs + 3);
+      soon(() -> assertThat(sql(api, COUNT)).isEqualTo("[[21]]"));
+    }
+  }
+
+  @Test
+  void a_check_of_the_data_directory_reads_the_history() throws IOException {
+    try (EmbeddedRelais relais = start("telemetry.history.retention=never");
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      rule(api, "meter", "{'filter': 'meter'}");
+      upload(api, "", READINGS).is(200);
+    }
+    assertThat(StoreFiles.check(data).isSound()).isTrue();
+    Path file = data.resolve("history/history.duckdb");
+    byte[] bytes = Files.readAllBytes(file);
+    Arrays.fill(bytes, 3 * 4096, bytes.length, (byte) 0x55);
+    Files.write(file, bytes);
+
+    assertThat(StoreFiles.check(data).damages())
+        .isNotEmpty()
+        .allMatch(damage -> damage.where().startsWith("history/"));
+  }
+
+  @Test
+  @Tag("cluster")
+  void a_node_that_is_down_gets_deletions_and_replacements_later() {
+    String[] names = {"n1", "n2", "n3"};
+    nodes.embed();
+    nodes.create(names);
+    Api api = nodes.api("n1");
+    soon(() -> rule(api, "meter", "{'filter': 'meter/{site}', 'retentionSeconds': 3000000000}"));
+    for (String site : List.of("home", "barn")) {
+      upload(api, "&tag=site:" + site, READINGS).is(200);
+    }
+    soon(() -> assertThat(sql(nodes.api("n3"), COUNT)).isEqualTo("[[10]]"));
+    nodes.stop("n3");
+
+    soon(() -> api.delete("/api/v1/history/measurements/meter?tag=site:barn").is(204));
+    api.delete("/api/v1/history/points?measurement=meter&from=2026-02-02&to=2026-02-03").is(200);
+    upload(api, "&tag=site:home&replace=true", "time,kwh\n2026-02-03T12:00:00Z,5009\n").is(200);
+    nodes.start(List.of(nodes.members(names)), "n3");
+
+    for (String name : names) {
+      soon(
+          () ->
+              assertThat(sql(nodes.api(name), "SELECT site, kwh::INT FROM meter ORDER BY time"))
+                  .isEqualTo("[['home',5000],['home',5003],['home',5009],['home',5010]]"));
+    }
+  }
+}

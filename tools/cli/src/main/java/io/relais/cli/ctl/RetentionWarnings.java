@@ -1,0 +1,44 @@
+package io.relais.cli.ctl;
+
+import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
+import io.relais.api.Problem;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/// Tells the operator after a change how much of the history a shorter retention will delete.
+final class RetentionWarnings {
+  static final String PATH = HistoryCommands.PATH + "pending-deletions";
+
+  private static final int PRINTED_MAX = 5;
+
+  private RetentionWarnings() {}
+
+  /// Never fails, because the change has been made.
+  static void print(ApiOptions options, ApiClient api) {
+    try {
+      // Each node of a cluster lists its own history.
+      Map<String, String> byMeasurement = new LinkedHashMap<>();
+      for (JsonNode pending : Lists.all(api, PATH, Map.of())) {
+        byMeasurement.putIfAbsent(
+            pending.get("measurement").asString(), pending.get("message").asString());
+      }
+      byMeasurement.values().stream().limit(PRINTED_MAX).forEach(options::warn);
+      if (byMeasurement.size() > PRINTED_MAX) {
+        options.warn(
+            "%d more measurements will lose data; see 'relais ctl history pending'"
+                .formatted(byMeasurement.size() - PRINTED_MAX));
+      }
+    } catch (IOException | ApiFailure e) {
+      // An older node lacks the endpoint, and an API key may lack its scope. The alarm remains.
+      Problem problem = e instanceof ApiFailure refusal ? refusal.problem() : null;
+      if (problem == null || !List.of(403, 404).contains(problem.status())) {
+        options.warn(
+            "could not check whether a shorter retention will delete data: " + e.getMessage());
+      }
+    }
+  }
+}
