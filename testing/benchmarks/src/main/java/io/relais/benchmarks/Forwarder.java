@@ -26,17 +26,19 @@ import java.util.concurrent.BlockingQueue;
 /// Owner: its own process. One thread reads and one writes. Limits: 100,000 lines wait.
 final class Forwarder {
   private static final int BATCH_LINES = 5000;
-  private static final long BATCH_MILLIS = 250;
 
   private final BlockingQueue<String> lines = new ArrayBlockingQueue<>(100_000);
   private long lastNanos;
 
   private Forwarder() {}
 
-  /// @param args the ports of the broker and of InfluxDB
+  /// @param args the ports of the broker and of InfluxDB, and the milliseconds for which a batch
+  ///   waits
   public static void main(String[] args) throws IOException, InterruptedException {
     var forwarder = new Forwarder();
-    Thread.ofPlatform().daemon().start(() -> forwarder.write(Integer.parseInt(args[1])));
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> forwarder.write(Integer.parseInt(args[1]), Integer.parseInt(args[2])));
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(args[0]))) {
       socket.setTcpNoDelay(true);
       forwarder.read(socket);
@@ -98,10 +100,10 @@ final class Forwarder {
     lines.put(series + " " + fields + " " + lastNanos);
   }
 
-  private void write(int port) {
+  private void write(int port, int batchMillis) {
     try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       while (true) {
-        for (int waited = 0; waited < BATCH_MILLIS && lines.size() < BATCH_LINES; waited += 10) {
+        for (int waited = 0; waited < batchMillis && lines.size() < BATCH_LINES; waited += 10) {
           Thread.sleep(10);
         }
         List<String> batch = new ArrayList<>();

@@ -113,7 +113,8 @@ sealed interface Pipeline extends AutoCloseable {
   record Chain(
       RunningBroker broker, Process forwarder, RunningBroker influx, Path stored, HttpClient http)
       implements Pipeline {
-    static Chain start(Bench bench, Path directory) throws IOException, InterruptedException {
+    static Chain start(Bench bench, Path directory, int batchMillis)
+        throws IOException, InterruptedException {
       Children children = bench.children();
       Path stored = directory.resolve("influxd");
       var mosquitto =
@@ -135,7 +136,8 @@ sealed interface Pipeline extends AutoCloseable {
                       System.getProperty("java.class.path"),
                       Forwarder.class.getName(),
                       Integer.toString(broker.port()),
-                      Integer.toString(influx.port()))
+                      Integer.toString(influx.port()),
+                      Integer.toString(batchMillis))
                   .redirectError(ProcessBuilder.Redirect.INHERIT));
       if (forwarder.inputReader(UTF_8).readLine() == null) {
         throw new IOException("the forwarder ended before it was ready");
@@ -151,7 +153,7 @@ sealed interface Pipeline extends AutoCloseable {
       return chain;
     }
 
-    private String query(String statement) throws IOException, InterruptedException {
+    String query(String statement) throws IOException, InterruptedException {
       return Forwarder.post(
           http,
           influx.port(),

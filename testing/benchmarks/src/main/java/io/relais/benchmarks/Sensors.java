@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -147,6 +148,18 @@ final class Sensors implements AutoCloseable {
       flush();
     }
     awaitAcks();
+  }
+
+  /// Lets some machines publish in turn at QoS 0, each once in a period.
+  void report(int machines, int fields, Duration period, Duration duration)
+      throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    for (long due = begun; due - begun < duration.toNanos(); due += period.toNanos() / machines) {
+      int machine = (int) (sent % machines);
+      publish(topic(machine), payload(machine, fields), 0, due);
+      flush();
+      Thread.sleep(Duration.ofNanos(due + period.toNanos() / machines - System.nanoTime()));
+    }
   }
 
   /// Publishes a number as the machine `probe`.

@@ -2,6 +2,7 @@ package io.relais.benchmarks;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +21,8 @@ final class TelemetryLoad {
       testing/benchmarks/telemetry [OPTION]...
       Stores and queries sensor values with Relais, and with mosquitto, a forwarder and InfluxDB.
 
-        --only PART           ingest, republish, visible, charts, dead-sink, rules or growth; several with commas
+        --only PART           ingest, republish, visible, charts, dead-sink, rules, growth, sd-card or meter;
+                              several with commas
         --seconds S           measured time of a load (default 10); dead-sink and rules use a part of it
         --warm S              time before it (default 8)
         --save                also writes the output to testing/benchmarks/results/telemetry.txt
@@ -30,7 +32,16 @@ final class TelemetryLoad {
       """;
 
   private static final List<String> PARTS =
-      List.of("ingest", "republish", "visible", "charts", "dead-sink", "rules", "growth");
+      List.of(
+          "ingest",
+          "republish",
+          "visible",
+          "charts",
+          "dead-sink",
+          "rules",
+          "growth",
+          "sd-card",
+          "meter");
   private static final String RELAIS = "relais";
   private static final List<String> PIPELINES = List.of(RELAIS, "mosquitto+influxd");
 
@@ -105,6 +116,8 @@ final class TelemetryLoad {
         case "charts" -> charts();
         case "dead-sink" -> deadSink();
         case "growth" -> growth();
+        case "sd-card" -> sdCard();
+        case "meter" -> meter();
         default -> rules();
       }
     }
@@ -413,12 +426,73 @@ final class TelemetryLoad {
     table("How cost grows", 1, "load", "size", "ms", "MiB");
   }
 
+  private void sdCard() throws IOException, InterruptedException {
+    String rule = "telemetry.rules.plant.filter=plant/{site}/{machine}";
+    try (Pipeline.Node node = node(rule)) {
+      wear(RELAIS, node, () -> {});
+    }
+    try (Pipeline.Node node = node(rule)) {
+      String board = "/api/v1/boards/wall";
+      String tile =
+          "{'kind': '%s', 'title': 't', 'measurement': 'plant', 'field': 'value', 'tags': ['machine:m1']}";
+      String tiles =
+          "{'tiles': [" + tile.formatted("value") + ", " + tile.formatted("chart") + "]}";
+      node.operator().call("PUT", board, tiles.replace('\'', '"'));
+      wear("relais, a board is open", node, () -> node.operator().call("GET", board, null));
+    }
+    try (Pipeline.Node node = node(rule, "mqtt.sync-interval=5ms")) {
+      wear("relais, sync-interval 5ms", node, () -> {});
+    }
+    try (Pipeline chain = Pipeline.Chain.start(bench, nextDirectory(), 10_000)) {
+      wear("mosquitto+influxd, batches of 10 s", chain, () -> {});
+    }
+    table(
+        "Writes in a day for 40 devices with five values every 30 s at QoS 0",
+        1,
+        "pipeline",
+        "MB",
+        "syncs");
+  }
+
+  private void wear(String name, Pipeline pipeline, DiskWear.Reader board)
+      throws IOException, InterruptedException {
+    DiskWear wear =
+        DiskWear.measure(pipeline, board, Duration.ofMinutes(3), nextDirectory(), bench.children());
+    row(name, wear.megabytes(), wear.syncs());
+  }
+
+  private void meter() throws IOException, InterruptedException {
+    var year = new MeterYear();
+    for (String name : PIPELINES) {
+      try (Pipeline pipeline = start(name)) {
+        year.fill(pipeline);
+        failed |= awaitRows(pipeline::count, MeterYear.READINGS) != MeterYear.READINGS;
+        Thread.sleep(30_000); // both work in the background after a load
+        double[][] millis = new double[2][21];
+        for (int i = 0; i < 2 * millis[0].length; i++) {
+          long begun = System.nanoTime();
+          String answer = year.days(pipeline, i % 2 == 0 ? "max" : "increase");
+          millis[i % 2][i / 2] = (System.nanoTime() - begun) / 1e6;
+          failed |= Pipeline.values(answer).length < MeterYear.DAYS - 1;
+        }
+        row(name, at(millis[0], 0.5), at(millis[1], 0.5), pipeline.finalBytes() / 1e6);
+      }
+    }
+    table(
+        "The days of a year with a reading each second, median of 21 queries",
+        1,
+        "pipeline",
+        "max ms",
+        "increase ms",
+        "MB on disk");
+  }
+
   private Pipeline start(String name) throws IOException, InterruptedException {
     return name.equals(RELAIS)
         ? node(
             "telemetry.rules.plant.filter=plant/{site}/{machine}",
-            "telemetry.history.retention=40d")
-        : Pipeline.Chain.start(bench, nextDirectory());
+            "telemetry.history.retention=400d")
+        : Pipeline.Chain.start(bench, nextDirectory(), 250);
   }
 
   private Pipeline.Node node(String... settings) throws IOException, InterruptedException {
