@@ -57,6 +57,7 @@ public final class Store implements AutoCloseable {
   private final Requests requests;
   private final Bus bus;
   private final @Nullable ClusterControl control;
+  private final CalendarTime calendar;
   private final Thread applier;
   private final boolean durable;
   private volatile boolean closing;
@@ -76,6 +77,13 @@ public final class Store implements AutoCloseable {
     this.order = order;
     this.requests = requests;
     this.durable = own.tables.isDurable();
+    this.calendar =
+        new CalendarTime(
+            own.clock,
+            own::logTimeMillis,
+            () -> own.state.documents().all(Generation.COLLECTION),
+            order.isShared() ? node : null,
+            own.state.logTimeMillis() + 1);
     this.applier =
         Thread.ofPlatform()
             .name("relais-applier")
@@ -393,9 +401,14 @@ public final class Store implements AutoCloseable {
   }
 
   /// The clock for all expiries, in milliseconds. It starts with the system time, but does not
-  /// change if the system clock is set. Any thread.
+  /// change if the system clock is set, so convert it with [#calendar] for users. Any thread.
   public long logTimeMillis() {
     return own.logTimeMillis();
+  }
+
+  /// Converts between log time and the times that users see and enter. Any thread.
+  public CalendarTime calendar() {
+    return calendar;
   }
 
   /// The name of this node.

@@ -4,6 +4,7 @@ import io.relais.broker.Administration;
 import io.relais.cluster.Store;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
+import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,6 +24,9 @@ public interface DocumentStore {
 
   /// The time on which all nodes agree. It never goes back.
   long logTimeMillis();
+
+  /// Converts a log time to the calendar time that users see.
+  Instant toInstant(long logTimeMillis);
 
   /// By ID.
   NavigableMap<String, String> texts(String collection);
@@ -58,6 +62,11 @@ public interface DocumentStore {
       @Override
       public long logTimeMillis() {
         return store.logTimeMillis();
+      }
+
+      @Override
+      public Instant toInstant(long logTimeMillis) {
+        return store.calendar().toInstant(logTimeMillis);
       }
 
       @Override

@@ -12,6 +12,8 @@ import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Outcome;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,9 @@ public final class MemoryDocuments implements DocumentStore {
   public boolean hasQuorum = true;
   public boolean isFull;
   public int format = ClusterFormats.OWN.newest();
+
+  /// How far calendar time is ahead of log time.
+  public Duration clockOffset = Duration.ZERO;
 
   private final String node;
   private final Map<String, NavigableMap<String, String>> collections;
@@ -84,6 +89,11 @@ public final class MemoryDocuments implements DocumentStore {
   @Override
   public long logTimeMillis() {
     return clock.millis();
+  }
+
+  @Override
+  public Instant toInstant(long logTimeMillis) {
+    return Instant.ofEpochMilli(logTimeMillis).plus(clockOffset);
   }
 
   @Override
