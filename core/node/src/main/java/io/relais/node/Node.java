@@ -202,6 +202,7 @@ public final class Node implements AutoCloseable {
     api = ApiParts.of(this);
     reloads = features.start(Reloads::new, context);
     features.start(Isolation::new, context);
+    features.start(ClockWatch::new, context);
     context.metrics(backups::measure);
     features.start(TenantsFeature::new, context);
     features.start(PermissionsFeature::new, context);

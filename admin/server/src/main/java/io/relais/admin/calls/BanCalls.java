@@ -59,9 +59,7 @@ public final class BanCalls {
         "contains a control character");
     Instant until = given.until();
     check.require(
-        until == null || until.isAfter(Instant.ofEpochMilli(broker.store().logTimeMillis())),
-        "until",
-        "is in the past");
+        until == null || until.isAfter(broker.store().calendar().now()), "until", "is in the past");
     check.require(until == null || !until.isAfter(LAST), "until", "is after the year 9999");
     check.require(given.id() == null, "id", "must be left out; the node sets it");
     check.require(given.createdAt() == null, "createdAt", "must be left out; the node sets it");

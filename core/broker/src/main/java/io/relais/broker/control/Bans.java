@@ -17,12 +17,13 @@ import java.util.NavigableSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The bans. They are stored as documents, and the broker has a list of them. A thread bans clients
-/// that reconnect too often, and removes expired bans.
+/// that reconnect too often, and removes expired bans. [BanTimes] says when a ban ends.
 ///
 /// Owner: its lock. Limits: [#BANS_MAX] bans. Up to [#COMPARED_MAX] of them can be ranges and
 /// patterns, because each new client is compared with all of these.
@@ -33,7 +34,6 @@ public final class Bans implements AutoCloseable {
   private static final int FOUND_MAX = 10_000;
   private static final int REMOVED_AT_ONCE = 10_000;
   private static final long SWEEP_SECONDS = 60;
-  private static final String BY_FLAPPING = "flapping";
 
   /// There is only one ban for each of these.
   private record Name(io.relais.broker.access.Ban.Kind kind, String value) {
@@ -42,7 +42,8 @@ public final class Bans implements AutoCloseable {
     }
   }
 
-  private record Entry(String id, io.relais.broker.access.Ban ban) {
+  /// @param keptUntilMillis the log time from which the ban may be deleted
+  private record Entry(String id, io.relais.broker.access.Ban ban, long keptUntilMillis) {
     boolean isOver(long nowMillis) {
       return ban.untilMillis() <= nowMillis;
     }
@@ -58,12 +59,14 @@ public final class Bans implements AutoCloseable {
   private final Thread keeper =
       Thread.ofPlatform().daemon().name("relais-bans").unstarted(this::keep);
   private final TimeIds ids;
+  private final BanTimes times;
 
   /// Applies the stored bans. Call it before a listener opens.
   public Bans(Administration broker) {
     this.broker = broker;
     this.shelf = new DocumentCollection<>(broker, "bans", Ban.class);
     this.ids = new TimeIds("%013x", broker.store());
+    this.times = new BanTimes(broker.store().calendar());
     refresh();
     broker.documentChanges().follow("bans", this::refresh);
     broker
@@ -90,10 +93,10 @@ public final class Bans implements AutoCloseable {
     for (String id : kept) {
       Ban stored = known.contains(id) ? null : shelf.get(id);
       if (stored != null) {
-        var ban = parse(stored);
+        var ban = parse(stored, times.endMillis(stored));
         Entry there = entries.get(Name.of(ban));
         if (there == null || there.ban.untilMillis() < ban.untilMillis()) {
-          entries.put(Name.of(ban), new Entry(id, ban));
+          entries.put(Name.of(ban), entry(id, ban, stored));
           added.add(ban);
         }
       }
@@ -103,13 +106,34 @@ public final class Bans implements AutoCloseable {
     }
   }
 
-  private static io.relais.broker.access.Ban parse(Ban told) {
+  /// Calculates again when each ban ends, after a step of the system clock.
+  public synchronized void onClockStep() {
+    long now = broker.store().logTimeMillis();
+    List<io.relais.broker.access.Ban> resumed = new ArrayList<>();
+    for (Entry before : List.copyOf(entries.values())) {
+      Ban stored = shelf.get(before.id);
+      if (stored != null) {
+        var ban = parse(stored, times.endMillis(stored));
+        Entry after = entry(before.id, ban, stored);
+        entries.put(Name.of(ban), after);
+        if (before.isOver(now) && !after.isOver(now)) {
+          resumed.add(ban);
+        }
+      }
+    }
+    putInForce(resumed);
+  }
+
+  private Entry entry(String id, io.relais.broker.access.Ban ban, Ban stored) {
+    return new Entry(id, ban, times.keptUntilMillis(stored, broker.store().logTimeMillis()));
+  }
+
+  private static io.relais.broker.access.Ban parse(Ban told, long endMillis) {
     BanKind kind = told.kind();
     String value = told.value();
     if (kind == null || value == null) {
       throw ApiException.invalid(kind == null ? "kind" : "value", "is missing");
     }
-    Instant until = told.until();
     try {
       return io.relais.broker.access.Ban.of(
           switch (kind) {
@@ -120,7 +144,7 @@ public final class Bans implements AutoCloseable {
             case USER_PATTERN -> io.relais.broker.access.Ban.Kind.USER_PATTERN;
           },
           value,
-          until == null ? Long.MAX_VALUE : until.toEpochMilli());
+          endMillis);
     } catch (IllegalArgumentException e) {
       throw ApiException.invalid("value", String.valueOf(e.getMessage()));
     }
@@ -140,18 +164,16 @@ public final class Bans implements AutoCloseable {
   /// @return null if it does not exist or has expired
   public @Nullable Ban get(String id) {
     Ban ban = shelf.get(id);
-    boolean over =
-        ban != null
-            && ban.until() != null
-            && ban.until().toEpochMilli() <= broker.store().logTimeMillis();
-    return over ? null : ban;
+    return ban == null || times.endMillis(ban) <= broker.store().logTimeMillis()
+        ? null
+        : times.inCalendarTime(ban);
   }
 
   /// @param given kind, value, reason and end
   /// @return the new ban
   public synchronized Ban add(Ban given, String by) {
     long now = broker.store().logTimeMillis();
-    var ban = parse(given);
+    var ban = parse(given, times.endMillis(given));
     Entry there = entries.get(Name.of(ban));
     if (there != null && !there.isOver(now)) {
       throw ApiException.conflict(
@@ -161,7 +183,7 @@ public final class Bans implements AutoCloseable {
     if (isFull(now)) {
       throw ApiException.conflict("There are %d bans, which is the limit".formatted(BANS_MAX));
     }
-    if (ban.isCompared() && compared() >= COMPARED_MAX) {
+    if (ban.isCompared() && isFullOfCompared(now)) {
       throw ApiException.conflict(
           "There are %d bans of ranges and patterns, which is the limit".formatted(COMPARED_MAX));
     }
@@ -169,14 +191,21 @@ public final class Bans implements AutoCloseable {
     shelf.put(String.valueOf(made.id()), made);
     enter(ban, made);
     putInForce(List.of(ban));
-    return made;
+    return times.inCalendarTime(made);
   }
 
   private boolean isFull(long now) {
     if (entries.size() >= BANS_MAX) {
-      removeOver(now);
+      removeAll(entry -> entry.isOver(now));
     }
     return entries.size() >= BANS_MAX;
+  }
+
+  private boolean isFullOfCompared(long now) {
+    if (compared() >= COMPARED_MAX) {
+      removeAll(entry -> entry.ban.isCompared() && entry.isOver(now));
+    }
+    return compared() >= COMPARED_MAX;
   }
 
   private long compared() {
@@ -194,7 +223,7 @@ public final class Bans implements AutoCloseable {
   }
 
   private void enter(io.relais.broker.access.Ban ban, Ban made) {
-    Entry over = entries.put(Name.of(ban), new Entry(String.valueOf(made.id()), ban));
+    Entry over = entries.put(Name.of(ban), entry(String.valueOf(made.id()), ban, made));
     if (over != null) {
       shelf.drop(over.id());
     }
@@ -255,9 +284,9 @@ public final class Bans implements AutoCloseable {
       Ban told =
           make(
               ban,
-              "connected too often (limits.flapping)",
+              BanTimes.FLAPPING_REASON,
               Instant.ofEpochMilli(until),
-              BY_FLAPPING,
+              BanTimes.BY_FLAPPING,
               now);
       enter(ban, told);
       added.add(ban);
@@ -270,15 +299,12 @@ public final class Bans implements AutoCloseable {
   }
 
   private synchronized void sweep() {
-    removeOver(broker.store().logTimeMillis());
+    long now = broker.store().logTimeMillis();
+    removeAll(entry -> entry.keptUntilMillis <= now);
   }
 
-  private void removeOver(long now) {
-    List<Entry> over =
-        entries.values().stream()
-            .filter(entry -> entry.isOver(now))
-            .limit(REMOVED_AT_ONCE)
-            .toList();
+  private void removeAll(Predicate<Entry> isOver) {
+    List<Entry> over = entries.values().stream().filter(isOver).limit(REMOVED_AT_ONCE).toList();
     if (over.isEmpty()) {
       return;
     }
