@@ -33,7 +33,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -122,7 +121,7 @@ public final class Broker implements AutoCloseable {
     var documents = new DocumentChanges();
     var effects =
         new NodeEffects(
-            parts, tree, remote, directory, dispatchers, documents, drops, InstantSource.system());
+            parts, tree, remote, directory, dispatchers, documents, drops, store::logTimeMillis);
     var counters = new NodeCounters(loops, effects.counters());
     system =
         new SystemTopics(
@@ -132,7 +131,7 @@ public final class Broker implements AutoCloseable {
             counters,
             (int) settings.mqtt().sysInterval().toSeconds(),
             version);
-    var events = new ClientEvents(settings.mqtt().events(), distributors, drops);
+    var events = new ClientEvents(settings.mqtt().events(), distributors, drops, store.calendar());
     drops.tell(events::dropped);
     var flapping =
         new Flapping(

@@ -4,6 +4,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Drop;
 import io.relais.broker.count.Drops;
+import io.relais.cluster.CalendarTime;
 import io.relais.protocol.Mount;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
@@ -11,8 +12,6 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Message;
 import io.relais.storage.StoredSubscription;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,9 +54,11 @@ final class ClientEvents {
   private volatile @Nullable ClientObserver observer;
   private final List<Distributor> distributors;
   private final Drops drops;
+  private final CalendarTime calendar;
   private final AtomicInteger onTheWay = new AtomicInteger();
 
-  ClientEvents(boolean on, List<Distributor> distributors, Drops drops) {
+  ClientEvents(boolean on, List<Distributor> distributors, Drops drops, CalendarTime calendar) {
+    this.calendar = calendar;
     this.on = on;
     this.distributors = distributors;
     this.drops = drops;
@@ -225,7 +226,7 @@ final class ClientEvents {
   // ---- JSON
 
   /// Starts an object with the fields that all events have.
-  private static StringBuilder begin(Loop loop, Client client, String clientId) {
+  private StringBuilder begin(Loop loop, Client client, String clientId) {
     var json = new StringBuilder(256).append("{\"clientId\":");
     text(json, clientId).append(",\"username\":");
     text(json, client.username()).append(",\"address\":");
@@ -235,8 +236,8 @@ final class ClientEvents {
     return text(json, time(loop.nowMillis()));
   }
 
-  private static String time(long millis) {
-    return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.MILLIS).toString();
+  private String time(long logTimeMillis) {
+    return calendar.toInstant(logTimeMillis).toString();
   }
 
   private static StringBuilder text(StringBuilder json, @Nullable String text) {

@@ -9,12 +9,12 @@ import io.relais.storage.DropReason;
 import io.relais.storage.Effects;
 import io.relais.storage.Message;
 import io.relais.storage.QueueEntry;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// Tells the loops what the applier has done. Sessions learn about new entries in their queues,
@@ -60,7 +60,7 @@ final class NodeEffects implements Effects {
   private final Directory directory;
   private final Dispatchers dispatchers;
   private final Drops drops;
-  private final InstantSource clock;
+  private final LongSupplier logTimeMillis;
   private final Counters counters = new Counters();
   private final List<LoopParts> loops;
   private final SubscriptionTree tree;
@@ -86,7 +86,7 @@ final class NodeEffects implements Effects {
       Dispatchers dispatchers,
       DocumentChanges documents,
       Drops drops,
-      InstantSource clock) {
+      LongSupplier logTimeMillis) {
     this.loops = loops;
     this.published = new AppliedMessages(loops.getFirst().distributor(), inflow);
     this.tree = tree;
@@ -97,7 +97,7 @@ final class NodeEffects implements Effects {
     this.dispatchers = dispatchers;
     this.documents = documents;
     this.drops = drops;
-    this.clock = clock;
+    this.logTimeMillis = logTimeMillis;
   }
 
   AppliedMessages published() {
@@ -146,7 +146,7 @@ final class NodeEffects implements Effects {
     counters.increment(counter);
     drops.note(
         counter,
-        clock.millis(),
+        logTimeMillis.getAsLong(),
         message.topic(),
         clientId.isEmpty() ? null : clientId,
         message.publisher(),

@@ -28,7 +28,6 @@ import io.relais.rest.Pages;
 import io.relais.runtime.WebService;
 import io.relais.server.config.SettingSecrets;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -341,7 +340,7 @@ public final class ConfigurationCalls {
         plan,
         new ConfigurationRevision(
             number,
-            Instant.ofEpochMilli(broker.store().logTimeMillis()),
+            broker.store().calendar().now(),
             by.name(),
             address,
             reverted,

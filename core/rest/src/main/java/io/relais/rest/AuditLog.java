@@ -6,7 +6,6 @@ import io.relais.broker.Administration;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.TimeIds;
-import java.time.Instant;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -56,7 +55,8 @@ public final class AuditLog {
       String who, String from, String action, @Nullable Object before, @Nullable Object after) {
     long now = broker.store().logTimeMillis();
     var entry =
-        new AuditEntry(Instant.ofEpochMilli(now), who, from, action, side(before), side(after));
+        new AuditEntry(
+            broker.store().calendar().now(), who, from, action, side(before), side(after));
     if (!broker.store().hasQuorum()) {
       noteLater(ids.next(now), entry);
       return;

@@ -27,7 +27,6 @@ import io.relais.storage.Command;
 import io.relais.storage.QueueEntry;
 import io.relais.storage.StoredSubscription;
 import java.net.SocketAddress;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -199,7 +198,9 @@ public final class ClientCalls {
         state.queuedMessages(),
         state.inFlightMessages(),
         state.listener(),
-        state.connectedAtMillis() == 0 ? null : Instant.ofEpochMilli(state.connectedAtMillis()),
+        state.connectedAtMillis() == 0
+            ? null
+            : broker.store().calendar().toInstant(state.connectedAtMillis()),
         state.persistent(),
         Math.rint(state.messagesPerSecond() * 10) / 10,
         Math.rint(state.bytesPerSecond() * 10) / 10);
@@ -255,7 +256,7 @@ public final class ClientCalls {
             broker.clients().queue(clientId, cursor == null ? 0 : sequence(cursor), limit + 1));
     boolean more = entries.size() > limit;
     return new Items<>(
-        entries.stream().limit(limit).map(ClientCalls::told).toList(),
+        entries.stream().limit(limit).map(this::told).toList(),
         more ? Call.cursor(Long.toString(entries.get(limit).sequence())) : null);
   }
 
@@ -267,7 +268,7 @@ public final class ClientCalls {
     }
   }
 
-  private static QueuedMessage told(QueueEntry entry) {
+  private QueuedMessage told(QueueEntry entry) {
     Payloads.Told payload = Payloads.tell(entry.message().payload());
     long expires = entry.message().expiresAtMillis();
     return new QueuedMessage(
@@ -277,7 +278,7 @@ public final class ClientCalls {
         payload.encoding(),
         entry.qos(),
         entry.retain(),
-        expires == 0 ? null : Instant.ofEpochMilli(expires));
+        expires == 0 ? null : broker.store().calendar().toInstant(expires));
   }
 
   private Object subscriptions(Call call) {

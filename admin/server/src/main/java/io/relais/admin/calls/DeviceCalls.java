@@ -14,7 +14,6 @@ import io.relais.rest.NodeAnswers;
 import io.relais.rest.NodeRpc;
 import io.relais.rest.Operations;
 import io.relais.rest.Payloads;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -240,7 +239,7 @@ public final class DeviceCalls {
     return new Device(
         of.clientId(),
         state,
-        last == null ? null : Instant.ofEpochMilli(last.seenMillis()),
+        last == null ? null : broker.store().calendar().toInstant(last.seenMillis()),
         last == null ? null : last.address(),
         last == null ? null : last.username(),
         last == null ? null : last.node(),
@@ -248,26 +247,26 @@ public final class DeviceCalls {
         of.looksDuplicate(broker.store().logTimeMillis()),
         told(of.refusedLogin(), caller),
         told(of.refusedMessage(), caller),
-        of.visits().stream().map(DeviceCalls::told).toList(),
+        of.visits().stream().map(this::told).toList(),
         of.ownValues().stream().map(value -> told(value, of.mayBeOutdated(value), caller)).toList(),
         missing);
   }
 
-  private static Device.Connection told(DeviceFacts.Visit of) {
+  private Device.Connection told(DeviceFacts.Visit of) {
     return new Device.Connection(
-        Instant.ofEpochMilli(of.beginMillis()),
-        of.reason() == null ? null : Instant.ofEpochMilli(of.endMillis()),
+        broker.store().calendar().toInstant(of.beginMillis()),
+        of.reason() == null ? null : broker.store().calendar().toInstant(of.endMillis()),
         of.reason(),
         of.address(),
         of.username(),
         of.node());
   }
 
-  private static Device.@Nullable Refusal told(DeviceFacts.@Nullable Refusal of, Caller caller) {
+  private Device.@Nullable Refusal told(DeviceFacts.@Nullable Refusal of, Caller caller) {
     return of == null
         ? null
         : new Device.Refusal(
-            Instant.ofEpochMilli(of.millis()),
+            broker.store().calendar().toInstant(of.millis()),
             of.address(),
             of.topic(),
             of.reason(),
@@ -276,11 +275,11 @@ public final class DeviceCalls {
                 : null);
   }
 
-  private static Device.Value told(DeviceFacts.Value of, boolean mayBeOutdated, Caller caller) {
+  private Device.Value told(DeviceFacts.Value of, boolean mayBeOutdated, Caller caller) {
     Payloads.Told payload = caller.maySee(Caller.PAYLOADS) ? Payloads.tell(of.payload()) : null;
     return new Device.Value(
         of.topic(),
-        Instant.ofEpochMilli(of.millis()),
+        broker.store().calendar().toInstant(of.millis()),
         payload == null ? null : payload.payload(),
         payload == null ? null : payload.encoding(),
         of.payloadBytes(),

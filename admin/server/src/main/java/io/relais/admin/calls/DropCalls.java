@@ -14,7 +14,6 @@ import io.relais.rest.Call;
 import io.relais.rest.ListOrder;
 import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -96,7 +95,7 @@ public final class DropCalls {
     String node = broker.store().node();
     return new Drop(
         "%013d-%012d-%s".formatted(drop.timeMillis(), drop.number(), node),
-        Instant.ofEpochMilli(drop.timeMillis()),
+        broker.store().calendar().toInstant(drop.timeMillis()),
         drop.reason().reason(),
         drop.topic(),
         drop.clientId(),

@@ -31,7 +31,6 @@ import io.relais.rest.Pages;
 import io.relais.rest.Payloads;
 import io.relais.storage.Command;
 import io.relais.storage.QueueEntry;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +168,7 @@ public final class InsightCalls {
         one.inFlightMessages(),
         one.growth(),
         one.growthPerSecond(),
-        Instant.ofEpochMilli(one.atMillis()),
+        broker.store().calendar().toInstant(one.atMillis()),
         broker.store().node());
   }
 
@@ -255,7 +254,7 @@ public final class InsightCalls {
         one.expirySeconds() == Command.NEVER ? null : one.expirySeconds(),
         one.endsAtMillis() <= 0 || one.endsAtMillis() == Long.MAX_VALUE
             ? null
-            : Instant.ofEpochMilli(one.endsAtMillis()),
+            : broker.store().calendar().toInstant(one.endsAtMillis()),
         one.subscriptions().size(),
         one.queuedMessages(),
         one.queuedBytes(),
@@ -268,10 +267,10 @@ public final class InsightCalls {
         BrokerAnswers.await(broker.messages().delayed(call.cursor(0), call.limit() + 1)),
         call,
         one -> Long.toString(one.id()),
-        InsightCalls::told);
+        this::told);
   }
 
-  private static DelayedMessage told(io.relais.storage.DelayedMessage one) {
+  private DelayedMessage told(io.relais.storage.DelayedMessage one) {
     Payloads.Told payload = Payloads.tell(one.message().payload());
     return new DelayedMessage(
         Long.toString(one.id()),
@@ -280,7 +279,7 @@ public final class InsightCalls {
         payload.encoding(),
         one.message().qos(),
         one.message().retain(),
-        Instant.ofEpochMilli(one.dueAtMillis()));
+        broker.store().calendar().toInstant(one.dueAtMillis()));
   }
 
   private @Nullable Object dropDelayed(Call call) {

@@ -280,7 +280,7 @@ public final class MessageCalls {
               "message",
               told(
                   retained.messages().get(i),
-                  Instant.ofEpochMilli(retained.storedAtMillis()[i]),
+                  broker.store().calendar().toInstant(retained.storedAtMillis()[i]),
                   qosMax,
                   viewers));
         }
@@ -344,7 +344,7 @@ public final class MessageCalls {
               payload.payload(),
               payload.encoding(),
               message.qos(),
-              Instant.ofEpochMilli(page.storedAtMillis()[i])));
+              broker.store().calendar().toInstant(page.storedAtMillis()[i])));
     }
     return new Items<>(items, Call.cursor(page.next()));
   }

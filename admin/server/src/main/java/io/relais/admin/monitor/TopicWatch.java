@@ -127,7 +127,7 @@ public final class TopicWatch implements MetricsSampler.Watcher {
     if (entries.size() >= FILTERS_MAX) {
       throw ApiException.conflict(FILTERS_MAX + " filters are already counted; remove one first");
     }
-    var stored = new Stored(filter, Instant.ofEpochMilli(broker.store().logTimeMillis()), by);
+    var stored = new Stored(filter, broker.store().calendar().now(), by);
     shelf.put(filter, stored);
     var entry = new Entry(stored, broker.measurements().startMeter(filter));
     entries.put(filter, entry);

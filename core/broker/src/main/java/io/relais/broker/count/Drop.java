@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// A message that somebody did not get.
 ///
 /// @param number of the record, from 1 for each run of the node
-/// @param timeMillis since 1970
+/// @param timeMillis in log time
 /// @param reason a counter for which [Counter#isDrop] is true
 /// @param clientId the client that did not get it, or the filter of a shared group; null: it was
 ///   dropped for all

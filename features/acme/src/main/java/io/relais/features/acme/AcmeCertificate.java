@@ -223,7 +223,7 @@ final class AcmeCertificate implements Worker.Task {
     if (documents.now().isBefore(from)) {
       throw ApiException.conflict(
           "It was renewed four times in a row, and Let's Encrypt issues five certificates a week for the same names; try again at "
-              + from.truncatedTo(ChronoUnit.SECONDS));
+              + documents.toCalendarTime(from).truncatedTo(ChronoUnit.SECONDS));
     }
     documents.requests.put(id, attempts.last().number());
   }
@@ -234,7 +234,7 @@ final class AcmeCertificate implements Worker.Task {
     return new AcmeStatus(
         settings.domains(),
         current == null ? null : current.expiresAt(),
-        current == null || isDue() ? null : renewal(current).renewAt(),
+        current == null || isDue() ? null : documents.toCalendarTime(renewal(current).renewAt()),
         problem());
   }
 
@@ -274,7 +274,7 @@ final class AcmeCertificate implements Worker.Task {
     Instant since = order == null ? null : order.waitingSince();
     return since != null && documents.now().isAfter(since.plus(SLOW))
         ? "the authority has been working on the order since "
-            + since.truncatedTo(ChronoUnit.SECONDS)
+            + documents.toCalendarTime(since).truncatedTo(ChronoUnit.SECONDS)
         : null;
   }
 

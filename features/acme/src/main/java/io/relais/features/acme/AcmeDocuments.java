@@ -53,6 +53,11 @@ final class AcmeDocuments {
     return Instant.ofEpochMilli(store.logTimeMillis());
   }
 
+  /// Converts a stored time for users.
+  Instant toCalendarTime(Instant logTime) {
+    return store.toInstant(logTime.toEpochMilli());
+  }
+
   /// A key that was replaced after a leak must not come back with the old settings.
   void dropUnused(Set<String> otherNodes) {
     if (!store.hasFormat(FOURTH)) {

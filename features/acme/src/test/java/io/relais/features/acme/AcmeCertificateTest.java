@@ -285,6 +285,16 @@ class AcmeCertificateTest {
     assertThat(node.status().renewAt()).isEqualTo("2026-03-02T00:00:01Z");
   }
 
+  @Test
+  void the_time_of_the_next_renewal_is_shown_as_calendar_time() throws Exception {
+    fail("advise", Duration.ZERO);
+    AcmeCertificate node = settled(start(store));
+
+    store.clockOffset = Duration.ofHours(4);
+
+    assertThat(node.status().renewAt()).isEqualTo("2026-03-02T04:00:01Z");
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {-300, 300})
   void a_wrong_clock_of_the_authority_changes_no_renewal(int days) throws Exception {

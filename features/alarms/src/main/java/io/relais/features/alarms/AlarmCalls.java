@@ -49,10 +49,7 @@ record AlarmCalls(
         alarmLog.newestFirst(),
         call,
         id ->
-            Optional.ofNullable(alarmLog.get(id))
-                .filter(wanted)
-                .map(incidents::described)
-                .orElse(null));
+            Optional.ofNullable(alarmLog.get(id)).filter(wanted).map(this::described).orElse(null));
   }
 
   private Predicate<Alarm> ofNode(Call call) {
@@ -69,7 +66,11 @@ record AlarmCalls(
             .filter(one -> after == null || one.id().compareTo(after) > 0)
             .limit(call.limit() + 1L)
             .toList();
-    return Pages.first(found, call, Alarm::id, incidents::described);
+    return Pages.first(found, call, Alarm::id, this::described);
+  }
+
+  private Alarm described(Alarm alarm) {
+    return incidents.described(alarmLog.inCalendarTime(alarm));
   }
 
   private Alarm alarm(Call call) {
@@ -87,7 +88,7 @@ record AlarmCalls(
       throw ApiException.conflict("This alarm has already ended");
     }
     incidents.acknowledge(alarm, call.caller().name());
-    audit.note(call, null, incidents.described(alarm));
+    audit.note(call, null, described(alarm));
   }
 
   private void mute(Call call) {
@@ -100,6 +101,6 @@ record AlarmCalls(
         .throwIfAny();
     Alarm alarm = alarm(call);
     incidents.mute(alarm, Duration.ofSeconds(seconds));
-    audit.note(call, null, incidents.described(alarm));
+    audit.note(call, null, described(alarm));
   }
 }

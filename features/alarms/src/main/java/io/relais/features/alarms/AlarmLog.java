@@ -4,6 +4,7 @@ import io.relais.api.Alarm;
 import io.relais.api.Json;
 import io.relais.broker.Administration;
 import io.relais.broker.control.DocumentCollection;
+import io.relais.cluster.CalendarTime;
 import io.relais.cluster.ClusterView;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -96,10 +97,31 @@ final class AlarmLog implements Alarms.Listener {
       broker
           .messages()
           .publishEvent(
-              topic, Json.MAPPER.writeValueAsString(alarm).getBytes(StandardCharsets.UTF_8));
+              topic,
+              Json.MAPPER
+                  .writeValueAsString(inCalendarTime(alarm))
+                  .getBytes(StandardCharsets.UTF_8));
     } catch (IllegalStateException e) {
       LOG.debug("The node stops before an alarm is stored and published: {}", e.toString());
     }
+  }
+
+  /// Converts the times of an active or stored alarm, which are log time, for users.
+  Alarm inCalendarTime(Alarm alarm) {
+    CalendarTime calendar = broker.store().calendar();
+    Instant clearedAt = alarm.clearedAt();
+    return new Alarm(
+        alarm.id(),
+        alarm.name(),
+        alarm.subject(),
+        alarm.clientId(),
+        alarm.severity(),
+        alarm.message(),
+        alarm.value(),
+        alarm.threshold(),
+        calendar.toInstant(alarm.raisedAt().toEpochMilli()),
+        clearedAt == null ? null : calendar.toInstant(clearedAt.toEpochMilli()),
+        alarm.node());
   }
 
   /// Deletes the oldest alarms that have ended. Other nodes know the active ones only from here.

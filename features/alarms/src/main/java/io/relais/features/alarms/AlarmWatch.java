@@ -249,7 +249,8 @@ final class AlarmWatch {
   }
 
   private List<Cause> dropCauses() {
-    long since = clock.millis() - TimeUnit.SECONDS.toMillis(Thresholds.RATE_SECONDS);
+    long since =
+        broker.store().logTimeMillis() - TimeUnit.SECONDS.toMillis(Thresholds.RATE_SECONDS);
     return broker.history().drops().stream()
         .filter(one -> one.timeMillis() >= since && one.reason() != Counter.DROPPED_EXPIRED)
         .map(

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The active alarms. An alarm is raised after several bad checks in a row, and cleared after
 /// several good ones. A value between the two thresholds changes nothing, so an alarm is not raised
-/// and cleared again and again.
+/// and cleared again and again. The times of an alarm are log time, until [AlarmLog#inCalendarTime]
+/// converts them for users.
 ///
 /// Owner: its lock. Limits: [#SUBJECTS_MAX] subjects.
 final class Alarms {

@@ -10,6 +10,7 @@ import io.relais.api.DiscoveredDevice;
 import io.relais.api.DiscoveredDevice.Availability;
 import io.relais.api.StoredField;
 import io.relais.api.ValueStatus;
+import io.relais.broker.control.DocumentStore;
 import io.relais.features.telemetry.TileDevices;
 import io.relais.rest.Caller;
 import io.relais.telemetry.rule.Unreadable;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param watches the alarms on values that are active
 record DeviceViews(
+    DocumentStore store,
     Discovery discovery,
     DeviceStates states,
     DeviceChoices choices,
@@ -222,7 +224,7 @@ record DeviceViews(
         && found.stored().field().equals(tile.field());
   }
 
-  private static @Nullable Instant instant(long millis) {
-    return millis == 0 ? null : Instant.ofEpochMilli(millis);
+  private @Nullable Instant instant(long logTimeMillis) {
+    return logTimeMillis == 0 ? null : store.toInstant(logTimeMillis);
   }
 }

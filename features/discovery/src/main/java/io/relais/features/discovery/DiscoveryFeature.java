@@ -55,6 +55,7 @@ public final class DiscoveryFeature implements Feature {
             keys.ghostAfter());
     var views =
         new DeviceViews(
+            context.documents(),
             discovery,
             states,
             choices,

@@ -7,6 +7,7 @@ import io.relais.api.Board;
 import io.relais.api.DiscoveredDevice.Availability;
 import io.relais.api.Json;
 import io.relais.api.ValueStatus;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,19 @@ class DeviceStatesTest {
         """);
 
     assertThat(home.device().status()).isEqualTo(ValueStatus.HAZARD);
+  }
+
+  @Test
+  void the_time_when_a_device_was_last_seen_is_shown_as_calendar_time() {
+    home.retain(
+        """
+        homeassistant/sensor/w/config {"dev": {"ids": "p"}, "stat_t": "w"}
+        w 0
+        """);
+
+    home.store.clockOffset = Duration.ofHours(4);
+
+    assertThat(home.device().lastSeen()).isEqualTo("2026-01-01T04:00:01Z");
   }
 
   @Test

@@ -61,6 +61,7 @@ final class Home implements DeviceHistory.Recorder {
             store, taps, List::of, choices::selection, store.clock, "homeassistant", memoryBytes);
     views =
         new DeviceViews(
+            store,
             discovery,
             new DeviceStates(discovery, store::logTimeMillis, _ -> isConnected, Duration.ofDays(7)),
             choices,
