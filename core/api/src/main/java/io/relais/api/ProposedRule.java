@@ -14,8 +14,8 @@ public record ProposedRule(String name, RuleDefinition rule, @Nullable List<Ques
 
   /// A question for a yes or a no.
   ///
-  /// @param id its kind, a colon, and what it is about. The kinds are `readings`, `tag`, `time`,
-  ///   `text`, `bad` and `ignore`
+  /// @param id its kind, a colon, and what it is about. The kinds are `readings`, `keys`, `tag`,
+  ///   `time`, `text`, `bad` and `ignore`
   /// @param answer the one that the rule has taken
   public record Question(String id, String text, boolean answer) {}
 }

@@ -10,6 +10,7 @@ import io.relais.telemetry.rule.Format;
 import io.relais.telemetry.rule.Layout;
 import io.relais.telemetry.rule.PayloadTime;
 import io.relais.telemetry.rule.Points;
+import io.relais.telemetry.rule.ReadingPath;
 import io.relais.telemetry.rule.Rule;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,11 @@ public record LayoutConfiguration(
     @Key("The zone of times without an offset, like `Europe/Paris`. Default: UTC.")
         @Nullable String timeZone,
     @Key("How times are written, like `dd/MM/yyyy HH:mm:ss`. Default: the usual spellings.")
-        @Nullable String timeFormat) {
+        @Nullable String timeFormat,
+    @Key(
+            "In place of `readings`, a path through arrays and objects, like `{device}.*`. See [payloads.md](payloads.md#batches).")
+        @NewKey(5)
+        @Nullable String readingPath) {
   static final LayoutConfiguration DEFAULT =
       new LayoutConfiguration(
           Format.AUTO, null, null, null, null, null, List.of(), List.of(), null, null);
@@ -49,6 +54,12 @@ public record LayoutConfiguration(
         "format",
         "must be protobuf, because the rule has a .proto file");
     checkName("readings", readings, violations);
+    checkName("reading-path", readingPath, violations);
+    if (readingPath != null) {
+      violations.parses("reading-path", () -> ReadingPath.parse(readingPath));
+      violations.require(
+          readings == null, "reading-path", "cannot be combined with readings; remove one of them");
+    }
     checkName("name-field", nameField, violations);
     checkName("value-field", valueField, violations);
     violations.entries("tags", tags.size(), Points.TAGS_MAX);
@@ -58,6 +69,31 @@ public record LayoutConfiguration(
     violations.parses("time-zone", () -> PayloadTime.zone(requireNonNullElse(timeZone, "UTC")));
     violations.parses("time-format", () -> new PayloadTime(null, null, timeFormat));
     violations.throwIfAny();
+  }
+
+  public LayoutConfiguration(
+      Format format,
+      @Nullable String proto,
+      @Nullable String protoMessage,
+      @Nullable String readings,
+      @Nullable String nameField,
+      @Nullable String valueField,
+      List<String> tags,
+      List<String> ignore,
+      @Nullable String timeZone,
+      @Nullable String timeFormat) {
+    this(
+        format,
+        proto,
+        protoMessage,
+        readings,
+        nameField,
+        valueField,
+        tags,
+        ignore,
+        timeZone,
+        timeFormat,
+        null);
   }
 
   Layout layout() {

@@ -1,8 +1,10 @@
 package io.relais.telemetry.rule;
 
 import io.relais.telemetry.rule.Rule.Mapping;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Says which values of a reading a rule keeps, and under which names. Nested values get names like
 /// `a.b.0`, as on the Topics page of the dashboard. Immutable.
-final class FieldChoice {
+public final class FieldChoice {
   private static final int DEPTH_MAX = 8;
 
   interface Taker {
@@ -32,6 +34,10 @@ final class FieldChoice {
 
   private final Quality quality;
 
+  public FieldChoice(Rule rule) {
+    this(rule, new Quality(rule.layout().ignore()));
+  }
+
   FieldChoice(Rule rule, Quality quality) {
     this.quality = quality;
     Layout layout = rule.layout();
@@ -44,10 +50,7 @@ final class FieldChoice {
     }
     ignored = Set.copyOf(layout.ignore());
     used.addAll(layout.tags());
-    Stream.of(rule.timeField(), layout.readings(), layout.nameField())
-        .filter(Objects::nonNull)
-        .map(NestedLists::outer)
-        .forEach(used::add);
+    Stream.of(rule.timeField(), layout.nameField()).filter(Objects::nonNull).forEach(used::add);
     for (Rule.Condition alarm : rule.alarms()) {
       if (alarm.field() != null && alarm.silence() == null) {
         watched.add(alarm.field());
@@ -57,6 +60,22 @@ final class FieldChoice {
 
   boolean hasThreshold(String name) {
     return !watched.isEmpty() && watched.contains(name);
+  }
+
+  /// How the rule stores the single value at a path of a reading.
+  ///
+  /// @param prefix comes before all names
+  /// @param path empty: the reading is a single value
+  /// @return null if the rule does not keep the value
+  public @Nullable Mapping mappingOf(String prefix, String path) throws Unreadable {
+    Object tree = 0;
+    for (String key :
+        path.isEmpty() ? List.<String>of() : List.of(path.split("\\.", -1)).reversed()) {
+      tree = Map.of(key, tree);
+    }
+    List<Mapping> chosen = new ArrayList<>();
+    choose(prefix, tree, new Points(), (field, unused) -> chosen.add(field));
+    return chosen.isEmpty() ? null : chosen.getFirst();
   }
 
   /// @param prefix comes before all names

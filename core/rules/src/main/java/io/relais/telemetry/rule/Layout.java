@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param ignore the paths of parts that are left out
 /// @param timeZone of times without an offset; null: UTC
 /// @param timeFormat a pattern of `DateTimeFormatter`; null: the usual spellings
+/// @param readingPath a [ReadingPath], in place of `readings`
 public record Layout(
     Format format,
     @Nullable String proto,
@@ -24,9 +25,40 @@ public record Layout(
     List<String> tags,
     List<String> ignore,
     @Nullable ZoneId timeZone,
-    @Nullable String timeFormat) {
+    @Nullable String timeFormat,
+    @Nullable String readingPath) {
+  public Layout(
+      Format format,
+      @Nullable String proto,
+      @Nullable String protoMessage,
+      @Nullable String readings,
+      @Nullable String nameField,
+      @Nullable String valueField,
+      List<String> tags,
+      List<String> ignore,
+      @Nullable ZoneId timeZone,
+      @Nullable String timeFormat) {
+    this(
+        format,
+        proto,
+        protoMessage,
+        readings,
+        nameField,
+        valueField,
+        tags,
+        ignore,
+        timeZone,
+        timeFormat,
+        null);
+  }
+
   public static Layout of(Format format, @Nullable String proto, @Nullable String protoMessage) {
     return new Layout(
         format, proto, protoMessage, null, null, null, List.of(), List.of(), null, null);
+  }
+
+  /// Whether the rule names the path to the readings of a batch.
+  public boolean hasReadings() {
+    return readings != null || readingPath != null;
   }
 }

@@ -30,7 +30,7 @@ public final class NamedFilter {
   /// What a topic says about its points.
   ///
   /// @param field the level `{field}`; empty: there is none
-  record Match(SortedMap<String, String> tags, String field) {}
+  public record Match(SortedMap<String, String> tags, String field) {}
 
   /// @param text as in an MQTT filter
   private record Level(String text, @Nullable String name) {}
@@ -228,7 +228,7 @@ public final class NamedFilter {
   }
 
   /// A topic that does not match was recorded before the filter changed. It gets the tag `topic`.
-  Match read(String topic) {
+  public Match read(String topic) {
     Match match = match(topic);
     if (match != null && !tagsTopic) {
       return match;

@@ -29,7 +29,7 @@ public final class PointReader {
   private final Rule rule;
   private final NamedFilter filter;
   private final Decoder decoder;
-  private final Quality quality;
+  private final Readings readingsOfRule;
   private final FieldChoice fields;
   private final PayloadTime times;
   private final Libraries.@Nullable Schema schema;
@@ -64,7 +64,8 @@ public final class PointReader {
         needsTree
             ? new Decoder(rule.name(), rule.layout(), libraries)
             : new Decoder(Format.TEXT, libraries);
-    quality = new Quality(rule.layout().ignore());
+    var quality = new Quality(rule.layout().ignore());
+    readingsOfRule = new Readings(rule, quality);
     fields = new FieldChoice(rule, quality);
     times = new PayloadTime(rule.timeUnit(), rule.layout().timeZone(), rule.layout().timeFormat());
     schema = rule.schema() == null ? null : libraries.schema(rule.schema());
@@ -156,7 +157,7 @@ public final class PointReader {
       Points.limit(
           topic.field().length(), Rule.NAME_MAX, "The level {field} has more than %,d characters.");
       points.onLeftOut(payload.problem());
-      List<Reading> readings = Readings.of(rule, quality, payload, points);
+      List<Reading> readings = readingsOfRule.of(payload, points);
       boolean areNamed =
           rule.layout().nameField() != null
               || payload.format() == Format.SENML
@@ -174,7 +175,7 @@ public final class PointReader {
               readings.size() > 1 && (areNamed || payload.readings() != null));
         }
       }
-      if (areNamed || Readings.areInside(rule, payload)) {
+      if (areNamed || readingsOfRule.areInside(payload)) {
         completeNewest(areNamed);
       }
       if (!templates.isEmpty() && payload.tree() != null) {
@@ -206,7 +207,7 @@ public final class PointReader {
         }
       }
       if (points.rows().isEmpty() && !values.isEmpty()) {
-        Reading whole = Readings.ofWhole(rule, payload);
+        Reading whole = readingsOfRule.ofWhole(payload);
         Long nanos = nanos(whole);
         if (nanos != null) {
           points.add(new Points.Row(nanos, tags(whole), values), false);
@@ -235,11 +236,13 @@ public final class PointReader {
     private void completeNewest(boolean areNamed) throws Unreadable {
       Points.Row newest =
           points.rows().stream().max(Comparator.comparingLong(Points.Row::timeNanos)).orElse(null);
-      if (Readings.areInside(rule, payload)) {
+      if (readingsOfRule.areInside(payload)) {
         Map<String, Object> around = new LinkedHashMap<>();
-        collect("", payload.tree(), around);
-        Reading whole = Readings.ofWhole(rule, payload);
-        if (newest != null && !contradicts(around, newest)) {
+        collect("", readingsOfRule.surroundings(payload), around);
+        Reading whole = readingsOfRule.ofWhole(payload);
+        if (newest != null
+            && !contradicts(around, newest)
+            && !isOtherSeries(around, whole, newest)) {
           around.forEach(newest.values()::putIfAbsent);
         } else if (!around.isEmpty()) {
           Long nanos = whole.time() == null ? (Long) arrival.nanos() : nanos(whole);
@@ -251,6 +254,14 @@ public final class PointReader {
       if (areNamed && newest != null) {
         compute(payload.tree(), newest.values());
       }
+    }
+
+    /// The numbers of a gateway do not belong to one of its devices. Rules with `readings` have
+    /// always stored them there, and must continue their series.
+    private boolean isOtherSeries(Map<String, Object> around, Reading whole, Points.Row row) {
+      return rule.layout().readingPath() != null
+          && around.values().stream().anyMatch(Number.class::isInstance)
+          && !tags(whole).equals(row.tags());
     }
 
     private static boolean contradicts(Map<String, Object> values, Points.Row row) {

@@ -2,39 +2,48 @@ package io.relais.telemetry.rule;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.telemetry.rule.ReadingPath.Element;
 import io.relais.telemetry.rule.Unreadable.Reason;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the readings of a payload, with their times, tags and names, as a rule says.
+/// Finds the readings of a payload, with their times, tags and names, as a rule says. Immutable.
 final class Readings {
-  private Readings() {}
+  private final Rule rule;
+  private final Layout layout;
+  private final Quality quality;
+  private final @Nullable ReadingPath path;
+
+  Readings(Rule rule, Quality quality) {
+    this.rule = rule;
+    this.quality = quality;
+    layout = rule.layout();
+    path = ReadingPath.of(layout);
+  }
 
   /// @param points hears of readings that are left out
-  static List<Reading> of(Rule rule, Quality quality, Decoded payload, Points points)
-      throws Unreadable {
-    Layout layout = rule.layout();
+  List<Reading> of(Decoded payload, Points points) throws Unreadable {
     List<Reading> own = payload.readings();
     if (own != null && rule.timeField() == null && layout.tags().isEmpty()) {
       return own;
     }
     if (own != null) {
-      return own.stream().map(one -> completed(rule, one, one.values(), payload.tree())).toList();
+      return own.stream().map(one -> completed(one, alone(one.values()), payload.tree())).toList();
     }
     List<Reading> readings = new ArrayList<>(1);
-    if (layout.readings() != null
+    if (path != null
         && (layout.nameField() != null || layout.valueField() != null)
-        && !areInside(rule, payload)
+        && !areInside(payload)
         && Trees.at(payload.tree(), layout.nameField()) == null
         && Trees.at(payload.tree(), layout.valueField()) == null
         && payload.tree() instanceof Map) {
-      return List.of(ofWhole(rule, payload));
+      return List.of(ofWhole(payload));
     }
-    for (Object part : parts(rule, payload.tree())) {
+    for (Element element : elements(payload.tree())) {
+      Object part = element.values();
       String name = layout.nameField() == null ? "" : Trees.textAt(part, layout.nameField());
       if (layout.valueField() != null && (Quality.isBad(part) || quality.isIgnored(part))) {
         Quality.report(requireNonNullElse(name, ""), points);
@@ -42,8 +51,7 @@ final class Readings {
       }
       if (name != null) {
         Object values = layout.valueField() == null ? part : Trees.at(part, layout.valueField());
-        readings.add(
-            completed(rule, new Reading(null, Map.of(), name, values), part, payload.tree()));
+        readings.add(completed(new Reading(null, Map.of(), name, values), element, payload.tree()));
       } else if (part != null) {
         points.onLeftOut(
             new Unreadable(
@@ -54,31 +62,39 @@ final class Readings {
     return readings;
   }
 
-  /// Whether the readings are in an array inside the payload, which can have other values too.
-  static boolean areInside(Rule rule, Decoded payload) {
-    String path = rule.layout().readings();
-    return payload.readings() == null
-        && path != null
-        && Trees.isContainer(Trees.at(payload.tree(), NestedLists.outer(path)));
-  }
-
-  /// The values around the array of readings.
-  static Reading ofWhole(Rule rule, Decoded payload) {
-    return completed(rule, new Reading(null, Map.of(), "", payload.tree()), payload.tree(), null);
-  }
-
-  private static List<?> parts(Rule rule, @Nullable Object tree) throws Unreadable {
-    Layout layout = rule.layout();
-    String path = layout.readings();
-    Object inside = Trees.at(tree, path);
-    if (inside == null
-        && path != null
-        && (path.startsWith("*.") ? tree : Trees.at(tree, NestedLists.outer(path)))
-            instanceof List) {
-      return NestedLists.elements(tree, path, new Trees.Budget());
+  /// Whether the readings are inside the payload, which can have other values too.
+  boolean areInside(Decoded payload) {
+    if (payload.readings() != null || path == null) {
+      return false;
     }
+    return layout.readingPath() != null
+        ? leadsToReadings(path, payload.tree())
+        : Trees.isContainer(Trees.at(payload.tree(), path.steps().getFirst().path()));
+  }
+
+  /// The payload without its readings.
+  @Nullable Object surroundings(Decoded payload) {
+    return path == null ? null : path.surroundings(payload.tree());
+  }
+
+  /// The time and tags of the values around the readings.
+  Reading ofWhole(Decoded payload) {
+    Object tree = payload.tree();
+    List<@Nullable Object> levels = new ArrayList<>();
+    if (layout.readingPath() != null && path != null) {
+      levels.add(tree); // so that a tag like parent.id is found
+      path.steps().forEach(unused -> levels.add(null));
+    }
+    return completed(new Reading(null, Map.of(), "", tree), new Element(tree, levels), null);
+  }
+
+  private List<Element> elements(@Nullable Object tree) throws Unreadable {
+    Object inside = Trees.at(tree, layout.readings());
     if (Trees.isContainer(inside)) {
-      return inside instanceof List<?> list ? list : Collections.singletonList(inside);
+      return inside instanceof List<?> list ? each(list) : List.of(alone(inside));
+    }
+    if (inside == null && path != null && leadsToReadings(path, tree)) {
+      return path.elements(tree);
     }
     boolean tellsApart =
         rule.timeField() != null || layout.nameField() != null || !layout.tags().isEmpty();
@@ -86,29 +102,47 @@ final class Readings {
             && tree instanceof List<?> list
             && !list.isEmpty()
             && Trees.isContainer(list.getFirst())
-        ? list
-        : Collections.singletonList(tree);
+        ? each(list)
+        : List.of(alone(tree));
   }
 
-  /// What a part does not say itself, the whole payload may say.
-  private static Reading completed(
-      Rule rule, Reading reading, @Nullable Object part, @Nullable Object whole) {
+  private static boolean leadsToReadings(ReadingPath path, @Nullable Object tree) {
+    Object outermost = path.outermost(tree);
+    return outermost instanceof List
+        || (outermost instanceof Map && path.steps().getFirst().takesObject());
+  }
+
+  private static List<Element> each(List<?> list) {
+    return list.stream().map(Readings::alone).toList();
+  }
+
+  private static Element alone(@Nullable Object values) {
+    return new Element(values, List.of());
+  }
+
+  /// What an element does not say itself, the whole payload may say.
+  private Reading completed(Reading reading, Element element, @Nullable Object whole) {
     Map<String, String> tags =
-        rule.layout().tags().isEmpty() ? reading.tags() : new HashMap<>(reading.tags());
-    for (String path : rule.layout().tags()) {
-      String value = text(part, whole, path);
+        layout.tags().isEmpty() ? reading.tags() : new HashMap<>(reading.tags());
+    for (String tag : layout.tags()) {
+      String value = text(element, whole, tag);
       if (value != null && !value.isEmpty()) {
-        tags.put(path, value);
+        tags.put(tag, value);
       }
     }
-    String time = text(part, rule.layout().readings() == null ? null : whole, rule.timeField());
+    String time =
+        rule.timeField() == null
+            ? null
+            : text(element, path == null ? null : whole, rule.timeField());
     return new Reading(
         time == null ? reading.time() : time, tags, reading.name(), reading.values());
   }
 
-  private static @Nullable String text(
-      @Nullable Object part, @Nullable Object whole, @Nullable String path) {
-    String own = Trees.textAt(part, path);
-    return own == null ? Trees.textAt(whole, path) : own;
+  private @Nullable String text(Element element, @Nullable Object whole, String field) {
+    String text = Trees.textAt(element.values(), field);
+    if (text == null && layout.readingPath() != null) {
+      text = element.textInParent(field);
+    }
+    return text == null ? Trees.textAt(whole, field) : text;
   }
 }

@@ -112,6 +112,15 @@ class KnownKeyTest {
   }
 
   @Test
+  void the_reading_path_of_a_rule_needs_cluster_format_5() {
+    JsonNode rule = JsonMapper.shared().valueToTree(Map.of("filter", "a", "reading-path", "*"));
+
+    assertThat(SCHEMA.newKeyIn("telemetry.rules.air", rule, 4))
+        .hasValue("telemetry.rules.air.reading-path");
+    assertThat(SCHEMA.newKeyIn("telemetry.rules.air", rule, 5)).isEmpty();
+  }
+
+  @Test
   void secrets_are_found_however_deep_they_lie() {
     JsonNode hooks =
         JsonMapper.shared()

@@ -8,7 +8,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of readings like `{"name": "temp", "value": 21}`.
-record NameProposal(String nameField, String valueField) {
+///
+/// @param valueField null: the readings have several values
+record NameProposal(String nameField, @Nullable String valueField) {
   private static final List<String> NAME_FIELDS =
       List.of(
           "name",
@@ -32,15 +34,19 @@ record NameProposal(String nameField, String valueField) {
   private static final List<String> VALUE_FIELDS = List.of("value", "v", "val");
 
   /// @param time the path of their time, if they have one
+  /// @param tags paths that are known to tell devices apart
   /// @return null if they have no names, or too many for columns
-  static @Nullable NameProposal of(List<Part> all, boolean areElements, List<String> time) {
+  static @Nullable NameProposal of(
+      List<Part> all, boolean areElements, List<String> time, List<String> tags) {
     String value = valueField(all);
     if (value == null) {
       return null;
     }
     List<Part> parts = all.stream().filter(one -> one.values().containsKey(value)).toList();
-    boolean isAlone = areElements && Part.collisions(parts, time) == 0;
+    List<String> known = Stream.concat(time.stream(), tags.stream()).toList();
+    boolean isAlone = areElements && Part.collisions(parts, known) == 0;
     return Part.usualPaths(parts).stream()
+        .filter(path -> !tags.contains(path))
         .filter(
             path ->
                 isNaming(path)
@@ -66,7 +72,7 @@ record NameProposal(String nameField, String valueField) {
             Comparator.comparingInt(
                     (String path) ->
                         Part.collisions(
-                                    parts, Stream.concat(time.stream(), Stream.of(path)).toList())
+                                    parts, Stream.concat(known.stream(), Stream.of(path)).toList())
                                 == 0
                             ? 0
                             : 1)
@@ -79,10 +85,23 @@ record NameProposal(String nameField, String valueField) {
         .orElse(null);
   }
 
+  /// The parts that have a name.
+  List<Part> named(List<Part> parts) {
+    return parts.stream().filter(part -> part.values().containsKey(nameField)).toList();
+  }
+
   /// As `measurementId` does to `measurementValue`.
   private static boolean belongsTo(String path, String value) {
     return Part.words(value).contains(" ")
         && Part.words(path).equals(Part.words(value).replaceFirst("\\w+$", "id"));
+  }
+
+  /// Whether a key like `metric` names what is measured. A key like `id` or `name` can also name a
+  /// device.
+  static boolean namesQuantity(String path) {
+    return Part.words(path)
+        .matches(
+            "(tag|metric|variable|parameter|point|measurand|measurement|quantity|obis) ?(id|name)?|(value )?type|key|n");
   }
 
   static boolean isNaming(String path) {

@@ -3,7 +3,9 @@ package io.relais.features.telemetry.proposal;
 import io.relais.telemetry.rule.Rule;
 import io.relais.telemetry.rule.Texts;
 import io.relais.telemetry.rule.Trees;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -19,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 /// A payload or an element of its array, with its single values by their paths.
 record Part(Sample sample, Map<String, Object> values) {
   private static final int DEPTH_MAX = 6;
+  private static final Pattern WORD_BREAK = Pattern.compile("(?<=[a-z])(?=[A-Z])|[-_@ ]+");
 
   /// Numbers that say nothing about what a device measures.
   private static final Pattern BOOKKEEPING =
       Pattern.compile(
-          "(.* )?(id|idx|index|seq|sequence|number|no|cnt|version|ver|t|ts|time|timestamp|origin|created|at|code|type|port|channel|address|addr|rssi|snr|uptime|heap|q|qc|quality|count|interval)");
+          "(.* )?(id|idx|index|seq|sequence|number|no|cnt|version|ver|ts|time|timestamp|origin|created|at|code|type|port|channel|address|addr|rssi|snr|uptime|heap|q|qc|quality|count|interval)");
 
   /// Leaves out inner arrays.
   static Part of(Sample sample, @Nullable Object tree) {
@@ -77,9 +80,9 @@ record Part(Sample sample, Map<String, Object> values) {
   /// The last key of a path in words, like `device id` for `meta.deviceId`.
   static String words(String path) {
     String named = path.endsWith(".val") ? path.substring(0, path.lastIndexOf('.')) : path;
-    return named
-        .substring(named.lastIndexOf('.') + 1)
-        .replaceAll("(?<=[a-z])(?=[A-Z])|[-_@ ]+", " ")
+    return WORD_BREAK
+        .matcher(named.substring(named.lastIndexOf('.') + 1))
+        .replaceAll(" ")
         .strip()
         .toLowerCase(Locale.ROOT);
   }
@@ -88,14 +91,50 @@ record Part(Sample sample, Map<String, Object> values) {
   static List<String> measured(List<Part> parts) {
     return parts.stream()
         .flatMap(one -> one.values.entrySet().stream())
-        .filter(
-            one ->
-                one.getValue() instanceof Number
-                    || (one.getValue() instanceof String text && Texts.isQuantity(text)))
+        .filter(one -> isNumber(one.getValue()))
         .map(Map.Entry::getKey)
         .distinct()
-        .filter(path -> !BOOKKEEPING.matcher(words(path)).matches())
+        .filter(path -> !isBookkeeping(path) && !TimeProposal.hasTimes(parts, path))
         .toList();
+  }
+
+  static boolean isBookkeeping(String path) {
+    return BOOKKEEPING.matcher(words(path)).matches();
+  }
+
+  /// How many parts have another number for a field than an earlier part of their message, although
+  /// they agree at some paths.
+  static int conflicts(List<Part> parts, List<String> paths) {
+    return bySample(parts).stream().mapToInt(message -> overlaps(message, paths)).sum();
+  }
+
+  /// The same for all messages of a topic together.
+  static int overlaps(List<Part> parts, List<String> paths) {
+    int count = 0;
+    for (List<Part> same : series(parts, paths)) {
+      Map<String, Object> first = new HashMap<>();
+      for (Part part : same) {
+        boolean differs = false;
+        for (Map.Entry<String, Object> field : part.values.entrySet()) {
+          Object earlier = first.putIfAbsent(field.getKey(), field.getValue());
+          differs |= earlier != null && isNumber(earlier) && !earlier.equals(field.getValue());
+        }
+        count += differs ? 1 : 0;
+      }
+    }
+    return count;
+  }
+
+  /// The parts of each message.
+  static Collection<List<Part>> bySample(List<Part> parts) {
+    IdentityHashMap<Sample, List<Part>> messages = new IdentityHashMap<>();
+    parts.forEach(
+        part -> messages.computeIfAbsent(part.sample, unused -> new ArrayList<>()).add(part));
+    return messages.values();
+  }
+
+  private static boolean isNumber(Object value) {
+    return value instanceof Number || (value instanceof String text && Texts.isQuantity(text));
   }
 
   /// How many parts cannot be told from an earlier one of their message by the values at some

@@ -12,6 +12,7 @@ import java.util.Map;
 public final class Questions {
   enum Kind {
     READINGS("Is each element of %s a reading of its own?"),
+    KEYS("Are keys like %s the names of devices?"),
     TAG("Does %s tell devices apart?"),
     TIME("Is %s the time of measuring?"),
     TEXT("Is %s a code or hexadecimal, and not a decimal number?"),

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 final class TagProposal {
   private static final int TAGS_MAX = 6;
 
+  /// With fewer values, it says nothing that none of them repeats.
+  private static final int UNIQUE_VALUES_MIN = 4;
+
   /// These name a device, even if only one was seen.
   private static final Pattern DEVICE =
       Pattern.compile("(?i)(device|dev|sensor|node|station|meter)[_-]?(id|eui|name)|device");
@@ -37,21 +40,58 @@ final class TagProposal {
           "(.* )?((?!.*(gr|hum|val|liqu|sol|flu|ac|ss|hybr)id|m?[lm]id)\\w*id|name|addr|address|key|index|idx|no|nr|num|number|port|ch|channel|sn|label|device|sensor|camera|machine|line)");
   private static final Pattern MESSAGE =
       Pattern.compile(
-          ".*\\b(msg|message|packet|event|seq|sequence|trace|request|req|correlation|deduplication|transaction|frame|header|record|uplink) ?(id|uuid|no|number|num|key)?|mid");
+          ".*\\b(msg|message|packet|event|seq|sequence|trace|request|req|correlation|deduplication|transaction|frame|header|record|uplink|batch) ?(id|uuid|no|number|num|key)?|mid");
 
+  /// Fields whose words change in the readings of one device.
+  private static final Pattern STATE =
+      Pattern.compile(
+          "(?i)(.* )?(status|state|mode|units?|u|uom|q|quality|level|event|action|message|msg|type|kind|error|alarm|result|reason|direction|comment|text|description|payload|data|raw|value|val|v)");
+
+  private static final Pattern STATE_WORD =
+      Pattern.compile(
+          "(?i)on|off|open|closed?|ok|true|false|yes|no|online|offline|idle|running|error");
+  private static final Pattern LABEL = Pattern.compile("[\\p{L}\\d][\\p{L}\\d_ :./#-]{0,63}");
+
+  /// What the parts are.
+  enum Level {
+    /// Messages that are one reading each.
+    MESSAGE,
+    /// Messages that contain a batch.
+    ENVELOPE,
+    /// Elements of a batch that contain readings.
+    GROUP,
+    /// The readings of a batch.
+    READING
+  }
+
+  /// Whether the readings within the parts need a tag from the parts.
+  enum Need {
+    /// Otherwise the readings of different messages would collide.
+    REQUIRED,
+    POSSIBLE,
+    /// The readings name their devices themselves.
+    UNLIKELY
+  }
+
+  private final Level level;
   private final List<Part> parts;
   private final List<String> used;
   private final Questions questions;
   private final List<String> tags = new ArrayList<>();
 
-  /// @param used the paths of their time and name
-  TagProposal(List<Part> parts, List<String> used, Questions questions) {
+  /// @param used the paths of their time and name, and of the tags of outer levels
+  TagProposal(Level level, List<Part> parts, List<String> used, Questions questions) {
+    this.level = level;
     this.parts = parts;
     this.used = used;
     this.questions = questions;
   }
 
   List<String> tags() {
+    return tags(Need.POSSIBLE);
+  }
+
+  List<String> tags(Need need) {
     String value = NameProposal.valueField(parts);
     List<String> paths =
         Part.usualPaths(parts).stream()
@@ -61,7 +101,8 @@ final class TagProposal {
                         && !path.equals(value)
                         && !isOfMessage(path)
                         && !hasFractions(path)
-                        && !isOfReading(path))
+                        && !isOfReading(path)
+                        && !(level != Level.MESSAGE && TimeProposal.hasTimes(parts, path)))
             .toList();
     for (List<String> known : KNOWN_TAGS) {
       if (paths.containsAll(known) && !looksCounted(known.getLast())) {
@@ -85,14 +126,105 @@ final class TagProposal {
             paths.stream().anyMatch(other -> !other.equals(path) && isOfDevice(other));
         take(
             path,
-            !mayCount || !(hasOtherSender || looksCounted(path)),
+            !mayCount
+                || need == Need.REQUIRED
+                || !(hasOtherSender || (level != Level.GROUP && looksCounted(path))),
             !mayCount || hasReturningSender);
       }
     }
     paths.stream()
         .sorted(Comparator.comparingInt(path -> isOfDevice(path) ? 0 : isIdentifier(path) ? 1 : 2))
         .forEach(this::consider);
+    if (level != Level.MESSAGE && tags.isEmpty()) {
+      findDevice(paths, need);
+    }
+    if (level == Level.READING && Part.conflicts(parts, known()) > 0) {
+      findNumber(paths);
+    }
     return tags;
+  }
+
+  /// A batch often has several devices, now or in a later message. So this looks for the name of a
+  /// device even where the readings do not collide.
+  private void findDevice(List<String> paths, Need need) {
+    List<String> named =
+        paths.stream()
+            .filter(
+                path ->
+                    isOfDevice(path)
+                        || DEVICE.matcher(path).matches()
+                        || Part.words(path).equals("sn"))
+            .toList();
+    for (String path : named.isEmpty() ? paths : named) {
+      boolean isInTopic =
+          parts.stream().allMatch(part -> part.sample().levels().contains(part.text(path)));
+      boolean isCandidate =
+          named.isEmpty() ? isLabel(path) && (varies(path) || level == Level.GROUP) : !varies(path);
+      if (tags.isEmpty() && isCandidate && !isInTopic) {
+        boolean mayBeOfMessage =
+            looksCounted(path)
+                || isNewInEachMessage(path)
+                || (need == Need.UNLIKELY && named.isEmpty() && varies(path) && isUnique(path));
+        take(path, need == Need.REQUIRED || !mayBeOfMessage, false);
+      }
+    }
+    if (level == Level.GROUP && tags.isEmpty() && Part.collisions(parts, known()) > 0) {
+      findNumber(paths);
+    }
+  }
+
+  /// Takes an integer that separates colliding parts, if it looks more like an ID than like a
+  /// measured value.
+  private void findNumber(List<String> paths) {
+    List<String> integers =
+        paths.stream()
+            .filter(path -> !tags.contains(path) && separates(path))
+            .filter(path -> parts.stream().allMatch(part -> part.text(path).matches("\\d+")))
+            .toList();
+    for (String path : integers) {
+      long distinct = parts.stream().map(part -> part.text(path)).distinct().count();
+      boolean hasOtherValues = Part.measured(parts).stream().anyMatch(other -> !other.equals(path));
+      boolean isLikely =
+          2 * distinct <= parts.size()
+              || (Part.bySample(parts).size() == 1
+                  && (level == Level.GROUP || integers.size() == 1));
+      List<String> withPath = Stream.concat(known().stream(), Stream.of(path)).toList();
+      if (isLikely
+          && (hasOtherValues || level == Level.GROUP)
+          && Part.collisions(parts, withPath) == 0) {
+        take(path, true, false);
+        return;
+      }
+    }
+  }
+
+  private boolean isLabel(String path) {
+    return !STATE.matcher(Part.words(path)).matches()
+        && !TimeProposal.isNamedLikeTime(path)
+        && parts.stream()
+            .allMatch(
+                part ->
+                    part.values().get(path) instanceof String text
+                        && LABEL.matcher(text).matches()
+                        && !STATE_WORD.matcher(text).matches()
+                        && Quantities.guess(text) == null);
+  }
+
+  private boolean isNewInEachMessage(String path) {
+    return Part.bySample(parts).size() >= UNIQUE_VALUES_MIN && neverRepeats(parts, path);
+  }
+
+  private static boolean neverRepeats(List<Part> parts, String path) {
+    return parts.stream().map(part -> part.text(path)).distinct().count() == parts.size();
+  }
+
+  private List<String> known() {
+    return Stream.concat(used.stream(), tags.stream()).toList();
+  }
+
+  private boolean separates(String path) {
+    return Part.collisions(parts, Stream.concat(known().stream(), Stream.of(path)).toList())
+        < Part.collisions(parts, known());
   }
 
   /// Takes a field if the tags so far leave two devices in one series.
@@ -104,10 +236,6 @@ final class TagProposal {
       take(path, false, true);
       return;
     }
-    List<String> known = Stream.concat(used.stream(), tags.stream()).toList();
-    boolean separates =
-        Part.collisions(parts, Stream.concat(known.stream(), Stream.of(path)).toList())
-            < Part.collisions(parts, known);
     boolean isWord =
         parts.stream()
                 .allMatch(
@@ -116,7 +244,7 @@ final class TagProposal {
                             && text.length() <= 64
                             && Quantities.guess(text) == null)
             && !TimeProposal.isNamedLikeTime(path);
-    if (separates && (isWord || isIdentifier(path))) {
+    if (separates(path) && (isWord || isIdentifier(path))) {
       take(path, true, isIdentifier(path));
     } else if (isOfDevice(path)) {
       take(
@@ -154,14 +282,27 @@ final class TagProposal {
     return isOfDevice(path) || IDENTIFIER.matcher(Part.words(path)).matches();
   }
 
-  /// Whether the elements of several messages all have a UUID of their own.
   private boolean isOfReading(String path) {
+    return !isOfDevice(path)
+        && !questions.isConfirmed(Questions.Kind.TAG, path)
+        && identifiesReadings(parts, path, used);
+  }
+
+  /// Whether the elements of several messages all have an ID of their own. That is a UUID, or a
+  /// counter or long ID if the time tells the elements apart without it.
+  ///
+  /// @param used the paths of their time and of other keys
+  static boolean identifiesReadings(List<Part> parts, String path, List<String> used) {
     int further = Part.collisions(parts, List.of());
-    return further > 0
-        && further < parts.size() - 1
-        && !isOfDevice(path)
-        && parts.stream().map(one -> one.text(path)).filter(TagProposal::isUuid).distinct().count()
-            == parts.size();
+    if (further == 0 || further == parts.size() - 1 || !neverRepeats(parts, path)) {
+      return false;
+    }
+    List<String> ids = parts.stream().map(part -> part.text(path)).toList();
+    return ids.stream().allMatch(TagProposal::isUuid)
+        || (ids.size() >= UNIQUE_VALUES_MIN
+            && !used.isEmpty()
+            && Part.overlaps(parts, used) == 0
+            && (areCounted(ids) || ids.stream().allMatch(id -> id.length() >= 20)));
   }
 
   private boolean varies(String path) {
@@ -196,10 +337,12 @@ final class TagProposal {
   }
 
   private boolean looksCounted(String path) {
-    if (!isUnique(path) || path.matches("idx|channel")) {
-      return false;
-    }
-    List<String> ids = parts.stream().map(one -> one.text(path)).toList();
+    return isUnique(path)
+        && !path.matches("idx|channel")
+        && areCounted(parts.stream().map(one -> one.text(path)).toList());
+  }
+
+  private static boolean areCounted(List<String> ids) {
     List<Long> numbers =
         ids.stream().filter(id -> id.matches("\\d{1,18}")).map(Long::valueOf).toList();
     return ids.stream().allMatch(id -> id.length() >= 32 || isUuid(id))

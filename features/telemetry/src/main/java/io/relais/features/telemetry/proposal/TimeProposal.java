@@ -1,6 +1,7 @@
 package io.relais.features.telemetry.proposal;
 
 import io.relais.telemetry.rule.PayloadTime;
+import io.relais.telemetry.rule.Texts;
 import io.relais.telemetry.rule.Unreadable;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -23,6 +24,8 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
           "(?i)((params|meta|metadata|header|data|payload|value)\\.)?[_@]?(t|ts|tst|dt|0|date|last_?seen|(time|time_?stamp|date_?time|epoch|unix_?(time)?)(_?(ms|us|ns|s|utc))?|(received|measured|recorded|sampled|observed|created)_?at|(sample|measurement|reading|event|source)_?time(stamp)?)(\\.(value|val|v))?");
   private static final long LATE_NANOS_MAX = TimeUnit.MINUTES.toNanos(20);
   private static final long OFFSET_NANOS_MAX = TimeUnit.HOURS.toNanos(15);
+  private static final long RECENT_NANOS = TimeUnit.DAYS.toNanos(5 * 365);
+  private static final int VALUES_CHECKED = 20;
 
   private static final Pattern MEASURING =
       Pattern.compile(
@@ -40,7 +43,7 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
       List<Part> parts, @Nullable ZoneId local, boolean areBuffered, Questions questions) {
     List<TimeProposal> possible =
         Part.usualPaths(parts).stream()
-            .filter(TimeProposal::isNamedLikeTime)
+            .filter(path -> isNamedLikeTime(path) || (areBuffered && hasTimes(parts, path)))
             .sorted(
                 Comparator.comparingInt(
                     path -> questions.isConfirmed(Questions.Kind.TIME, path) ? -1 : rank(path)))
@@ -51,7 +54,7 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
       boolean moves = Part.varies(parts, one.field, List.of());
       boolean stands =
           !moves
-              && Part.series(parts, List.of()).stream()
+              && Part.series(parts, areBuffered ? labels(parts) : List.of()).stream()
                   .anyMatch(
                       all ->
                           all.stream()
@@ -64,13 +67,17 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
         boolean isStuck =
             stands
                 && !areBuffered
-                && new TagProposal(parts, List.of(one.field), new Questions(Map.of()))
+                && new TagProposal(
+                        TagProposal.Level.MESSAGE,
+                        parts,
+                        List.of(one.field),
+                        new Questions(Map.of()))
                     .tags()
                     .isEmpty();
         if (questions.decide(
             Questions.Kind.TIME,
             one.field,
-            !isStuck && (isUsual || (areBuffered && moves)),
+            !isStuck && (isUsual || (areBuffered && !stands)),
             isUsual ? !isStuck : stands)) {
           chosen = one;
         }
@@ -83,6 +90,35 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
       }
     }
     return chosen;
+  }
+
+  /// The paths with strings, by which devices that measure at the same time differ.
+  private static List<String> labels(List<Part> parts) {
+    List<String> measured = Part.measured(parts);
+    return Part.usualPaths(parts).stream()
+        .filter(path -> !measured.contains(path))
+        .filter(path -> parts.stream().anyMatch(part -> part.values().get(path) instanceof String))
+        .toList();
+  }
+
+  /// Whether most values at a path are times, whatever the path is called.
+  static boolean hasTimes(List<Part> parts, String path) {
+    List<Part> present =
+        parts.stream()
+            .filter(part -> part.values().containsKey(path))
+            .limit(VALUES_CHECKED)
+            .toList();
+    return 2 * present.stream().filter(part -> isTime(part.text(path), part.sample())).count()
+        > present.size();
+  }
+
+  /// A number counts only if it is recent, because serial numbers and meter readings can be just as
+  /// large.
+  static boolean isTime(String text, Sample sample) {
+    return text.length() >= 8
+        && age(text, sample, new PayloadTime(null, null, null))
+            .filter(age -> !Texts.isNumber(text) || age < RECENT_NANOS)
+            .isPresent();
   }
 
   static boolean isNamedLikeTime(String path) {
@@ -133,13 +169,15 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
   /// How far each time that can be read is from now.
   private static List<Long> ages(List<Part> parts, String path, ZoneId zone) {
     var times = new PayloadTime(null, zone, null);
-    return parts.stream().flatMap(part -> age(part, path, times).stream()).toList();
+    return parts.stream()
+        .flatMap(part -> age(part.text(path), part.sample(), times).stream())
+        .toList();
   }
 
-  private static Optional<Long> age(Part part, String path, PayloadTime times) {
-    long now = part.sample().arrival().nanos();
+  private static Optional<Long> age(String text, Sample sample, PayloadTime times) {
+    long now = sample.arrival().nanos();
     try {
-      return Optional.of(Math.abs(now - times.nanos(part.text(path), now)));
+      return Optional.of(Math.abs(now - times.nanos(text, now)));
     } catch (Unreadable e) {
       return Optional.empty();
     }

@@ -74,7 +74,7 @@ public final class Reshaper {
         !rule.fields().isEmpty()
             || !rule.computed().isEmpty()
             || !layout.ignore().isEmpty()
-            || layout.readings() != null
+            || layout.hasReadings()
             || layout.nameField() != null
             || layout.valueField() != null;
     readsPayload =

@@ -1,0 +1,156 @@
+package io.relais.features.telemetry.proposal;
+
+import io.relais.telemetry.rule.ReadingPath;
+import io.relais.telemetry.rule.ReadingPath.Element;
+import io.relais.telemetry.rule.ReadingPath.Step;
+import io.relais.telemetry.rule.Trees;
+import io.relais.telemetry.rule.Unreadable;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The elements that a path finds in the samples. They are the readings if the proposal takes that
+/// path.
+///
+/// Owner: one proposal.
+final class Batch {
+  /// What the keys of an object, or the positions of an array, stand for.
+  enum KeyRole {
+    TIME,
+    DEVICE,
+    /// The name of what is measured.
+    NAME,
+    /// The ID of one reading.
+    KEY
+  }
+
+  /// An element, and the message that contains it.
+  record Found(Sample sample, Element element) {
+    /// The element without the values that it inherits.
+    @Nullable Object own() {
+      return element.levels().getLast();
+    }
+  }
+
+  private final List<Sample> samples;
+  private final ReadingPath path;
+  private final Map<String, KeyRole> roles; // by key field
+  private final List<Found> found;
+  private final List<Part> parts;
+  private @Nullable ReadingKeys ownKeys;
+
+  Batch(List<Sample> samples, List<Step> steps, Map<String, KeyRole> roles) {
+    this.samples = samples;
+    this.roles = roles;
+    path = new ReadingPath(steps);
+    found =
+        samples.stream()
+            .flatMap(sample -> elements(sample).stream().map(each -> new Found(sample, each)))
+            .filter(each -> Trees.isContainer(each.element().values()))
+            .toList();
+    parts = found.stream().map(each -> Part.of(each.sample(), each.element().values())).toList();
+  }
+
+  /// Each message as one part.
+  static List<Part> wholeOf(List<Sample> samples) {
+    return samples.stream().map(sample -> Part.of(sample, sample.payload().tree())).toList();
+  }
+
+  private List<Element> elements(Sample sample) {
+    try {
+      return path.elements(sample.payload().tree());
+    } catch (Unreadable e) {
+      return List.of(); // too large to be the readings of a rule, as the preview would show
+    }
+  }
+
+  List<Sample> samples() {
+    return samples;
+  }
+
+  ReadingPath path() {
+    return path;
+  }
+
+  int depth() {
+    return path.steps().size();
+  }
+
+  Map<String, KeyRole> roles() {
+    return roles;
+  }
+
+  /// The key fields with a role, outermost first.
+  List<String> keyFields(KeyRole role) {
+    return path.steps().stream()
+        .flatMap(step -> Stream.ofNullable(step.keyField()))
+        .filter(field -> roles.get(field) == role)
+        .toList();
+  }
+
+  List<Found> found() {
+    return found;
+  }
+
+  /// The elements with the values that they inherit.
+  List<Part> parts() {
+    return parts;
+  }
+
+  /// The elements without the values that they inherit.
+  List<Part> ownParts() {
+    return found.stream().map(each -> Part.of(each.sample(), each.own())).toList();
+  }
+
+  /// The keys that the elements have themselves.
+  ReadingKeys ownKeys(@Nullable ZoneId local) {
+    if (ownKeys == null) {
+      ownKeys = ReadingKeys.ofElements(this, local);
+    }
+    return ownKeys;
+  }
+
+  /// The values of each message outside of its elements.
+  List<Part> surroundings() {
+    return samples.stream()
+        .map(sample -> Part.of(sample, path.surroundings(sample.payload().tree())))
+        .toList();
+  }
+
+  /// The elements after the first steps of the path, without the elements within them.
+  List<Part> groups(int steps) {
+    var inner = new ReadingPath(path.steps().subList(steps, depth()));
+    return new Batch(samples, path.steps().subList(0, steps), roles)
+        .found.stream()
+            .map(each -> Part.of(each.sample(), inner.surroundings(each.own())))
+            .toList();
+  }
+
+  /// Whether each message has elements.
+  boolean isInEachMessage() {
+    return Part.bySample(parts).size() == samples.size();
+  }
+
+  /// The same batch, in which a field gets the position in the array of one step.
+  Batch withPosition(int step, String field) {
+    List<Step> steps = new ArrayList<>(path.steps());
+    steps.set(step, new Step(steps.get(step).path(), field));
+    return new Batch(samples, steps, roles);
+  }
+
+  /// A name for a key field that hides no value.
+  String freeName(String wanted) {
+    String name = wanted;
+    for (int number = 2; isTaken(name); number++) {
+      name = wanted + number;
+    }
+    return name;
+  }
+
+  private boolean isTaken(String name) {
+    return parts.stream().anyMatch(part -> part.values().containsKey(name));
+  }
+}

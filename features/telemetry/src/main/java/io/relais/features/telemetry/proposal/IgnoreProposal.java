@@ -1,0 +1,154 @@
+package io.relais.features.telemetry.proposal;
+
+import io.relais.telemetry.rule.ReadingPath;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.rule.Trees;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds what a rule should leave out: bulk, arrays whose positions change their meaning, and
+/// readings of bad quality.
+///
+/// Owner: one proposal.
+final class IgnoreProposal {
+  private static final int ARRAY_VALUES_MAX = 32;
+  private static final int ARRAYS_MAX = 20;
+
+  private final List<Sample> samples;
+  private final @Nullable ReadingPath readings;
+  private final @Nullable ZoneId local;
+  private final Questions questions;
+  private final List<String> ignored = new ArrayList<>();
+
+  /// @param readings null: each message is one reading
+  IgnoreProposal(
+      List<Sample> samples,
+      @Nullable ReadingPath readings,
+      @Nullable ZoneId local,
+      Questions questions) {
+    this.samples = samples;
+    this.readings = readings;
+    this.local = local;
+    this.questions = questions;
+  }
+
+  /// The entries of `ignore`.
+  List<String> paths() {
+    arrays().forEach(this::consider);
+    if (readings == null) {
+      samples.forEach(sample -> ignoreLargeObjects(sample.payload().tree()));
+    }
+    ignored.addAll(QualityProposal.of(samples, questions));
+    return ignored;
+  }
+
+  /// The paths of the arrays outside of the readings.
+  private List<String> arrays() {
+    Set<String> paths = new LinkedHashSet<>();
+    for (Sample sample : samples) {
+      Object tree = sample.payload().tree();
+      if (tree instanceof Map) {
+        Part.members(
+            readings == null ? tree : readings.surroundings(tree),
+            (path, value) -> {
+              if (value instanceof List) {
+                paths.add(path);
+              }
+            });
+      }
+    }
+    return paths.stream().limit(ARRAYS_MAX).toList();
+  }
+
+  private void consider(String path) {
+    if (BatchProposal.isOfGateways(path)) {
+      boolean hasSeveral = samples.stream().anyMatch(sample -> array(sample, path).size() > 1);
+      decide(path, hasSeveral || path.endsWith("rx_metadata"), true);
+      return;
+    }
+    var batch = new Batch(samples, List.of(new ReadingPath.Step(path, null)), Map.of());
+    ReadingKeys keys = batch.ownKeys(local);
+    boolean hasNumbers = batch.parts().isEmpty() || !Part.measured(batch.parts()).isEmpty();
+    boolean guess =
+        samples.stream().anyMatch(sample -> count(array(sample, path)) > ARRAY_VALUES_MAX)
+            || Stream.concat(
+                    keys.tags().stream(),
+                    Stream.ofNullable(keys.name()).map(NameProposal::nameField))
+                .anyMatch(key -> isShuffled(path, key));
+    decide(path, guess, !hasNumbers || (!guess && keys.isEmpty() && !hasDate(path)));
+  }
+
+  private void decide(String path, boolean guess, boolean isSure) {
+    if (questions.decide(Questions.Kind.IGNORE, path, guess, isSure)) {
+      ignored.add(path);
+    }
+  }
+
+  private boolean isShuffled(String path, String key) {
+    Map<List<?>, String> names = new HashMap<>(); // by topic and position
+    for (Sample sample : samples) {
+      List<?> array = array(sample, path);
+      for (int position = 0; position < array.size(); position++) {
+        String name = String.valueOf(Trees.textAt(array.get(position), key));
+        if (!names
+            .computeIfAbsent(List.of(sample.topic(), position), unused -> name)
+            .equals(name)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /// Such an array can be an earlier reading.
+  private boolean hasDate(String path) {
+    return samples.stream()
+        .flatMap(sample -> array(sample, path).stream())
+        .anyMatch(
+            value -> value instanceof String text && text.matches("\\d{4}[-/]\\d\\d[-/]\\d\\d.*"));
+  }
+
+  /// The objects with the most keys go first, until a point has room for the rest.
+  private void ignoreLargeObjects(@Nullable Object tree) {
+    Map<String, Integer> sizes = new TreeMap<>();
+    Part.members(
+        tree,
+        (path, value) -> {
+          if (value instanceof Map<?, ?> map && count(map) > ARRAY_VALUES_MAX) {
+            sizes.put(path, map.size());
+          }
+        });
+    for (String path :
+        sizes.keySet().stream()
+            .sorted(Comparator.comparingInt(one -> -sizes.getOrDefault(one, 0)))
+            .limit(ARRAYS_MAX)
+            .toList()) {
+      int kept = count(tree) - ignored.stream().mapToInt(one -> count(Trees.at(tree, one))).sum();
+      if (kept > Rule.FIELDS_MAX
+          && ignored.stream()
+              .noneMatch(one -> (path + ".").startsWith(one + ".") || one.startsWith(path + "."))
+          && questions.ask(Questions.Kind.IGNORE, path, true)) {
+        ignored.add(path);
+      }
+    }
+  }
+
+  private static List<?> array(Sample sample, String path) {
+    return Trees.at(sample.payload().tree(), path) instanceof List<?> list ? list : List.of();
+  }
+
+  private static int count(@Nullable Object tree) {
+    return Trees.isContainer(tree)
+        ? Trees.members(tree).values().stream().mapToInt(IgnoreProposal::count).sum()
+        : 1;
+  }
+}

@@ -1,0 +1,186 @@
+package io.relais.features.telemetry.proposal;
+
+import io.relais.features.telemetry.proposal.Batch.KeyRole;
+import io.relais.telemetry.rule.Quality;
+import io.relais.telemetry.rule.Texts;
+import io.relais.telemetry.rule.Trees;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The objects at one path of the samples. It tells whether their keys are data, as in `{"Oven":
+/// [...], "Freezer": [...]}`, or only the names of fields.
+///
+/// Owner: one proposal.
+final class KeyedObject {
+  private static final int DEPTH_MAX = 6;
+
+  /// The usual keys of a list of readings.
+  private static final Pattern LIST_NAME =
+      Pattern.compile(
+          "[a-z][a-zA-Z_]*s|(?i:(.*[_a-z])?(data|values|readings|records|messages|measurements|samples|items|metrics|events|points|results|telemetry|payload|body|log|history|buffer|batch|list)|d)");
+
+  /// The parts of one quantity.
+  private static final Pattern COMPONENT =
+      Pattern.compile("(?i)value|val|x|y|z|min|max|avg|mean|data|raw");
+
+  /// A MAC address, an EUI or a serial number.
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?=(.*\\d){2})(0x)?\\p{XDigit}{2}([:-]?\\p{XDigit}){4,}");
+
+  /// What the keys stand for.
+  ///
+  /// @param hasArrays whether each key has an array of readings
+  record Keys(KeyRole role, boolean hasArrays) {}
+
+  /// @param quantities the last keys of the measured numbers in it, at any depth
+  private record Member(String key, Object value, Set<String> quantities, boolean hasTime) {
+    boolean hasReadings() {
+      return hasTime || !quantities.isEmpty();
+    }
+  }
+
+  private final String path;
+  private final List<Member> members = new ArrayList<>(); // objects and arrays of objects
+  private boolean hasTimeKeys;
+  private boolean hasOtherContainers;
+  private boolean hasSingleValues;
+  private boolean namesDevice;
+
+  /// @param path from the root of the payload, for questions
+  /// @param isOfDevice whether an outer key names a device
+  KeyedObject(String path, boolean isOfDevice) {
+    namesDevice = isOfDevice;
+    this.path = path;
+  }
+
+  void add(Sample sample, Map<?, ?> object) {
+    object.forEach((key, value) -> add(sample, key.toString(), value));
+  }
+
+  private void add(Sample sample, String key, @Nullable Object value) {
+    boolean isTimeKey = TimeProposal.isTime(key, sample);
+    hasTimeKeys |= isTimeKey;
+    hasOtherContainers |= !isTimeKey && Trees.isContainer(value);
+    if (value instanceof Map
+        || (value instanceof List<?> list
+            && !list.isEmpty()
+            && Trees.isContainer(list.getFirst())
+            && !BatchProposal.isOfGateways(key))) {
+      Set<String> quantities = new HashSet<>();
+      members.add(new Member(key, value, quantities, survey(sample, key, value, 0, quantities)));
+    } else if (value != null && !Trees.isContainer(value) && !isTimeKey) {
+      hasSingleValues = true;
+      namesDevice |= TagProposal.isOfDevice(key) || key.matches("(?i)id|sn|name|device");
+    }
+  }
+
+  /// @return whether there is a time in the tree
+  private static boolean survey(
+      Sample sample, String key, @Nullable Object tree, int depth, Set<String> quantities) {
+    if (tree == null || depth > DEPTH_MAX) {
+      return false;
+    }
+    if (!Trees.isContainer(tree)) {
+      String text = Trees.text(tree);
+      boolean isTime = TimeProposal.isTime(text, sample);
+      if (!isTime && Texts.isQuantity(text) && !Part.isBookkeeping(key)) {
+        quantities.add(TimeProposal.isTime(key, sample) ? "value" : key);
+      }
+      return isTime;
+    }
+    boolean hasTime = false;
+    for (Map.Entry<?, ?> member : Trees.members(tree).entrySet()) {
+      String inner = member.getKey().toString();
+      hasTime |= TimeProposal.isTime(inner, sample);
+      hasTime |= survey(sample, inner, member.getValue(), depth + 1, quantities);
+    }
+    return hasTime;
+  }
+
+  /// @param isNested whether the objects are within the elements of a batch
+  /// @param hasValuesOutside whether measured numbers lie outside of the objects
+  /// @return null if the keys are only the names of fields
+  @Nullable Keys decide(boolean isNested, boolean hasValuesOutside, Questions questions) {
+    if (hasTimeKeys && !hasOtherContainers) {
+      return new Keys(KeyRole.TIME, members.stream().anyMatch(KeyedObject::isArray));
+    }
+    List<Member> arrays =
+        members.stream().filter(each -> isArray(each) && each.hasReadings()).toList();
+    if (distinctKeys(arrays) > 1 && (haveTimes(arrays) || areAlike(arrays))) {
+      // Below a device, each array of single values is one of its quantities.
+      boolean areQuantities =
+          namesDevice
+              && arrays.stream()
+                  .allMatch(each -> each.quantities.stream().allMatch(Quality::isValueKey));
+      return new Keys(ask(arrays, !areQuantities, questions) ? KeyRole.DEVICE : KeyRole.NAME, true);
+    }
+    if (members.isEmpty() || !members.stream().allMatch(Member::hasReadings)) {
+      return null;
+    }
+    boolean areAddresses = members.stream().allMatch(each -> ADDRESS.matcher(each.key).matches());
+    boolean hasArrays = arrays.size() == members.size();
+    if (distinctKeys(members) == 1) {
+      boolean mayBeDevice =
+          areAddresses
+              || (hasArrays
+                  && !isNested
+                  && !hasSingleValues
+                  && !hasValuesOutside
+                  && haveTimes(members)
+                  && members.stream().noneMatch(KeyedObject::hasInnerArrays)
+                  && !LIST_NAME.matcher(members.getFirst().key).matches());
+      return mayBeDevice && ask(members, true, questions)
+          ? new Keys(KeyRole.DEVICE, hasArrays)
+          : null;
+    }
+    if (!arrays.isEmpty() || !(haveTimes(members) || areAlike(members) || areAddresses)) {
+      return null;
+    }
+    boolean guess =
+        areAddresses
+            || (haveTimes(members)
+                ? !(isNested && areComponents(members))
+                : !hasSingleValues && !hasValuesOutside && !areComponents(members));
+    return ask(members, guess, questions) ? new Keys(KeyRole.DEVICE, false) : null;
+  }
+
+  private boolean ask(List<Member> examples, boolean guess, Questions questions) {
+    return questions.ask(Questions.Kind.KEYS, Trees.join(path, examples.getFirst().key), guess);
+  }
+
+  private static boolean isArray(Member member) {
+    return member.value instanceof List;
+  }
+
+  /// Such an array is a list of devices, and not the buffer of one device.
+  private static boolean hasInnerArrays(Member member) {
+    return Trees.members(member.value).values().stream()
+        .flatMap(element -> Trees.members(element).values().stream())
+        .anyMatch(List.class::isInstance);
+  }
+
+  private static long distinctKeys(List<Member> some) {
+    return some.stream().map(Member::key).distinct().count();
+  }
+
+  private static boolean haveTimes(List<Member> some) {
+    return some.stream().allMatch(Member::hasTime);
+  }
+
+  /// Whether each has a quantity in common with the first.
+  private static boolean areAlike(List<Member> some) {
+    return some.stream()
+        .noneMatch(each -> Collections.disjoint(each.quantities, some.getFirst().quantities));
+  }
+
+  private static boolean areComponents(List<Member> some) {
+    return some.stream()
+        .allMatch(each -> each.quantities.stream().anyMatch(COMPONENT.asMatchPredicate()));
+  }
+}
