@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: one pass over a file. Limits: [#TITLE_LINES_MAX].
 final class CsvRows {
-  private static final int TITLE_LINES_MAX = 100;
+  static final int TITLE_LINES_MAX = 100;
+  static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
+
   private static final Pattern DATE =
       Pattern.compile("\\d{1,4}([-./])\\d\\d?\\1\\d{1,4}.*|\\d\\d?:\\d\\d.*");
 
@@ -83,16 +85,14 @@ final class CsvRows {
 
   private void findHeader(String line) throws Unreadable {
     int most = 1;
-    for (char tried : new char[] {',', ';', '\t', '|'}) {
+    for (char tried : SEPARATORS) {
       var reader = new CsvReader(line, tried);
       List<String> names =
           requireNonNullElse(reader.next(), List.<String>of()).stream()
               .map(one -> unguarded(one.strip()))
               .toList();
       List<String> given = names.stream().filter(one -> !one.isEmpty()).toList();
-      if (given.size() > most
-          && given.stream().anyMatch(isTime)
-          && (given.size() > 3 || given.stream().noneMatch(DATE.asMatchPredicate()))) {
+      if (given.size() > most && isHeader(given, isTime)) {
         most = given.size();
         separator = tried;
         columns = names;
@@ -119,6 +119,13 @@ final class CsvRows {
               : findings.titleZone;
     }
     findings.hasCommaSeparator = separator == ',';
+  }
+
+  static boolean isHeader(List<String> cells, Predicate<String> isTime) {
+    List<String> names = cells.stream().filter(cell -> !cell.isEmpty()).toList();
+    return names.size() > 1
+        && names.stream().anyMatch(isTime)
+        && (names.size() > 3 || names.stream().noneMatch(DATE.asMatchPredicate()));
   }
 
   private static QueryFailure noHeader() {

@@ -232,7 +232,7 @@ final class FilePoints {
       } else {
         new CsvRows(
                 text,
-                time::isTime,
+                time.preview(text.start()),
                 options.isRaw(),
                 new InfluxColumns(names::isKnown, findings),
                 findings)

@@ -38,11 +38,6 @@ final class TimeColumns {
               .split(",", -1));
   private static final Pattern HOUR_NAME =
       Pattern.compile("time|hour|zeit|uhrzeit|stunde|heure|hora|ora|tijd|uur");
-  private static final Pattern CLOCK =
-      Pattern.compile(
-          "(?i)\\d\\d?[:h]\\d\\d(:\\d\\d([.,]\\d+)?)?( ?[AP]M)?( ?(Z|UTC|\\+\\d\\d:?\\d\\d))?");
-  private static final Pattern DATE =
-      Pattern.compile("\\d{1,4}([-./ ])\\w{1,9}\\1\\d{1,4}( 0?0:00(:00)?)?|20\\d{6}");
   private static final Pattern EITHER_ORDER = Pattern.compile("(\\d\\d?)[-/](\\d\\d?)[-/](\\d{4})");
   private static final Pattern ZONE = Pattern.compile("(?i)(UTC|GMT) ?([-+]\\d\\d?(:?\\d\\d)?)?");
 
@@ -53,7 +48,7 @@ final class TimeColumns {
     }
 
     boolean isDateAlone() {
-      return clock == null && first.indexOf(':') < 0 && DATE.matcher(first).matches();
+      return clock == null && first.indexOf(':') < 0 && TimeCells.isDate(first);
     }
   }
 
@@ -64,6 +59,7 @@ final class TimeColumns {
   private final Findings findings;
   private final long nowNanos;
   private ZoneId zone;
+  private CsvPreview preview = new CsvPreview("");
   private List<String> columns = List.of();
   private @Nullable PayloadTime times;
   private @Nullable DateTimeFormatter dates; // if the format is only that of the date
@@ -79,7 +75,16 @@ final class TimeColumns {
     nowNanos = TimeUnit.MILLISECONDS.toNanos(nowMillis);
   }
 
-  boolean isTime(String column) {
+  /// Looks ahead in a CSV file.
+  ///
+  /// @return tells the header by its time column
+  Predicate<String> preview(String start) {
+    preview = new CsvPreview(start);
+    String dates = options.timeColumn() == null ? preview.dateColumn(this::isTime) : null;
+    return dates == null ? this::isTime : dates::equals;
+  }
+
+  private boolean isTime(String column) {
     String given = options.timeColumn();
     return given == null
         ? NAMES.contains(plain(column))
@@ -104,18 +109,20 @@ final class TimeColumns {
             .filter(this::isTime)
             .sorted(Comparator.comparingInt(one -> NAMES.indexOf(plain(one))))
             .toList();
-    if (named.isEmpty()) {
+    List<String> values = names.stream().map(name -> text(cells.get(name))).toList();
+    int dateByValue = given == null ? TimeCells.dateIn(values) : -1;
+    if (named.isEmpty() && dateByValue < 0) {
       throw FileText.wrong("There is no time column. Give its name with --time-column.");
     }
-    Predicate<String> hasClock = one -> CLOCK.matcher(text(cells.get(one))).matches();
-    Predicate<String> hasDate = one -> DATE.matcher(text(cells.get(one))).matches();
-    String first = named.getFirst();
+    Predicate<String> hasClock = one -> TimeCells.isClock(text(cells.get(one)));
+    Predicate<String> hasDate = one -> TimeCells.isDate(text(cells.get(one)));
+    String first = named.isEmpty() ? names.get(dateByValue) : named.getFirst();
     columns = List.of(first);
     if (given != null && !given.equalsIgnoreCase(first)) {
       columns = List.of(first, given.substring(first.length() + 1));
     } else if (hasClock.test(first)) {
       Stream.concat(named.stream(), names.stream())
-          .filter(hasDate)
+          .filter(hasDate.and(hasClock.negate()))
           .findFirst()
           .ifPresent(date -> columns = List.of(date, first));
     } else if (hasDate.test(first) && !first.equals("time")) {
@@ -134,6 +141,13 @@ final class TimeColumns {
           .filter(hasClock)
           .findFirst()
           .ifPresent(clock -> columns = List.of(first, clock));
+      int clock = TimeCells.clockNextTo(names.indexOf(first), values);
+      if (columns.size() == 1 && given == null && clock >= 0 && !preview.hasTimesOfDay(first)) {
+        columns = List.of(first, names.get(clock));
+        findings.note(
+            "%s is taken for the time of day of %s. If it is a value, use --time-column '%2$s'."
+                .formatted(names.get(clock), first));
+      }
     }
     Matcher told =
         ZONE.matcher(
@@ -186,13 +200,13 @@ final class TimeColumns {
       return new Written(first, null);
     }
     String clock = take(cells, columns.getLast());
-    return options.timeFormat() != null && dates == null
-        ? new Written(first, clock)
-        : new Written(
-            first.indexOf(':') < 0
-                ? first
-                : first.substring(0, Math.max(0, first.lastIndexOf(' '))),
-            clock.length() <= 2 ? clock + ":00" : clock.replace('h', ':'));
+    if (options.timeFormat() != null && dates == null) {
+      return new Written(first, clock);
+    }
+    String date =
+        first.indexOf(':') < 0 ? first : first.substring(0, Math.max(0, first.lastIndexOf(' ')));
+    return new Written(
+        dates == null ? TimeCells.usualDate(date) : date, TimeCells.usualClock(clock));
   }
 
   private static String take(Map<String, @Nullable Object> cells, String column) throws Unreadable {

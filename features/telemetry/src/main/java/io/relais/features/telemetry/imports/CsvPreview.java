@@ -1,0 +1,99 @@
+package io.relais.features.telemetry.imports;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.formats.CsvReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Looks ahead in the first lines of a CSV file, for what the header alone does not tell.
+final class CsvPreview {
+  private static final int LINES_MAX = CsvRows.TITLE_LINES_MAX + 10;
+
+  /// The lines, split at each of the possible separators.
+  private final List<List<List<String>>> tables = new ArrayList<>();
+
+  /// @param start the beginning of the file
+  CsvPreview(String start) {
+    List<String> lines = start.lines().limit(LINES_MAX).toList();
+    for (char separator : CsvRows.SEPARATORS) {
+      tables.add(
+          lines.stream()
+              .filter(line -> line.chars().filter(c -> c == '"').count() % 2 == 0)
+              .map(
+                  line ->
+                      requireNonNullElse(new CsvReader(line, separator).next(), List.<String>of()))
+              .map(cells -> cells.stream().map(String::strip).toList())
+              .filter(cells -> filled(cells) > 0)
+              .toList());
+    }
+  }
+
+  /// Finds the header by the dates below it.
+  ///
+  /// @return the name of the column with dates; null: there is none, or a header has a column that
+  ///   is named like a time
+  @Nullable String dateColumn(Predicate<String> isNamedLikeTime) {
+    String column = null;
+    long widest = 1;
+    for (List<List<String>> table : tables) {
+      if (table.stream().anyMatch(cells -> CsvRows.isHeader(cells, isNamedLikeTime))) {
+        return null;
+      }
+      for (int row = 1; row < table.size(); row++) {
+        int date = TimeCells.dateIn(table.get(row));
+        // A title can have a date too, but no second one below it.
+        if (date < 0 || (row + 1 < table.size() && TimeCells.dateIn(table.get(row + 1)) != date)) {
+          continue;
+        }
+        List<String> header = headerAbove(table, row, date);
+        if (filled(header) > widest) {
+          widest = filled(header);
+          column = header.get(date);
+        }
+      }
+    }
+    return column;
+  }
+
+  /// The header can be followed by a row of units, which is no wider.
+  ///
+  /// @return empty if there is none
+  private static List<String> headerAbove(List<List<String>> table, int row, int date) {
+    List<String> header = List.of();
+    for (int above = row - 1; above >= Math.max(0, row - 2); above--) {
+      List<String> cells = table.get(above);
+      if (TimeCells.dateIn(cells) >= 0 || cells.stream().anyMatch(TimeCells::isClock)) {
+        break;
+      }
+      if (date < cells.size() && !cells.get(date).isEmpty() && filled(cells) >= filled(header)) {
+        header = cells;
+      }
+    }
+    return header;
+  }
+
+  /// Whether a column has timestamps, and not only dates to which a spreadsheet has added a
+  /// midnight.
+  boolean hasTimesOfDay(String column) {
+    for (List<List<String>> table : tables) {
+      int position = -1;
+      for (List<String> cells : table) {
+        if (position < 0) {
+          position = cells.indexOf(column);
+        } else if (position < cells.size()
+            && !TimeCells.isDate(cells.get(position))
+            && TimeCells.dateIn(List.of(cells.get(position))) == 0) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static long filled(List<String> cells) {
+    return cells.stream().filter(cell -> !cell.isEmpty()).count();
+  }
+}

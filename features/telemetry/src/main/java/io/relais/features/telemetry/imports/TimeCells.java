@@ -1,0 +1,107 @@
+package io.relais.features.telemetry.imports;
+
+import io.relais.telemetry.rule.TimeSpellings;
+import java.time.DateTimeException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Recognizes dates and times of day by their values, so that headers can be in any language.
+final class TimeCells {
+  private static final String COLON_CLOCK =
+      "\\d\\d?[:h]\\d\\d(:\\d\\d([.,]\\d+)?)?( ?[AP]M)?( ?(Z|UTC|\\+\\d\\d:?\\d\\d))?";
+  private static final Pattern CLOCK =
+      Pattern.compile("(?i)" + COLON_CLOCK + "|([01]?\\d|2[0-4])\\.[0-5]\\d\\.[0-5]\\d");
+  private static final Pattern INTERVAL =
+      Pattern.compile("(\\d\\d?:\\d\\d(?::\\d\\d)?) ?[-–~] ?\\d\\d?:\\d\\d(?::\\d\\d)?");
+
+  /// Spreadsheets add a midnight to a date.
+  private static final Pattern DATE =
+      Pattern.compile("\\d{1,4}([-./ ])\\w{1,9}\\1\\d{1,4}( 0?0:00(:00)?)?");
+
+  private static final Pattern SLASHED_TIMESTAMP =
+      Pattern.compile("(?i)\\d\\d?([-/.])\\d\\d?\\1\\d{2,4},? " + COLON_CLOCK);
+  private static final Pattern COMPACT_DATE =
+      Pattern.compile("(20\\d\\d)(0[1-9]|1[0-2])([0-3]\\d)");
+
+  /// As in Czech, Hungarian and Korean.
+  private static final Pattern SPACED_DATE =
+      Pattern.compile("(\\d{1,4})\\. ?(\\d\\d?)\\. ?(\\d{1,4})\\.?");
+
+  private static final Pattern EAST_ASIAN_DATE =
+      Pattern.compile("(\\d{4})[年년] ?(\\d\\d?)[月월] ?(\\d\\d?)[日일]");
+
+  private TimeCells() {}
+
+  /// Whether a cell is a date without a time of day.
+  static boolean isDate(String cell) {
+    return DATE.matcher(usualDate(cell)).matches();
+  }
+
+  /// Whether a cell is a time of day, or an interval like `08:00-08:15`.
+  static boolean isClock(String cell) {
+    return CLOCK.matcher(cell).matches() || INTERVAL.matcher(cell).matches();
+  }
+
+  /// The position of the date or timestamp of a row. A date next to a time of day comes first.
+  ///
+  /// @return -1 if the row has none
+  static int dateIn(List<String> cells) {
+    int first = -1;
+    for (int i = 0; i < cells.size(); i++) {
+      String cell = cells.get(i);
+      if (isDate(cell) && !isClock(cell) && clockNextTo(i, cells) >= 0) {
+        return i;
+      }
+      first = first < 0 && isTimestamp(cell) ? i : first;
+    }
+    return first;
+  }
+
+  private static boolean isTimestamp(String cell) {
+    try {
+      var unused = TimeSpellings.read(cell);
+      return true;
+    } catch (DateTimeException e) {
+      return SLASHED_TIMESTAMP.matcher(cell).matches(); // whose order the whole file decides
+    }
+  }
+
+  /// The position of the time of day that belongs to a date.
+  ///
+  /// @return -1 if there is none, or if the row has no values but times of day, like a table of
+  ///   sunrises
+  static int clockNextTo(int date, List<String> cells) {
+    if (cells.stream().filter(cell -> !isClock(cell)).count() <= 1) {
+      return -1;
+    }
+    if (date + 1 < cells.size() && isClock(cells.get(date + 1))) {
+      return date + 1;
+    }
+    return date > 0 && isClock(cells.get(date - 1)) ? date - 1 : -1;
+  }
+
+  /// Rewrites the national spellings of a date that [TimeSpellings] does not read.
+  static String usualDate(String cell) {
+    for (Pattern spelling : List.of(COMPACT_DATE, EAST_ASIAN_DATE)) {
+      Matcher date = spelling.matcher(cell);
+      if (date.matches()) {
+        return date.replaceFirst("$1-$2-$3");
+      }
+    }
+    Matcher date = SPACED_DATE.matcher(cell);
+    return date.matches() ? date.replaceFirst("$1.$2.$3") : cell;
+  }
+
+  /// Writes a time of day with colons. An interval counts at its start.
+  static String usualClock(String cell) {
+    Matcher interval = INTERVAL.matcher(cell);
+    if (interval.matches()) {
+      return interval.group(1);
+    }
+    if (cell.matches("\\d\\d?(\\.\\d\\d){1,2}")) {
+      return cell.replace('.', ':');
+    }
+    return cell.length() <= 2 ? cell + ":00" : cell.replace('h', ':');
+  }
+}
