@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Says which tag or field of the history a column of a file is. The rule gives a field its type,
-/// map and unit, but does not rename or scale it.
+/// map and unit. It renames and scales only the fields of [MessageRows].
 ///
 /// Owner: one import.
 final class ColumnNames {
@@ -32,11 +32,14 @@ final class ColumnNames {
   private final Map<String, String> tags = new HashMap<>(); // by column
   private final Map<String, String> fixedTags = new HashMap<>();
   private final Map<String, Rule.Mapping> fields = new TreeMap<>();
+  private final Map<String, String> requestedTags = new HashMap<>(); // by column
+  private final List<String> texts;
   private final Set<String> seen = new HashSet<>();
 
   /// @param stored what the history has of the rule; null: nothing
   ColumnNames(Rule rule, @Nullable Measurement stored, Import.Options options, Findings findings) {
     this.findings = findings;
+    texts = options.texts();
     levels = List.of(rule.filter().split("/", -1));
     needed = new TreeSet<>(new NamedFilter(rule.filter()).tags());
     for (String tag : options.tags()) {
@@ -45,6 +48,7 @@ final class ColumnNames {
         fixedTags.put(parts[0], parts[1]);
       } else {
         needed.add(parts[0]);
+        requestedTags.put(parts[parts.length - 1], parts[0]);
         if (parts.length == 2) {
           tags.put(parts[1], parts[0]);
         }
@@ -86,6 +90,31 @@ final class ColumnNames {
 
   boolean isKnown(String column) {
     return knownTags.contains(column) || tags.containsKey(column) || fields.containsKey(column);
+  }
+
+  /// Whether an option names a column as a tag.
+  boolean isRequestedTag(String column) {
+    return requestedTags.containsKey(column);
+  }
+
+  /// Whether an option takes a tag from a column with another name.
+  boolean hasRequestedColumn(String tag) {
+    return requestedTags.containsValue(tag) && !requestedTags.containsKey(tag);
+  }
+
+  /// The tags that options give to all rows.
+  Map<String, String> fixedTags() {
+    return fixedTags;
+  }
+
+  /// Makes a field convert its values as the rule converts those of a payload.
+  ///
+  /// @param column its name in the file
+  void addField(Rule.Mapping mapping, String column) {
+    String name = mapping.name();
+    fields.put(
+        name,
+        texts.contains(column) || texts.contains(name) ? field(name, Rule.Type.TEXT) : mapping);
   }
 
   void addTag(String column) {
@@ -185,7 +214,9 @@ final class ColumnNames {
   }
 
   /// Call this after all rows were seen.
-  void requireTags(boolean hasMeasurement) throws Unreadable {
+  ///
+  /// @param hint ends the message about a missing tag
+  void requireTags(boolean hasMeasurement, String hint) throws Unreadable {
     for (String tag : needed) {
       boolean isThere =
           tags.entrySet().stream()
@@ -198,8 +229,8 @@ final class ColumnNames {
                                   && !one.getValue().equals(ENTITY_ID))));
       if (!isThere && !seen.isEmpty() && !(hasMeasurement && tag.equals("measurement"))) {
         throw FileText.wrong(
-            "There is no column for the tag %1$s. Name one with --tag %1$s=COLUMN, or give all rows one value with --tag %1$s:VALUE."
-                .formatted(tag));
+            "There is no column for the tag %1$s. Name one with --tag %1$s=COLUMN, or give all rows one value with --tag %1$s:VALUE.%2$s"
+                .formatted(tag, hint));
       }
     }
   }

@@ -36,10 +36,16 @@ final class FilePoints {
     void take(Point point) throws IOException, InterruptedException, Unreadable;
   }
 
+  private interface TimedRowTaker {
+    void take(FileRow row, TimeColumns.Written when)
+        throws IOException, InterruptedException, Unreadable;
+  }
+
   private final Path file;
   private final boolean wasParquet;
   private final Import.Options options;
-  private final String rule;
+  private final Rule rule;
+  private final @Nullable Measurement stored;
   private final Findings findings = new Findings();
   private final ColumnNames names;
   private final TimeColumns time;
@@ -49,6 +55,8 @@ final class FilePoints {
   private boolean hasDatesAlone = true;
   private boolean tagsMeasurement;
   private long rows;
+  private @Nullable MessageRows messages; // null: the rows are not messages
+  private long otherRows; // that are not messages for the rule
 
   /// @param stored what the history has of the rule; null: nothing
   FilePoints(
@@ -61,7 +69,8 @@ final class FilePoints {
     this.file = file;
     this.wasParquet = wasParquet;
     this.options = options;
-    this.rule = rule.name();
+    this.rule = rule;
+    this.stored = stored;
     names = new ColumnNames(rule, stored, options, findings);
     time = new TimeColumns(options, rule.layout().timeZone(), findings, nowMillis);
   }
@@ -72,8 +81,16 @@ final class FilePoints {
   HistoryImport check(Taker check) throws IOException, InterruptedException {
     try {
       charset = FileText.charset(file);
+      String otherTopic = surveyTopics();
       var hidden = new HiddenTags();
-      eachRow(row -> survey(row, hidden));
+      eachPoint((row, when) -> survey(row, when, hidden));
+      reportOtherRows(otherTopic);
+      names.requireTags(
+          !measurements.isEmpty(),
+          messages != null || otherTopic == null
+              ? ""
+              : " Topics like %s do not give it, because they do not match the filter %s."
+                  .formatted(otherTopic, rule.filter()));
       decide(hidden);
     } catch (ZipException | EOFException unused) {
       throw refusal("The compressed file is damaged or cut short.");
@@ -100,8 +117,36 @@ final class FilePoints {
     return findings.summary(charset, time, described);
   }
 
-  private void survey(FileRow row, HiddenTags hidden) throws Unreadable {
-    TimeColumns.Written when = time.take(row);
+  /// Finds out whether the rows are messages, unless an option says what `topic` is.
+  ///
+  /// @return a topic of the file that does not match the filter; null: there is none
+  private @Nullable String surveyTopics() throws IOException, InterruptedException {
+    try (var text = new FileText(file, charset)) {
+      if (names.isRequestedTag(TopicSurvey.TOPIC) || !text.contains(TopicSurvey.TOPIC)) {
+        return null;
+      }
+    }
+    var topics = new TopicSurvey(rule, stored, names.fixedTags());
+    eachRow(topics::survey);
+    TopicSurvey.Matches matches = topics.matches();
+    if (matches != null) {
+      messages = new MessageRows(rule, stored, matches, names, findings);
+    }
+    return topics.otherTopic();
+  }
+
+  private void reportOtherRows(@Nullable String otherTopic) {
+    if (otherRows > 0) {
+      findings.note(
+          "%d rows are left out, because they have no topic that matches the filter %s.%s"
+              .formatted(
+                  otherRows,
+                  rule.filter(),
+                  otherTopic == null ? "" : " One has " + otherTopic + "."));
+    }
+  }
+
+  private void survey(FileRow row, TimeColumns.Written when, HiddenTags hidden) throws Unreadable {
     time.survey(when);
     hasDatesAlone = hasDatesAlone && when.isDateAlone();
     Object series = List.of(takeTags(row), String.valueOf(row.measurement()));
@@ -148,7 +193,6 @@ final class FilePoints {
   }
 
   private void decide(HiddenTags hidden) throws Unreadable {
-    names.requireTags(!measurements.isEmpty());
     Set<String> tags = hidden.tags();
     if (tags.containsAll(fields.keySet())) {
       tags = Set.of();
@@ -189,11 +233,12 @@ final class FilePoints {
 
   void read(Taker taker) throws IOException, InterruptedException {
     time.rewind();
-    eachRow(
-        row -> {
-          TimeColumns.Written when = time.take(row);
+    eachPoint(
+        (row, when) -> {
           SortedMap<String, String> tags = takeTags(row);
-          if (tagsMeasurement && row.measurement() != null && !row.measurement().equals(rule)) {
+          if (tagsMeasurement
+              && row.measurement() != null
+              && !row.measurement().equals(rule.name())) {
             tags.merge(
                 "measurement", Texts.name(row.measurement()), (own, outer) -> outer + "." + own);
           }
@@ -211,6 +256,20 @@ final class FilePoints {
             points.add(new Points.Row(nanos, tags, values), false);
             taker.take(points.points().getFirst());
           }
+        });
+  }
+
+  /// Passes each row that is for the rule, with its time removed.
+  private void eachPoint(TimedRowTaker taker) throws IOException, InterruptedException {
+    otherRows = 0;
+    eachRow(
+        row -> {
+          if (messages != null && !messages.matches(row)) {
+            otherRows++;
+            return;
+          }
+          TimeColumns.Written when = time.take(row);
+          taker.take(messages == null ? row : messages.translated(row), when);
         });
   }
 

@@ -73,6 +73,15 @@ final class FileText extends Reader {
     return new String(buffer, at, end - at);
   }
 
+  /// Whether the rest of the text contains a word whose first letter does not recur in it.
+  boolean contains(String word) throws IOException {
+    int matched = 0;
+    for (int next = read(); next >= 0 && matched < word.length(); next = read()) {
+      matched = next == word.charAt(matched) ? matched + 1 : next == word.charAt(0) ? 1 : 0;
+    }
+    return matched == word.length();
+  }
+
   /// Up to a line break outside of quotes.
   ///
   /// @param beforeQuote what a quote can follow: the separator of CSV, or `=` in line protocol

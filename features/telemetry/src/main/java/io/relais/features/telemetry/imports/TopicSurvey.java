@@ -1,0 +1,142 @@
+package io.relais.features.telemetry.imports;
+
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Measurement;
+import io.relais.telemetry.rule.NamedFilter;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.rule.Trees;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out whether the rows of a file are MQTT messages for a rule, as Telegraf stores them: with
+/// their topic, and with the values of their payload.
+///
+/// Owner: one import. Limits: [#NAMES_MAX] and [#TAG_VALUES_MAX].
+final class TopicSurvey {
+  static final String TOPIC = "topic";
+  static final String HOST = "host";
+
+  private static final int NAMES_MAX = 10 * Rule.FIELDS_MAX;
+  private static final int TAG_VALUES_MAX = 100_000;
+
+  /// What the survey has seen of the rows that match the filter with one prefix.
+  static final class Matches {
+    /// Comes before the topics of the file.
+    final String prefix;
+
+    final Set<String> columns = new HashSet<>();
+
+    /// The tags that differ between rows of one topic.
+    final Set<String> varyingTags = new HashSet<>();
+
+    private final Map<List<String>, String> firstValues = new HashMap<>(); // by topic and tag
+
+    private Matches(String prefix) {
+      this.prefix = prefix;
+    }
+
+    private void add(String topic, FileRow row) {
+      if (columns.size() < NAMES_MAX) {
+        columns.addAll(row.cells().keySet());
+      }
+      row.tags()
+          .forEach(
+              (tag, value) -> {
+                String first = firstValues.get(List.of(topic, tag));
+                if (first == null && firstValues.size() < TAG_VALUES_MAX) {
+                  firstValues.put(List.of(topic, tag), value);
+                } else if (first != null && !first.equals(value)) {
+                  varyingTags.add(tag);
+                }
+              });
+    }
+  }
+
+  private final Rule rule;
+  private final NamedFilter filter;
+  private final boolean storesHost;
+  private final List<String> prefixes = new ArrayList<>(List.of(""));
+  private final TreeMap<Integer, Matches> matches = new TreeMap<>(); // by index of the prefix
+  private @Nullable String otherTopic;
+
+  /// @param stored what the history has of the rule; null: nothing
+  /// @param fixedTags the tags that all rows get
+  TopicSurvey(Rule rule, @Nullable Measurement stored, Map<String, String> fixedTags) {
+    this.rule = rule;
+    filter = new NamedFilter(rule.filter());
+    storesHost =
+        stored != null
+            && List.of(Column.Kind.values()).stream()
+                .flatMap(kind -> stored.columns(kind).stream())
+                .anyMatch(column -> column.name().equals(HOST));
+    // The clients of a tenant do not see its mount point, but its rules do. After such a prefix,
+    // the filter must have another fixed level, or almost any topic would match.
+    List<String> levels = List.of(rule.filter().split("/", -1));
+    for (int i = 0; levels.stream().skip(i + 1L).anyMatch(TopicSurvey::isFixed); i++) {
+      String level = levels.get(i);
+      String text = isFixed(level) ? level : fixedTags.get(level.replaceAll("[{}]", ""));
+      if (text == null) {
+        break;
+      }
+      prefixes.add(prefixes.getLast() + text + "/");
+    }
+  }
+
+  private static boolean isFixed(String level) {
+    return !level.matches("[+#]|\\{.*");
+  }
+
+  /// @return null if the row has none
+  static @Nullable String topicOf(FileRow row) {
+    Object cell = row.cells().get(TOPIC);
+    return row.tags().getOrDefault(TOPIC, cell == null ? null : Trees.text(cell));
+  }
+
+  void survey(FileRow row) {
+    String topic = topicOf(row);
+    if (topic == null || isPointOfRule(row)) {
+      return;
+    }
+    for (int i = 0; i < prefixes.size(); i++) {
+      String prefix = prefixes.get(i);
+      if (filter.matches(prefix + topic)) {
+        matches.computeIfAbsent(i, unused -> new Matches(prefix)).add(topic, row);
+        return;
+      }
+    }
+    otherTopic = otherTopic == null ? topic : otherTopic;
+  }
+
+  /// An export of Relais, or of one of its sinks, can have the tag `topic` too. The rule has
+  /// already named and scaled its fields.
+  private boolean isPointOfRule(FileRow row) {
+    boolean hasOtherHost =
+        has(row, HOST)
+            && !storesHost
+            && !filter.givesTag(HOST)
+            && !rule.layout().tags().contains(HOST);
+    return (row.measurement() == null || row.measurement().equals(rule.name()))
+        && !hasOtherHost
+        && filter.tags().stream().allMatch(tag -> has(row, tag));
+  }
+
+  private static boolean has(FileRow row, String column) {
+    return row.tags().containsKey(column) || row.cells().containsKey(column);
+  }
+
+  /// Those with the shortest prefix; null: no row is a message for the rule.
+  @Nullable Matches matches() {
+    return matches.isEmpty() ? null : matches.firstEntry().getValue();
+  }
+
+  /// A topic that does not match the filter; null: there is none.
+  @Nullable String otherTopic() {
+    return otherTopic;
+  }
+}
