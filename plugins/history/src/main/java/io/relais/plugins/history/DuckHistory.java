@@ -86,7 +86,7 @@ public final class DuckHistory implements History, Corrections {
       long summaries = rule.summaryRetention() == null ? 0 : rule.summaryRetention().toMillis();
       retentions.put(
           rule.name(),
-          new Keeping(points, Math.max(points, summaries), rule.layout().readings() != null));
+          new Keeping(points, Math.max(points, summaries), rule.layout().hasReadings()));
     }
     settings = new Current(limits, retentions);
   }
