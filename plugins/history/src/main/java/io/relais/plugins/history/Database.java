@@ -44,7 +44,7 @@ final class Database implements AutoCloseable {
     void read(ResultSet row) throws SQLException;
   }
 
-  interface ResultReader<T extends @Nullable Object> {
+  interface ResultReader<T> {
     T read(ResultSet rows) throws SQLException;
   }
 
@@ -160,8 +160,7 @@ final class Database implements AutoCloseable {
         values);
   }
 
-  <T extends @Nullable Object> T read(String sql, ResultReader<T> reader, Object... values)
-      throws SQLException {
+  <T> T read(String sql, ResultReader<T> reader, Object... values) throws SQLException {
     try (Statement statement = execute(sql, values);
         ResultSet rows = statement.getResultSet()) {
       return reader.read(rows);

@@ -293,7 +293,15 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public List<PendingDeletion> pendingDeletions() throws IOException {
-    changeRetention(unused -> {});
+    // Usually this need not wait for the writer, which a backup can hold up for minutes.
+    Catalog catalog = file.current();
+    Map<String, Keeping> retentions = settings.retentions;
+    if (catalog == null
+        || !catalog.writers().values().stream()
+            .allMatch(
+                writer -> writer.expiry.hasCounted(retentions.get(writer.measurement.name())))) {
+      changeRetention(unused -> {});
+    }
     return knownPendingDeletions();
   }
 

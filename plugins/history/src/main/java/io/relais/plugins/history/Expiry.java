@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// [Quarters] first if those are kept longer. Each step is one short transaction that leaves the
 /// tables consistent, so new points can be written between steps, and a restart loses no progress.
 ///
-/// Owner: the writer of the history. Any thread may call [#knownPending].
+/// Owner: the writer of the history. Any thread may call [#knownPending] and [#hasCounted].
 final class Expiry {
   /// A step can be this large to keep a quarter of an hour in one piece.
   private static final long QUARTER_VALUES_MAX = 10 * Slice.VALUES;
@@ -47,6 +47,7 @@ final class Expiry {
   private long doneBelowMillis; // in the current round
   private long pausedUntilSteadyMillis = Long.MIN_VALUE;
   private @Nullable Delay counted;
+  private volatile @Nullable Keeping countedRetention;
   private volatile @Nullable PendingDeletion pending;
 
   Expiry(Database database, MeasurementWriter writer) {
@@ -140,53 +141,66 @@ final class Expiry {
     return pending;
   }
 
+  /// Whether [#knownPending] takes this retention into account.
+  ///
+  /// @param ofRule null: the measurement has no rule
+  boolean hasCounted(@Nullable Keeping ofRule) {
+    Keeping retention = countedRetention;
+    return retention != null && (ofRule == null || ofRule.equals(retention));
+  }
+
   /// Counts what only a delay keeps, if the cutoffs have moved since the last time.
   void countPending(RetentionClock clock) throws SQLException {
     Retention retention = writer.retention;
     boolean isOfClock = clock.needsConfirmation();
     Long due = isOfClock ? null : retention.dueMillis();
-    if (!isOfClock && due == null) {
+    if (isOfClock || due != null) {
+      var delay =
+          new Delay(
+              Cutoff.of(retention.current(), clock.millis()),
+              Cutoff.of(retention.wanted(), isOfClock ? clock.wallMillis() : clock.millis()),
+              due);
+      if (!delay.equals(counted)) {
+        counted = delay;
+        pending =
+            count(delay, due == null ? null : due + clock.wallMillis() - clock.latestMillis());
+      }
+    } else {
       counted = null;
       pending = null;
-      return;
     }
-    var delay =
-        new Delay(
-            Cutoff.of(retention.current(), clock.millis()),
-            Cutoff.of(retention.wanted(), isOfClock ? clock.wallMillis() : clock.millis()),
-            due);
-    if (!delay.equals(counted)) {
-      counted = delay;
-      pending =
-          count(
-              delay,
-              due == null ? null : due + Math.min(0, clock.wallMillis() - clock.latestMillis()));
-    }
+    countedRetention = retention.wanted();
   }
 
   private @Nullable PendingDeletion count(Delay delay, @Nullable Long dueMillis)
       throws SQLException {
     Cutoff wanted = delay.wanted;
-    return database.read(
+    record Found(long points, long summaries, long fromMillis) {}
+    Found found =
+        database.read(
 """
 SELECT count(*) FILTER (WHERE is_point), count(*) FILTER (WHERE NOT is_point), epoch_ns(min(since)) // 1000000
 FROM (SELECT true AS is_point, time AS since FROM %s WHERE %s UNION ALL SELECT false, since FROM %s WHERE %s)
 """
-            .formatted(
-                measurement.points(),
-                new TimeRange(delay.current.points, wanted.points).sql(),
-                measurement.quarters(),
-                new TimeRange(delay.current.summaries, wanted.summaries).sql()),
-        row ->
-            !row.next() || row.getLong(1) + row.getLong(2) == 0
-                ? null
-                : new PendingDeletion(
-                    measurement.name(),
-                    row.getLong(1),
-                    row.getLong(2),
-                    row.getLong(3) >= wanted.summaries,
-                    row.getLong(3),
-                    row.getLong(1) > 0 ? wanted.points : wanted.summaries,
-                    dueMillis));
+                .formatted(
+                    measurement.points(),
+                    new TimeRange(delay.current.points, wanted.points).sql(),
+                    measurement.quarters(),
+                    new TimeRange(delay.current.summaries, wanted.summaries).sql()),
+            row ->
+                row.next()
+                    ? new Found(row.getLong(1), row.getLong(2), row.getLong(3))
+                    : new Found(0, 0, 0));
+    if (found.points + found.summaries == 0) {
+      return null;
+    }
+    return new PendingDeletion(
+        measurement.name(),
+        found.points,
+        found.summaries,
+        found.fromMillis >= wanted.summaries,
+        found.fromMillis,
+        found.points > 0 ? wanted.points : wanted.summaries,
+        dueMillis);
   }
 }

@@ -101,8 +101,8 @@ final class HistoryFile implements AutoCloseable {
   }
 
   <T> T write(Writing<T> work) throws IOException {
-    writing.lock();
     boolean isOpen = false;
+    writing.lock();
     try {
       Catalog open = open();
       isOpen = true;

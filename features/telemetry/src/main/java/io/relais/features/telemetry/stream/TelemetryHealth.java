@@ -11,7 +11,10 @@ public final class TelemetryHealth {
   static final AlarmKind POINTS_REJECTED = AlarmKind.warning("points-rejected");
   static final AlarmKind BACKLOG_HIGH = AlarmKind.critical("backlog-high");
   static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
-  static final AlarmKind DELETION_PENDING = AlarmKind.warning("history-deletion-pending");
+
+  /// The history counts again after it was reopened, and the alarm must not end meanwhile.
+  static final AlarmKind DELETION_PENDING =
+      AlarmKind.warning("history-deletion-pending").after(1, 3);
 
   public static final List<AlarmKind> ALARMS =
       List.of(
