@@ -86,7 +86,7 @@ export const telemetry = {
   ofTags: (tags: string) => `Only series with the tags ${tags} are affected.`,
   ofAllSeries: "All series of the measurement are affected.",
   wholeSummaries: (count: string) =>
-    `It also deletes ${count} summaries. Where only summaries remain, whole quarters of an hour are deleted.`,
+    `It also deletes ${count} summaries. A summary covers up to a quarter of an hour, and is always deleted whole.`,
   cannotUndo: "You cannot undo this.",
   expiredData: (name: string, points: string, summaries: string, from: string, to: string) =>
     `${name} has ${points} points and ${summaries} summaries beyond its retention, from ${from} to ${to}.`,

@@ -87,7 +87,7 @@ export const telemetry: Text["telemetry"] = {
   ofTags: (tags) => `Solo afecta a las series con las etiquetas ${tags}.`,
   ofAllSeries: "Afecta a todas las series de la medición.",
   wholeSummaries: (count) =>
-    `También se eliminarán ${count} resúmenes. Donde solo quedan resúmenes, se eliminan cuartos de hora enteros.`,
+    `También se eliminarán ${count} resúmenes. Un resumen abarca hasta un cuarto de hora y siempre se elimina entero.`,
   cannotUndo: "No se puede deshacer.",
   expiredData: (name, points, summaries, from, to) =>
     `${name} tiene ${points} puntos y ${summaries} resúmenes más antiguos que su retención, del ${from} al ${to}.`,

@@ -87,7 +87,7 @@ export const telemetry: Text["telemetry"] = {
   ofTags: (tags) => `Seules les séries portant les étiquettes ${tags} sont concernées.`,
   ofAllSeries: "Toutes les séries de la mesure sont concernées.",
   wholeSummaries: (count) =>
-    `${count} résumés seront aussi supprimés. Là où il ne reste que des résumés, la suppression porte sur des quarts d’heure entiers.`,
+    `${count} résumés seront aussi supprimés. Un résumé couvre jusqu’à un quart d’heure et est toujours supprimé en entier.`,
   cannotUndo: "C’est irréversible.",
   expiredData: (name, points, summaries, from, to) =>
     `${name} a ${points} points et ${summaries} résumés au-delà de sa durée de conservation, du ${from} au ${to}.`,

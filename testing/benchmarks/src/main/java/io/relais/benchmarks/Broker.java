@@ -192,7 +192,14 @@ sealed interface Broker {
   }
 
   /// Debian's InfluxDB 1. It is not a broker, but it starts and stops like one.
-  record Influx() implements Launched {
+  ///
+  /// @param compressesWhenIdle whether it compresses its log after two idle seconds, instead of ten
+  ///   minutes
+  record Influx(boolean compressesWhenIdle) implements Launched {
+    Influx() {
+      this(true);
+    }
+
     @Override
     public String name() {
       return "influxd";
@@ -226,14 +233,14 @@ sealed interface Broker {
           dir = "%1$s/data"
           wal-dir = "%1$s/wal"
           query-log-enabled = false
-          cache-snapshot-write-cold-duration = "2s"
+          cache-snapshot-write-cold-duration = "%3$s"
           [monitor]
           store-enabled = false
           [http]
           bind-address = "127.0.0.1:%2$s"
           log-enabled = false
           """
-              .formatted(seat.directory(), seat.port()));
+              .formatted(seat.directory(), seat.port(), compressesWhenIdle ? "2s" : "10m"));
       return new Launch(
           List.of("influxd", "-config", "influxdb.conf"),
           Map.of(),

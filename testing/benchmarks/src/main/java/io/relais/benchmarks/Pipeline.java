@@ -113,7 +113,7 @@ sealed interface Pipeline extends AutoCloseable {
   record Chain(
       RunningBroker broker, Process forwarder, RunningBroker influx, Path stored, HttpClient http)
       implements Pipeline {
-    static Chain start(Bench bench, Path directory, int batchMillis)
+    static Chain start(Bench bench, Path directory, Broker.Influx database, int batchMillis)
         throws IOException, InterruptedException {
       Children children = bench.children();
       Path stored = directory.resolve("influxd");
@@ -123,13 +123,13 @@ sealed interface Pipeline extends AutoCloseable {
               List.of("persistence false", "max_inflight_messages 65535"));
       RunningBroker broker =
           RunningBroker.start(mosquitto, directory.resolve("mosquitto"), Pinning.NONE, children);
-      RunningBroker influx =
-          RunningBroker.start(new Broker.Influx(), stored, Pinning.NONE, children);
+      RunningBroker influx = RunningBroker.start(database, stored, Pinning.NONE, children);
       Process forwarder =
           children.start(
               new ProcessBuilder(
                       Bench.java().toString(),
                       "-XX:+UseSerialGC",
+                      "-XX:+PerfDisableSharedMem",
                       "-Xms16m",
                       "-Xmx128m",
                       "-cp",

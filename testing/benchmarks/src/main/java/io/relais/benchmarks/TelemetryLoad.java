@@ -443,7 +443,8 @@ final class TelemetryLoad {
     try (Pipeline.Node node = node(rule, "mqtt.sync-interval=5ms")) {
       wear("relais, sync-interval 5ms", node, () -> {});
     }
-    try (Pipeline chain = Pipeline.Chain.start(bench, nextDirectory(), 10_000)) {
+    try (Pipeline chain =
+        Pipeline.Chain.start(bench, nextDirectory(), new Broker.Influx(false), 10_000)) {
       wear("mosquitto+influxd, batches of 10 s", chain, () -> {});
     }
     table(
@@ -492,7 +493,7 @@ final class TelemetryLoad {
         ? node(
             "telemetry.rules.plant.filter=plant/{site}/{machine}",
             "telemetry.history.retention=400d")
-        : Pipeline.Chain.start(bench, nextDirectory(), 250);
+        : Pipeline.Chain.start(bench, nextDirectory(), new Broker.Influx(), 250);
   }
 
   private Pipeline.Node node(String... settings) throws IOException, InterruptedException {

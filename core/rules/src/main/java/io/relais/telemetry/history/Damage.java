@@ -6,12 +6,14 @@ import java.nio.file.Path;
 ///
 /// @param subject distinguishes it from other damage
 /// @param message says what has happened, and what the operator can do
-public record Damage(String subject, String message) {
+/// @param isInUse whether it is in the files that a backup would copy
+public record Damage(String subject, String message, boolean isInUse) {
   /// @param folder has the files of a history that could not be opened
   public static Damage ofFilesSetAside(Path folder) {
     return new Damage(
         folder.getFileName().toString(),
         "the history was damaged, so Relais has started a new one. The old files are in %s. Restore a backup or rescue their data, and then move that folder elsewhere to end this alarm"
-            .formatted(folder));
+            .formatted(folder),
+        false);
   }
 }

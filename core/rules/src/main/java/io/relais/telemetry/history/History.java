@@ -79,6 +79,12 @@ public interface History extends Sink {
     return damaged().stream().map(Damage::ofFilesSetAside).toList();
   }
 
+  /// Tells the history that it lacks messages which it had confirmed before this start, and which
+  /// the stream does not have any more. It then records the gap.
+  ///
+  /// @param nothing an empty batch at the offset from which the stream continues
+  default void reportLoss(Batch nothing) throws IOException {}
+
   /// Keeps the files readable for the previous version while the condition holds. Call it before
   /// [#change].
   default void keepOldFormatWhile(BooleanSupplier condition) {}

@@ -2,6 +2,7 @@ package io.relais.features.telemetry;
 
 import io.relais.api.Board;
 import io.relais.api.Explanation;
+import io.relais.broker.control.ApiException;
 import io.relais.cluster.Store;
 import io.relais.features.alarms.AlarmsFeature;
 import io.relais.features.telemetry.stream.Telemetry;
@@ -21,6 +22,7 @@ import io.relais.server.config.Configuration;
 import io.relais.server.config.SinkSection;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
+import io.relais.telemetry.history.Damage;
 import io.relais.telemetry.history.NoHistory;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
@@ -178,6 +180,10 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
 
   @Override
   public void lend(Backup.Reader to) throws IOException {
+    if (telemetry.history().damages().stream().anyMatch(Damage::isInUse)) {
+      throw ApiException.conflict(
+          "The history is damaged, and a backup of it must not replace a good one. See the alarm history-damaged, or back up with --without-history");
+    }
     telemetry.lendHistory(to);
   }
 

@@ -194,6 +194,16 @@ public final class DuckHistory implements History, Corrections {
         });
   }
 
+  @Override
+  public void reportLoss(Batch nothing) throws IOException {
+    file.write(
+        unused -> {
+          file.onLostPoints();
+          return true;
+        });
+    write(nothing, (count, reason) -> {});
+  }
+
   private void requireSpace() throws IOException {
     if (spareBytes.getAsLong() < SPARE_BYTES_MIN) {
       throw new IOException(

@@ -27,7 +27,7 @@ final class HistoryCheck {
         try {
           database.run("SELECT max(hash(COLUMNS(*))) FROM relais." + Database.name(table));
         } catch (SQLException e) {
-          damages.add(new Damage(HistoryFile.NAME + ", table " + table, Database.problem(e)));
+          damages.add(new Damage(HistoryFile.NAME + ", table " + table, Database.problem(e), true));
         }
       }
     } catch (SQLException e) {
@@ -35,8 +35,10 @@ final class HistoryCheck {
       damages.add(
           problem.contains("replaying WAL")
               ? new Damage(
-                  HistoryFile.LOG_NAME, problem + ". A node recovers the valid part when it starts")
-              : new Damage(HistoryFile.NAME, problem));
+                  HistoryFile.LOG_NAME,
+                  problem + ". A node recovers the valid part when it starts",
+                  true)
+              : new Damage(HistoryFile.NAME, problem, true));
     }
     return damages;
   }

@@ -38,6 +38,10 @@ final class HistoryFile implements AutoCloseable {
   static final String LOG_NAME = NAME + ".wal";
   private static final String COPY = "copy";
   private static final String DAMAGED = "damaged-";
+
+  /// Says why a block could not be read, so that the alarm survives a restart.
+  private static final String UNREADABLE = "unreadable.txt";
+
   private static final int SET_ASIDE_MAX = 3;
   private static final Duration WAIT_FOR_QUERIES = Duration.ofSeconds(5);
 
@@ -60,7 +64,7 @@ final class HistoryFile implements AutoCloseable {
   private volatile @Nullable Database database;
   private volatile @Nullable Catalog catalog;
   private int damages; // since the last points were written
-  private volatile @Nullable String unreadable; // why a block could not be read
+  private @Nullable Path recoveredLog; // its copy, if the database was opened with a damaged log
   private volatile BooleanSupplier keepsOldFormat = () -> false;
   private boolean isClockRestored;
   private boolean closed;
@@ -162,7 +166,6 @@ final class HistoryFile implements AutoCloseable {
     writing.lock();
     try {
       isClockRestored = false;
-      unreadable = null;
       switchTo(copy);
     } finally {
       writing.unlock();
@@ -175,6 +178,7 @@ final class HistoryFile implements AutoCloseable {
     Files.deleteIfExists(requireNonNull(folder).resolve(LOG_NAME));
     PrivateFiles.sync(folder);
     Files.move(copy.resolve(NAME), folder.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+    Files.deleteIfExists(folder.resolve(UNREADABLE)); // every block of a copy is new
     PrivateFiles.sync(folder);
     var unused = catalog();
   }
@@ -216,6 +220,14 @@ final class HistoryFile implements AutoCloseable {
     DataDirectory.delete(requireNonNull(folder).resolve(COPY));
   }
 
+  /// Call this within [#write] if the history turns out to lack points that it had committed.
+  void onLostPoints() throws IOException {
+    if (recoveredLog != null) {
+      LogRecovery.markAsLoss(recoveredLog);
+      recoveredLog = null;
+    }
+  }
+
   /// Call this within [#write] after points were stored.
   void onWritten() {
     damages = 0;
@@ -225,11 +237,10 @@ final class HistoryFile implements AutoCloseable {
     if (closed) {
       throw new IOException("The node is stopping");
     }
-    boolean mayHaveLostPoints = false;
     Database root = database;
     if (root == null) {
       LogRecovery.Opened opened = openDatabase();
-      mayHaveLostPoints = opened.mayHaveLostPoints();
+      recoveredLog = opened.copy();
       root = opened.database();
       database = root;
     }
@@ -246,17 +257,12 @@ final class HistoryFile implements AutoCloseable {
       clock.restore(open.database);
       isClockRestored = true;
     }
-    if (mayHaveLostPoints) {
-      for (MeasurementWriter writer : open.writers().values()) {
-        writer.noteGap(clock.wallMillis());
-      }
-    }
     return open;
   }
 
   private LogRecovery.Opened openDatabase() throws IOException, SQLException {
     if (folder == null) {
-      return new LogRecovery.Opened(Database.open(null, List.of(exports), memoryBytes), false);
+      return new LogRecovery.Opened(Database.open(null, List.of(exports), memoryBytes), null);
     }
     if (!Files.isDirectory(folder)) {
       PrivateFiles.createFolder(folder);
@@ -268,11 +274,11 @@ final class HistoryFile implements AutoCloseable {
         clock.wallMillis());
   }
 
-  private void onUnreadableBlock(String problem) {
-    if (unreadable == null) {
+  private synchronized void onUnreadableBlock(String problem) throws IOException {
+    if (folder != null && !Files.exists(folder.resolve(UNREADABLE))) {
       LOG.error("A part of the history cannot be read: {}", problem);
+      PrivateFiles.write(folder.resolve(UNREADABLE), problem + "\n");
     }
-    unreadable = problem;
   }
 
   /// @param wasOpen whether the failure came after the database was opened
@@ -297,7 +303,7 @@ final class HistoryFile implements AutoCloseable {
         Files.move(file, aside.resolve(file.getFileName()));
       }
       damages = 0;
-      unreadable = null;
+      Files.deleteIfExists(folder.resolve(UNREADABLE));
       LOG.error(
           "The history is damaged and begins again. Its files are now in {}: {}", aside, message);
     }
@@ -353,16 +359,17 @@ final class HistoryFile implements AutoCloseable {
       found.add(
           new Damage(
               copy.getFileName().toString(),
-              "the write-ahead log of the history was damaged, so the points that were written last before the start may be missing. Older points are intact. Move the copy of the log in %s elsewhere to end this alarm"
-                  .formatted(copy)));
+              "the write-ahead log of the history was damaged, so the points that were written last before the start are missing. Queries name the gap. Older points are intact. Move the copy of the log in %s elsewhere to end this alarm"
+                  .formatted(copy),
+              false));
     }
-    String problem = unreadable;
-    if (problem != null) {
+    if (folder != null && Files.exists(folder.resolve(UNREADABLE))) {
       found.add(
           new Damage(
               NAME,
-              "a part of the history cannot be read, so some queries fail. Check the disk, keep your earlier backups, and restore one that 'relais store verify' accepts: "
-                  + problem));
+              "a part of the history cannot be read, so some queries fail. Check the disk, and restore a backup that 'relais store verify' accepts. To go on with the damaged file, delete %s, which describes the error"
+                  .formatted(folder.resolve(UNREADABLE)),
+              true));
     }
     return found;
   }

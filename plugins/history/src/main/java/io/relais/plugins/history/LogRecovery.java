@@ -4,11 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +13,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,10 +24,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: the thread that opens the database. Limits: [#HARMLESS_COPIES_MAX].
 final class LogRecovery {
-  /// Folders with a log whose damage may have cost committed points.
+  /// Folders with a log whose damage has cost committed points.
   static final String DAMAGED = "damaged-log-";
 
-  /// Folders with a log in which only the last, unfinished write was damaged.
+  /// Folders with a log whose damage has cost nothing, because the backlog still had its points.
   private static final String RECOVERED = "recovered-log-";
 
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -45,23 +42,22 @@ final class LogRecovery {
     Database open() throws SQLException;
   }
 
-  /// @param mayHaveLostPoints whether committed transactions may have been cut off
-  record Opened(Database database, boolean mayHaveLostPoints) {}
+  /// @param copy the folder with the copy of a damaged log; null: the log was intact
+  record Opened(Database database, @Nullable Path copy) {}
 
   private LogRecovery() {}
 
   static Opened open(Opening opening, Path log, long nowMillis) throws IOException, SQLException {
     String problem;
     try {
-      return new Opened(opening.open(), false);
+      return new Opened(opening.open(), null);
     } catch (SQLException e) {
       requireDamageOfLog(e, log);
       problem = Database.problem(e);
     }
     Matcher position = POSITION.matcher(problem);
     long validBytes = position.find() ? Long.parseLong(position.group(1)) - ENTRY_HEAD_BYTES : 0;
-    boolean isHarmless = validBytes > 0 && isLastEntry(log, validBytes);
-    Path copy = keepCopy(log, (isHarmless ? RECOVERED : DAMAGED) + nowMillis);
+    Path copy = keepCopy(log, RECOVERED + nowMillis);
     LOG.warn(
         "The write-ahead log of the history is damaged. Relais uses its first {} bytes, and keeps a copy in {}: {}",
         validBytes,
@@ -69,15 +65,13 @@ final class LogRecovery {
         problem);
     cut(log, validBytes);
     try {
-      return new Opened(opening.open(), !isHarmless);
+      return new Opened(opening.open(), copy);
     } catch (SQLException e) {
       requireDamageOfLog(e, log);
       LOG.error("The history is opened without its write-ahead log: {}", Database.problem(e));
     }
-    Files.move(
-        copy, copy.resolveSibling(copy.getFileName().toString().replace(RECOVERED, DAMAGED)));
     cut(log, 0);
-    return new Opened(opening.open(), true);
+    return new Opened(opening.open(), copy);
   }
 
   private static void requireDamageOfLog(SQLException failure, Path log) throws SQLException {
@@ -87,19 +81,10 @@ final class LogRecovery {
     }
   }
 
-  /// Whether only zeros follow the entry at a position.
-  private static boolean isLastEntry(Path log, long position) throws IOException {
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(log))) {
-      in.skipNBytes(position);
-      long size =
-          ByteBuffer.wrap(in.readNBytes(ENTRY_HEAD_BYTES)).order(ByteOrder.LITTLE_ENDIAN).getLong();
-      in.skipNBytes(Math.clamp(size, 0, Files.size(log) - position - ENTRY_HEAD_BYTES));
-      int next;
-      do {
-        next = in.read();
-      } while (next == 0);
-      return next < 0;
-    }
+  /// Marks a copy as one whose damage has cost committed points.
+  static void markAsLoss(Path copy) throws IOException {
+    Files.move(
+        copy, copy.resolveSibling(copy.getFileName().toString().replace(RECOVERED, DAMAGED)));
   }
 
   private static Path keepCopy(Path log, String name) throws IOException {

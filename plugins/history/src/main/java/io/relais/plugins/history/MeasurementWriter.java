@@ -255,12 +255,7 @@ final class MeasurementWriter {
     }
   }
 
-  /// Messages that have arrived since the last batch may be missing.
-  void noteGap(long untilMillis) throws SQLException {
-    database.run(
-        "DELETE FROM relais.gaps WHERE measurement = ? AND from_millis = ?",
-        measurement.id,
-        lastMillis);
+  private void noteGap(long untilMillis) throws SQLException {
     database.run(
         "INSERT INTO relais.gaps VALUES (?, ?, ?)", measurement.id, lastMillis, untilMillis);
   }

@@ -25,9 +25,10 @@ final class Summaries {
   }
 
   /// Whether a value is a drop from which the counter returns with its next value. Null if a
-  /// neighbor is missing. Two dips never follow each other.
+  /// neighbor is missing. A counter that more than doubles meanwhile, like a rain gauge, was really
+  /// reset. Two dips never follow each other.
   static String isDip(String before, String value, String after) {
-    return "(%2$s < %1$s AND %2$s < %3$s AND NOT %4$s)"
+    return "(%2$s < %1$s AND %2$s < %3$s AND NOT %4$s AND %3$s <= %1$s + abs(%1$s))"
         .formatted(before, value, after, isReset(before, after));
   }
 

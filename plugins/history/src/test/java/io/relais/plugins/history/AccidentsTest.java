@@ -20,6 +20,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -191,6 +192,7 @@ class AccidentsTest {
     meter.now += MINUTE;
 
     meter.start();
+    meter.history.reportLoss(meter.batch(List.of()));
 
     assertThat(meter.points()).isEqualTo(DAYS);
     assertThat(meter.history.damages())
@@ -230,7 +232,8 @@ class AccidentsTest {
     assertThat(meter.history.damages()).isEmpty();
     assertThatThrownBy(() -> meter.number("SELECT sum(kwh) FROM meter"))
         .isInstanceOf(IOException.class);
-    assertThat(meter.history.damages()).singleElement().asString().contains("cannot be read");
+    meter.restart();
+    assertThat(meter.history.damages()).singleElement().matches(Damage::isInUse);
 
     meter.setRetention(30 * DAY, 10 * YEAR);
     meter.history.applyRetention(NAME);

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 final class HistoryModel {
   static final long QUARTER = 15 * MINUTE;
 
-  record Key(String site, String field) {}
+  record CurveId(String site, String field) {}
 
   /// @param isSummarized whether only the summary of its quarter of an hour is left
   record Reading(double value, boolean isSummarized) {}
@@ -33,7 +33,7 @@ final class HistoryModel {
     }
   }
 
-  private final Map<Key, NavigableMap<Long, Reading>> curves = new HashMap<>();
+  private final Map<CurveId, NavigableMap<Long, Reading>> curves = new HashMap<>();
   private Keep wanted;
   private Keep applied;
   private long delayEnd;
@@ -51,7 +51,7 @@ final class HistoryModel {
     return copy;
   }
 
-  NavigableMap<Long, Reading> curve(Key key) {
+  NavigableMap<Long, Reading> curve(CurveId key) {
     return curves.computeIfAbsent(key, _ -> new TreeMap<>());
   }
 
@@ -90,26 +90,26 @@ final class HistoryModel {
     }
   }
 
-  boolean hasSummaryAt(Key key, long time) {
+  boolean hasSummaryAt(CurveId key, long time) {
     return quarter(key, time).values().stream().anyMatch(Reading::isSummarized);
   }
 
-  private NavigableMap<Long, Reading> quarter(Key key, long time) {
+  private NavigableMap<Long, Reading> quarter(CurveId key, long time) {
     long start = time / QUARTER * QUARTER;
     return curve(key).subMap(start, true, start + QUARTER, false);
   }
 
-  void add(Key key, long time, double value) {
+  void add(CurveId key, long time, double value) {
     curve(key).put(time, new Reading(value, false));
   }
 
-  void replace(Key key, long time, double value) {
+  void replace(CurveId key, long time, double value) {
     delete(key, time, time + 1);
     add(key, time, value);
   }
 
   void delete(Deletion deletion) {
-    for (Key key : curves.keySet()) {
+    for (CurveId key : curves.keySet()) {
       if (deletion.tags().matches(Map.of("site", key.site))
           && (deletion.field() == null || deletion.field().equals(key.field))) {
         delete(key, deletion.fromMillis(), deletion.belowMillis());
@@ -117,7 +117,7 @@ final class HistoryModel {
     }
   }
 
-  private void delete(Key key, long from, long below) {
+  private void delete(CurveId key, long from, long below) {
     for (long edge : List.of(from, below - 1)) {
       NavigableMap<Long, Reading> quarter = quarter(key, edge);
       if (hasSummaryAt(key, edge) && quarter.firstKey() < below && quarter.lastKey() >= from) {
@@ -128,7 +128,7 @@ final class HistoryModel {
   }
 
   /// The values by the starts of their steps.
-  Map<Long, Double> answer(Key key, Query query, long clock) {
+  Map<Long, Double> answer(CurveId key, Query query, long clock) {
     NavigableMap<Long, Reading> curve = curve(key);
     Map<Long, List<Long>> steps = new TreeMap<>();
     curve
@@ -200,7 +200,8 @@ final class HistoryModel {
     return before != null
         && after != null
         && value(curve, time) < Math.min(before.getValue().value, after.getValue().value)
-        && !isReset(before.getValue().value, after.getValue().value);
+        && !isReset(before.getValue().value, after.getValue().value)
+        && after.getValue().value <= before.getValue().value + Math.abs(before.getValue().value);
   }
 
   private static boolean isReset(double before, double value) {

@@ -67,6 +67,13 @@ class SummariesTest {
   }
 
   @Test
+  void a_small_counter_that_passes_its_old_value_at_once_was_really_reset() throws IOException {
+    meter.write(START - DAY, HOUR, 0.5, 0, 3);
+
+    assertThat(meter.values("increase", DAY)).containsExactly(3.0);
+  }
+
+  @Test
   void a_kettle_that_reports_more_often_while_it_is_on_has_a_low_time_weighted_mean()
       throws IOException {
     meter.write(START - DAY, HOUR, new double[8]);

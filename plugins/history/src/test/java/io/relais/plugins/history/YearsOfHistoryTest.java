@@ -10,8 +10,8 @@ import static io.relais.plugins.history.MeterHistory.YEAR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.relais.plugins.history.HistoryModel.CurveId;
 import io.relais.plugins.history.HistoryModel.Keep;
-import io.relais.plugins.history.HistoryModel.Key;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.Query;
@@ -110,7 +110,7 @@ class YearsOfHistoryTest {
     }
 
     meter.restart();
-    for (Key key : keys()) {
+    for (CurveId key : keys()) {
       for (String aggregate : List.of("none", "sum", "increase", Query.TIME_WEIGHTED_MEAN)) {
         compare(key, 0, meter.now + YEAR, aggregate, DAY, null);
       }
@@ -157,7 +157,7 @@ class YearsOfHistoryTest {
       }
       if (isFree(site, time)) {
         for (Point.Field field : fields) {
-          model.add(new Key(site, field.name()), time, field.number());
+          model.add(new CurveId(site, field.name()), time, field.number());
         }
         points.add(MeterHistory.point(time, site, fields));
       }
@@ -168,7 +168,7 @@ class YearsOfHistoryTest {
   private boolean isFree(String site, long time) {
     return time > model.oldest(meter.now)
         && FIELDS.stream()
-            .map(field -> new Key(site, field))
+            .map(field -> new CurveId(site, field))
             .noneMatch(
                 key ->
                     model.curve(key).containsKey(time)
@@ -196,7 +196,7 @@ class YearsOfHistoryTest {
 
   private void importAgainFrom(long from) throws IOException {
     List<Point> points = new ArrayList<>();
-    Key key = any(keys());
+    CurveId key = any(keys());
     model.curve(key).tailMap(Math.max(from, model.oldest(meter.now))).entrySet().stream()
         .limit(50)
         .forEach(
@@ -208,7 +208,7 @@ class YearsOfHistoryTest {
   }
 
   private void replaceFrom(long from) throws IOException {
-    Key key = any(keys());
+    CurveId key = any(keys());
     List<Point> points = new ArrayList<>();
     for (long time :
         model.curve(key).tailMap(Math.max(from, model.oldest(meter.now))).keySet().stream()
@@ -311,7 +311,7 @@ class YearsOfHistoryTest {
 
   private void compareAround(long time) throws IOException {
     for (String aggregate : List.of(any(AGGREGATES), "increase", Query.TIME_WEIGHTED_MEAN)) {
-      Key key = any(keys());
+      CurveId key = any(keys());
       long reach = any(List.of(HOUR, 2 * DAY, 2 * YEAR));
       long from = time - random.nextLong(reach);
       long below = time + 1 + random.nextLong(reach);
@@ -332,7 +332,7 @@ class YearsOfHistoryTest {
   }
 
   private void compare(
-      Key key, long from, long below, String aggregate, long step, @Nullable ZoneId zone)
+      CurveId key, long from, long below, String aggregate, long step, @Nullable ZoneId zone)
       throws IOException {
     var query =
         new Query(NAME, key.field(), site(key.site()), from, below, aggregate, step, zone, false);
@@ -353,11 +353,11 @@ class YearsOfHistoryTest {
   }
 
   private void compareLatestValues() throws IOException {
-    List<Key> found = new ArrayList<>();
+    List<CurveId> found = new ArrayList<>();
     for (var measurement : meter.history.queries().measurements()) {
       for (var series : measurement.series().values()) {
         for (var value : series.latest()) {
-          var key = new Key(series.tags().firstEntry().getValue(), value.column().name());
+          var key = new CurveId(series.tags().firstEntry().getValue(), value.column().name());
           var reading = model.curve(key).get(value.timeNanos() / 1_000_000);
           assertThat(reading)
               .as("%s after %s", value, events)
@@ -372,9 +372,9 @@ class YearsOfHistoryTest {
             keys().stream().filter(key -> !model.curve(key).isEmpty()).toList());
   }
 
-  private static List<Key> keys() {
+  private static List<CurveId> keys() {
     return SITES.stream()
-        .flatMap(site -> FIELDS.stream().map(field -> new Key(site, field)))
+        .flatMap(site -> FIELDS.stream().map(field -> new CurveId(site, field)))
         .toList();
   }
 

@@ -136,6 +136,9 @@ class RightsTest {
       POST sinks/{name}/test | operator | sinks:read
       GET history/measurements | viewer | history:read
       DELETE history/measurements/{name} | administrator | history:write
+      DELETE history/points | administrator | history:write
+      GET history/pending-deletions | viewer | history:read
+      POST history/expire | administrator | history:write
       GET history/series | viewer | history:read
       GET history/latest | viewer | history:read
       GET history/query | viewer | history:read

@@ -83,7 +83,7 @@ class LastingHistoryTest {
       assertThat(ctl(relais, "history delete meter --from 2026-02-02 --to 2026-02-04 --dry-run"))
           .contains("Would delete 2 points");
       assertThat(ctl(relais, "history delete meter --from 2026-02-02 --to 2026-02-03"))
-          .contains("Deleted 1 points");
+          .contains("Deleted 1 point from");
       Path file =
           Files.writeString(
               nodes.home().resolve("fix.csv"), "time,kwh\n2026-02-03T12:00:00Z,5009\n");
@@ -140,6 +140,42 @@ class LastingHistoryTest {
     assertThat(StoreFiles.check(data).damages())
         .isNotEmpty()
         .allMatch(damage -> damage.where().startsWith("history/"));
+  }
+
+  @Test
+  void points_that_the_disk_has_lost_from_the_log_are_reported_at_the_start() throws IOException {
+    Path file = data.resolve("history/history.duckdb");
+    Path log = data.resolve("history/history.duckdb.wal");
+    byte[] fileBytes;
+    byte[] logBytes;
+    try (EmbeddedRelais relais = start("telemetry.history.retention=never");
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      rule(api, "meter", "{'filter': 'meter'}");
+      upload(api, "", READINGS).is(200);
+      upload(api, "", "time,kwh\n2026-04-01T12:00:00Z,5020\n").is(200);
+      fileBytes = Files.readAllBytes(file);
+      logBytes = Files.readAllBytes(log);
+    }
+    Arrays.fill(logBytes, logBytes.length - 40, logBytes.length, (byte) 0);
+    Files.write(file, fileBytes);
+    Files.write(log, logBytes);
+
+    try (EmbeddedRelais relais = start("telemetry.history.retention=never");
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      soon(
+          () ->
+              assertThat(alarms(api))
+                  .anyMatch(alarm -> alarm.startsWith("history-damaged damaged-log-")));
+      assertThat(sql(api, COUNT)).isEqualTo("[[5]]");
+      soon(
+          () ->
+              assertThat(api.get("/api/v1/history/query?measurement=meter&field=kwh").get("gaps"))
+                  .hasSize(1));
+
+      Files.writeString(
+          data.resolve("history/unreadable.txt"), "as if a query had met a bad block");
+      assertThat(api.get("/api/v1/store/backup").is(409).body()).contains("--without-history");
+    }
   }
 
   @Test

@@ -427,7 +427,7 @@ final class HistoryCommands implements Callable<Integer> {
     @Option(
         names = "--to",
         paramLabel = "TIME",
-        description = "With --from: the first time that stays, or now.")
+        description = "Required with --from: the first time that stays, like 'now'.")
     @Nullable String to;
 
     @Option(
@@ -499,17 +499,21 @@ final class HistoryCommands implements Callable<Integer> {
           long summaries = result.get("summaries").longValue();
           asked.tell(
               result,
-              "%s %s points%s from %s to %s%s"
+              "%s %s%s from %s to %s%s"
                   .formatted(
                       range.dryRun ? "Would delete" : "Deleted",
-                      result.get("points"),
-                      summaries == 0 ? "" : " and " + summaries + " summaries",
+                      count(result.get("points").longValue(), "point", "points"),
+                      summaries == 0 ? "" : " and " + count(summaries, "summary", "summaries"),
                       result.get("from").asString(),
                       result.get("to").asString(),
                       summaries == 0
                           ? ""
-                          : ". Where only summaries remain, whole quarters of an hour are deleted"));
+                          : ". A summary covers up to a quarter of an hour, and is always deleted whole"));
         });
+  }
+
+  private static String count(long count, String singular, String plural) {
+    return count + " " + (count == 1 ? singular : plural);
   }
 
   @Command(

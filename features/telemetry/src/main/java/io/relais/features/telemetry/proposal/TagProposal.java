@@ -159,7 +159,12 @@ final class TagProposal {
       boolean isInTopic =
           parts.stream().allMatch(part -> part.sample().levels().contains(part.text(path)));
       boolean isCandidate =
-          named.isEmpty() ? isLabel(path) && (varies(path) || level == Level.GROUP) : !varies(path);
+          named.isEmpty()
+              ? isLabel(path)
+                  && (varies(path)
+                      || level == Level.GROUP
+                      || (level == Level.ENVELOPE && isIdentifier(path)))
+              : !varies(path);
       if (tags.isEmpty() && isCandidate && !isInTopic) {
         boolean mayBeOfMessage =
             looksCounted(path)

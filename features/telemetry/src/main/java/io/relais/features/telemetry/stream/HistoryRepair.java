@@ -9,6 +9,7 @@ import io.relais.runtime.Interval;
 import io.relais.storage.StreamState;
 import io.relais.telemetry.history.Coverage;
 import io.relais.telemetry.history.Curves;
+import io.relais.telemetry.history.Damage;
 import io.relais.telemetry.history.History;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -66,6 +67,9 @@ final class HistoryRepair {
   }
 
   private void send(DataOutputStream out) throws IOException {
+    if (history.damages().stream().anyMatch(Damage::isInUse)) {
+      throw new IOException("The history of this node is damaged");
+    }
     history.lend(
         files -> {
           long bytes = 0;

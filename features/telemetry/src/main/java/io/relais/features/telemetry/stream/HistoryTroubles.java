@@ -63,7 +63,7 @@ public final class HistoryTroubles {
       return "The system clock has jumped ahead by more than 30 days, which would expire %s in '%s'. Relais keeps that data. Correct the clock, or if it is right, run 'relais ctl history expire --trust-clock'."
           .formatted(data, pending.measurement());
     }
-    return "The retention of '%1$s' has become shorter, so %2$s will be %3$s at %4$s. To keep that data, restore the retention before then. To delete it now, run 'relais ctl history expire %1$s'."
+    return "The retention or summary retention of '%1$s' has become shorter, so %2$s will be %3$s at %4$s. To keep that data, restore the setting before then. To delete it now, run 'relais ctl history expire %1$s'."
         .formatted(
             pending.measurement(),
             data,

@@ -93,6 +93,11 @@ public final class Telemetry implements AutoCloseable {
     history.keepOldFormatWhile(() -> store.format() < ClusterFormats.FIFTH);
     historyAddress = folder == null ? "memory" : "disk";
     Transfers transfers = store.transfers();
+    var lossCheck = new HistoryLossCheck(store, history, keeper.ownHistory(), clock);
+    Follower.Repair repair =
+        transfers == null
+            ? () -> false
+            : new HistoryRepair(store, transfers, history, keeper.ownHistory(), clock)::look;
     historyFollower =
         new Follower(
             new Follower.Task(
@@ -100,9 +105,10 @@ public final class Telemetry implements AutoCloseable {
             history,
             store,
             clock,
-            transfers == null
-                ? () -> false
-                : new HistoryRepair(store, transfers, history, keeper.ownHistory(), clock)::look);
+            () -> {
+              lossCheck.runOnce();
+              return repair.look();
+            });
     historyFollower.schedule.setWriteInterval(this::commitInterval);
     alarms =
         new ValueAlarms(

@@ -1,0 +1,60 @@
+package io.relais.features.telemetry.stream;
+
+import io.relais.cluster.Store;
+import io.relais.runtime.Clock;
+import io.relais.storage.StreamState;
+import io.relais.telemetry.history.History;
+import io.relais.telemetry.sink.StreamBatch;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds out once after a start whether the history is behind its offsets in the store. Then it has
+/// lost points that the backlog cannot give it again, for example because the disk has lost synced
+/// data. The gap would otherwise show only with the next message of the rule.
+///
+/// Owner: the follower of the history.
+final class HistoryLossCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryLossCheck.class);
+
+  private final Store store;
+  private final History history;
+  private final String follower;
+  private final Clock clock;
+  private boolean isDone;
+
+  /// @param follower the name under which the history follows streams
+  HistoryLossCheck(Store store, History history, String follower, Clock clock) {
+    this.store = store;
+    this.history = history;
+    this.follower = follower;
+    this.clock = clock;
+  }
+
+  void runOnce() throws IOException {
+    if (isDone || !history.isUsed()) {
+      return;
+    }
+    for (StreamState stream : store.streams().all()) {
+      StreamState.Position position = stream.followers().get(follower);
+      if (position != null && position.offset() > position.start()) {
+        check(stream, position.offset());
+      }
+    }
+    isDone = true;
+  }
+
+  private void check(StreamState stream, long offset) throws IOException {
+    long own = history.offset(stream.name(), stream.id());
+    // A new node of a cluster has nothing yet, and copies the history of another node.
+    if (own < offset && (own > 0 || !store.isShared())) {
+      LOG.warn(
+          "The history lacks the last {} messages of the rule {}", offset - own, stream.name());
+      long now = clock.millis();
+      history.reportLoss(
+          new StreamBatch(
+              stream.name(), stream.id(), offset, offset, now, now, List.of(), List.of()));
+    }
+  }
+}
