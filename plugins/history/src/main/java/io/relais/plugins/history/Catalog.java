@@ -49,7 +49,7 @@ final class Catalog implements AutoCloseable {
 
   /// A history has the current format if it has this table. [Tables] migrate when they are opened.
   private static final String SPANS =
-      "CREATE TABLE IF NOT EXISTS relais.spans (measurement INTEGER, from_millis BIGINT, below_millis BIGINT, bucket_millis BIGINT)";
+      "CREATE TABLE IF NOT EXISTS relais.spans (measurement INTEGER, from_millis BIGINT, below_millis BIGINT, bucket_millis BIGINT, with_hours BOOLEAN)";
 
   /// Whether version 1.1.0 can still use the history.
   final boolean hasOldFormat;

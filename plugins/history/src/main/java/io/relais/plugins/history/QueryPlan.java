@@ -224,24 +224,28 @@ final class QueryPlan {
     List<TimeRange> ranges =
         List.of(
             readings.before(range.from(), chosen), range, readings.after(range.below(), chosen));
-    String increase =
-"""
-increase + CASE WHEN %s THEN CASE WHEN n = 1 THEN 0 ELSE %s - %s END ELSE %s END - CASE WHEN %s THEN %s ELSE 0 END
-"""
-            .formatted(
-                Summaries.isDip("earlier", "oldest", "coalesce(second_oldest, later)"),
-                Summaries.increase("earlier", "second_oldest"),
-                Summaries.increase("oldest", "second_oldest"),
-                Summaries.increase(
-                    Summaries.lastGoodValue("second_earlier", "earlier", "oldest"), "oldest"),
-                Summaries.isDip("second_newest", "newest", "later"),
-                Summaries.increase("second_newest", "newest"));
-    return grouped(
-        "round(fsum(" + increase + "), 9)",
-        "NULL",
+    String rows =
         withNeighbors(
             "lead(oldest) OVER w AS later, coalesce(lag(second_newest) OVER w, lag(newest, 2) OVER w) AS second_earlier",
-            readings.counts(ranges, series, steps::consistOf)));
+            readings.counts(ranges, series, steps::consistOf));
+    String withoutDips =
+"""
+(SELECT series, time, %s AS last_good, CASE WHEN %s THEN second_oldest ELSE oldest END AS first_good,
+  oldest, increase - CASE WHEN %s THEN %s ELSE 0 END AS inside
+FROM %s)
+"""
+            .formatted(
+                Summaries.lastGoodValue("second_earlier", "earlier", "oldest"),
+                Summaries.isDip("earlier", "oldest", "coalesce(second_oldest, later)"),
+                Summaries.isDip("second_newest", "newest", "later"),
+                Summaries.increase("second_newest", "newest"),
+                rows);
+    // A single value that is a dip has no good value, and counts nothing.
+    return grouped(
+        "round(fsum(%s + coalesce(inside - (first_good - oldest), 0)), 9)"
+            .formatted(Summaries.increase("last_good", "first_good")),
+        "NULL",
+        withoutDips);
   }
 
   /// Each value lasts until the next one, also from one step into the next. The time before the

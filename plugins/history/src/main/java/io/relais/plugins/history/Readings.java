@@ -94,18 +94,29 @@ final class Readings {
   /// @param ranges consecutive ones. No cached summary crosses from one into the next
   private String table(Shape shape, List<TimeRange> ranges, String series, LongPredicate fits) {
     var whole = new TimeRange(ranges.getFirst().from(), ranges.getLast().below());
-    List<TimeRange> summarized =
+    List<Spans.Part> parts =
         ranges.stream().flatMap(range -> spans.summarized(range, fits).stream()).toList();
-    List<String> scans = scans(remainder(whole, summarized)).stream().map(TimeRange::sql).toList();
+    List<TimeRange> raw = remainder(whole, parts.stream().map(Spans.Part::range).toList());
     return union(
         quarters(shape, whole, series),
-        summarized.isEmpty()
-            ? ""
-            : select(
-                shape.ofCache,
-                measurement.cache(),
-                ofField(series) + " AND " + TimeRange.sql(summarized)),
-        points(shape, scans, series));
+        cached(shape, parts, true, series),
+        cached(shape, parts, false, series),
+        points(shape, scans(raw).stream().map(TimeRange::sql).toList(), series));
+  }
+
+  private String cached(Shape shape, List<Spans.Part> parts, boolean isOfHours, String series) {
+    List<TimeRange> ranges =
+        parts.stream()
+            .filter(part -> part.isOfHours() == isOfHours)
+            .map(Spans.Part::range)
+            .toList();
+    return ranges.isEmpty()
+        ? ""
+        : select(
+            shape.ofCache,
+            measurement.cache(),
+            String.join(
+                " AND ", "is_of_hours = " + isOfHours, ofField(series), TimeRange.sql(ranges)));
   }
 
   /// The first statement names the columns. Empty ones are left out.

@@ -12,18 +12,35 @@ import java.util.function.LongPredicate;
 ///
 /// Owner: the thread that has read it.
 final class Spans {
-  /// The bucket size of a span that has too few points for summaries.
-  static final long NO_SUMMARIES = 0;
+  /// Which summaries a span has.
+  ///
+  /// @param millis the size of their buckets; 0: it has too few points for summaries
+  /// @param withHours whether it has a second set with buckets of an hour, for long steps
+  record Buckets(long millis, boolean withHours) {
+    static final Buckets NONE = new Buckets(0, false);
 
-  private record Span(long from, long below, long bucketMillis) {}
+    /// No summary has values from both sides of a multiple of this.
+    private long largestMillis() {
+      return withHours || millis == 0 ? TimeRange.HOUR : millis;
+    }
+  }
+
+  /// A range in which a query can read summaries.
+  ///
+  /// @param isOfHours whether these are the second set of their span
+  record Part(TimeRange range, boolean isOfHours) {}
+
+  private record Span(long from, long below, Buckets buckets) {}
 
   private final TreeMap<Long, Span> byStart = new TreeMap<>();
 
   static Spans read(Database database, int measurement) throws SQLException {
     var spans = new Spans();
     database.each(
-        "SELECT from_millis, below_millis, bucket_millis FROM relais.spans WHERE measurement = ?",
-        row -> spans.put(row.getLong(1), row.getLong(2), row.getLong(3)),
+        "SELECT from_millis, below_millis, bucket_millis, with_hours FROM relais.spans WHERE measurement = ?",
+        row ->
+            spans.put(
+                row.getLong(1), row.getLong(2), new Buckets(row.getLong(3), row.getBoolean(4))),
         measurement);
     return spans;
   }
@@ -33,40 +50,40 @@ final class Spans {
     try (var to = database.appender("spans")) {
       for (Span span : byStart.values()) {
         to.beginRow().append(measurement).append(span.from).append(span.below);
-        to.append(span.bucketMillis).endRow();
+        to.append(span.buckets.millis).append(span.buckets.withHours).endRow();
       }
       to.flush();
     }
   }
 
-  private void put(long from, long below, long bucketMillis) {
+  private void put(long from, long below, Buckets buckets) {
     if (from < below) {
-      byStart.put(from, new Span(from, below, bucketMillis));
+      byStart.put(from, new Span(from, below, buckets));
     }
   }
 
   /// @param range must lie within a [gap][#firstGap]
-  void add(TimeRange range, long bucketMillis) {
+  void add(TimeRange range, Buckets buckets) {
     long from = range.from();
     long below = range.below();
     Map.Entry<Long, Span> before = byStart.lowerEntry(from);
     if (before != null
         && before.getValue().below == from
-        && before.getValue().bucketMillis == bucketMillis) {
+        && before.getValue().buckets.equals(buckets)) {
       from = before.getKey();
     }
     Span after = byStart.get(below);
-    if (after != null && after.bucketMillis == bucketMillis) {
+    if (after != null && after.buckets.equals(buckets)) {
       byStart.remove(below);
       below = after.below;
     }
-    put(from, below, bucketMillis);
+    put(from, below, buckets);
   }
 
   /// Adds a gap without points, for which any bucket size is right.
   void addEmpty(TimeRange gap) {
     Span after = byStart.get(gap.below());
-    add(gap, after == null ? NO_SUMMARIES : after.bucketMillis);
+    add(gap, after == null ? Buckets.NONE : after.buckets);
   }
 
   /// Removes the bucket that contains a time, or a whole hour where there are no summaries.
@@ -78,10 +95,10 @@ final class Spans {
       return false;
     }
     Span span = floor.getValue();
-    long size = span.bucketMillis == NO_SUMMARIES ? TimeRange.HOUR : span.bucketMillis;
+    long size = span.buckets.largestMillis();
     byStart.remove(span.from);
-    put(span.from, TimeRange.floor(millis, size), span.bucketMillis);
-    put(TimeRange.floor(millis, size) + size, span.below, span.bucketMillis);
+    put(span.from, TimeRange.floor(millis, size), span.buckets);
+    put(TimeRange.floor(millis, size) + size, span.below, span.buckets);
     return true;
   }
 
@@ -91,8 +108,8 @@ final class Spans {
   boolean removeBucketAcross(long millis) {
     Map.Entry<Long, Span> before = byStart.lowerEntry(millis);
     return before != null
-        && before.getValue().bucketMillis != NO_SUMMARIES
-        && millis % before.getValue().bucketMillis != 0
+        && !before.getValue().buckets.equals(Buckets.NONE)
+        && millis % before.getValue().buckets.largestMillis() != 0
         && removeBucketAt(millis);
   }
 
@@ -111,17 +128,18 @@ final class Spans {
   /// The parts of a range that whole summaries cover, in order.
   ///
   /// @param fits says whether summaries with a bucket size are of use
-  List<TimeRange> summarized(TimeRange range, LongPredicate fits) {
-    List<TimeRange> parts = new ArrayList<>();
+  List<Part> summarized(TimeRange range, LongPredicate fits) {
+    List<Part> parts = new ArrayList<>();
     for (Span span : from(range.from())) {
-      long size = span.bucketMillis;
-      if (size != NO_SUMMARIES && fits.test(size)) {
+      boolean isOfHours = span.buckets.withHours && fits.test(TimeRange.HOUR);
+      long size = isOfHours ? TimeRange.HOUR : span.buckets.millis;
+      if (size > 0 && fits.test(size)) {
         var part =
             new TimeRange(
                 span.from >= range.from() ? span.from : TimeRange.ceil(range.from(), size),
                 span.below <= range.below() ? span.below : TimeRange.floor(range.below(), size));
         if (!part.isEmpty()) {
-          parts.add(part);
+          parts.add(new Part(part, isOfHours));
         }
       }
     }

@@ -20,26 +20,22 @@ final class Summaries {
   /// What a counter has counted between two values. As in Home Assistant, it has begun again at 0
   /// if it falls by more than a tenth. A smaller fall is noise.
   static String increase(String before, String value) {
-    return "(CASE WHEN %s THEN %s ELSE coalesce(%s - %s, 0) END)"
-        .formatted(isReset(before, value), value, value, before);
+    return "(CASE WHEN %2$s < %1$s - abs(%1$s) / 10 THEN %2$s ELSE coalesce(%2$s - %1$s, 0) END)"
+        .formatted(before, value);
   }
 
   /// Whether a value is a drop from which the counter returns with its next value. Null if a
   /// neighbor is missing. A counter that more than doubles meanwhile, like a rain gauge, was really
   /// reset. Two dips never follow each other.
   static String isDip(String before, String value, String after) {
-    return "(%2$s < %1$s AND %2$s < %3$s AND NOT %4$s AND %3$s <= %1$s + abs(%1$s))"
-        .formatted(before, value, after, isReset(before, after));
+    return "(%2$s < %1$s AND %2$s < %3$s AND %3$s BETWEEN %1$s - abs(%1$s) / 10 AND %1$s + abs(%1$s))"
+        .formatted(before, value, after);
   }
 
   /// The value before another one, or the one before that if it is a dip.
   static String lastGoodValue(String secondBefore, String before, String value) {
     return "(CASE WHEN %s THEN %s ELSE %s END)"
         .formatted(isDip(secondBefore, before, value), secondBefore, before);
-  }
-
-  private static String isReset(String before, String value) {
-    return "(%2$s < %1$s - abs(%1$s) / 10)".formatted(before, value);
   }
 
   /// A statement with a summary for each series and bucket, sorted so that a query for one series

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// else.
 ///
 /// Each span gets the shortest buckets in which a summary stands for [#VALUES_PER_SUMMARY] values.
-/// So the summaries are always much smaller than the points, and slow sensors have none.
+/// So the summaries are always much smaller than the points, and slow sensors have none. Where the
+/// buckets are shorter than an hour, a second set for whole hours serves the long steps.
 ///
 /// Owner: the writer of the history.
 final class SummaryCache {
@@ -120,33 +121,41 @@ final class SummaryCache {
   /// @param slice null: the gap has no points
   private void summarize(TimeRange gap, @Nullable Slice slice) throws SQLException {
     TimeRange range = slice == null ? gap : slice.range();
-    long bucketMillis = slice == null ? Spans.NO_SUMMARIES : bucketMillis(slice);
+    Spans.Buckets buckets = slice == null ? Spans.Buckets.NONE : buckets(slice);
     database.inTransaction(
         () -> {
           measurement.delete(database, measurement.tables.cache(), range.sql());
-          if (bucketMillis != Spans.NO_SUMMARIES) {
-            for (Column column : measurement.columns(Column.Kind.NUMBER)) {
-              database.run(
-                  "INSERT INTO %s BY NAME %s"
-                      .formatted(
-                          measurement.tables.cache(),
-                          Summaries.of(
-                              measurement,
-                              column.slot(),
-                              measurement.values(column, range),
-                              bucketMillis)));
-            }
+          if (buckets.millis() > 0) {
+            insert(range, buckets.millis(), false);
+          }
+          if (buckets.withHours()) {
+            insert(range, TimeRange.HOUR, true);
           }
           if (slice == null) {
             spans.addEmpty(range);
           } else {
-            spans.add(range, bucketMillis);
+            spans.add(range, buckets);
           }
           spans.write(database, measurement.id);
         });
   }
 
-  private long bucketMillis(Slice slice) throws SQLException {
+  private void insert(TimeRange range, long bucketMillis, boolean isOfHours) throws SQLException {
+    for (Column column : measurement.columns(Column.Kind.NUMBER)) {
+      database.run(
+          "INSERT INTO %s BY NAME SELECT *, %s AS is_of_hours FROM (%s)"
+              .formatted(
+                  measurement.tables.cache(),
+                  isOfHours,
+                  Summaries.of(
+                      measurement,
+                      column.slot(),
+                      measurement.values(column, range),
+                      bucketMillis)));
+    }
+  }
+
+  private Spans.Buckets buckets(Slice slice) throws SQLException {
     String counts =
         measurement.columns(Column.Kind.NUMBER).stream()
             .map(column -> "count(" + Columns.sql(column) + ")")
@@ -158,13 +167,16 @@ final class SummaryCache {
                 .formatted(counts, measurement.points(), slice.range().sql()),
             row -> row.next() ? new Density(row.getLong(1), row.getLong(2)) : new Density(0, 0));
     long length = Math.max(1, density.lastMillis - slice.firstMillis());
+    boolean hasWholeHour =
+        slice.range().below()
+            >= TimeRange.floor(slice.firstMillis(), TimeRange.HOUR) + TimeRange.HOUR;
     boolean isBusy = slice.points() * TimeRange.MINUTE / length >= BUSY_POINTS_PER_MINUTE;
     for (long size : List.of(TimeRange.MINUTE, TimeRange.QUARTER, TimeRange.HOUR)) {
       if ((isBusy || size > TimeRange.MINUTE)
           && density.valuesPerCurve / Math.ceilDiv(length, size) >= VALUES_PER_SUMMARY) {
-        return size;
+        return new Spans.Buckets(size, size < TimeRange.HOUR && hasWholeHour);
       }
     }
-    return Spans.NO_SUMMARIES;
+    return Spans.Buckets.NONE;
   }
 }

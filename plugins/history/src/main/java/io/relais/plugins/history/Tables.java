@@ -68,7 +68,7 @@ final class Tables {
       create(database, cache(), MinuteSummaries.COLUMNS);
     } else {
       database.run("DROP TABLE IF EXISTS relais.minutes_" + suffix);
-      create(database, cache(), Summaries.OLD_COLUMNS);
+      create(database, cache(), Summaries.OLD_COLUMNS + ", is_of_hours BOOLEAN");
       for (String table : List.of(quarters(), cache())) {
         for (String column : Summaries.NEW_COLUMNS) {
           database.run(

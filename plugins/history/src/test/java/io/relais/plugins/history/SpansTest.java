@@ -11,19 +11,21 @@ class SpansTest {
   private final Spans spans = new Spans();
 
   SpansTest() {
-    spans.add(new TimeRange(0, HOUR), QUARTER);
-    spans.add(new TimeRange(HOUR, 2 * HOUR), QUARTER);
-    spans.add(new TimeRange(2 * HOUR, 5 * HOUR), HOUR);
+    spans.add(new TimeRange(0, HOUR), new Spans.Buckets(QUARTER, false));
+    spans.add(new TimeRange(HOUR, 2 * HOUR), new Spans.Buckets(QUARTER, false));
+    spans.add(new TimeRange(2 * HOUR, 5 * HOUR), new Spans.Buckets(MINUTE, true));
   }
 
   @Test
-  void a_query_gets_only_whole_buckets_of_the_sizes_that_fit() {
+  void a_query_gets_only_whole_buckets_of_the_largest_size_that_fits() {
     var range = new TimeRange(MINUTE, 4 * HOUR + MINUTE);
 
     assertThat(spans.summarized(range, _ -> true))
-        .containsExactly(new TimeRange(QUARTER, 2 * HOUR), new TimeRange(2 * HOUR, 4 * HOUR));
-    assertThat(spans.summarized(range, size -> size < HOUR))
-        .containsExactly(new TimeRange(QUARTER, 2 * HOUR));
+        .containsExactly(
+            new Spans.Part(new TimeRange(QUARTER, 2 * HOUR), false),
+            new Spans.Part(new TimeRange(2 * HOUR, 4 * HOUR), true));
+    assertThat(spans.summarized(range, size -> size == MINUTE))
+        .containsExactly(new Spans.Part(new TimeRange(2 * HOUR, 4 * HOUR + MINUTE), false));
   }
 
   @Test

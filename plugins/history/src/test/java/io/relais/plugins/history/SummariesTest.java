@@ -153,7 +153,7 @@ class SummariesTest {
     assertThat(before.getFirst()).containsExactly(120.0, 200_000.0);
     assertThatThrownBy(() -> meter.number("FROM relais.minutes_1"))
         .hasMessageContaining("does not exist");
-    assertThat(meter.number("SELECT count(*) FROM relais.summaries_1")).isEqualTo(23);
+    assertThat(meter.number("SELECT count(*) FROM relais.summaries_1")).isEqualTo(23 + 6);
   }
 
   private List<List<Object>> answers() throws IOException {
