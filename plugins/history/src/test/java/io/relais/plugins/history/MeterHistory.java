@@ -126,6 +126,7 @@ final class MeterHistory implements AutoCloseable {
   }
 
   void restore(Map<Path, byte[]> files) throws IOException {
+    Files.deleteIfExists(file());
     Files.deleteIfExists(log());
     for (var file : files.entrySet()) {
       Files.write(file.getKey(), file.getValue());
