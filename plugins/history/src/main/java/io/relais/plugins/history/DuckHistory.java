@@ -109,12 +109,12 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public List<Path> damaged() throws IOException {
-    return file.damaged();
+    return file.damageRecords.damaged();
   }
 
   @Override
   public List<Damage> damages() throws IOException {
-    return file.damages();
+    return file.damageRecords.all();
   }
 
   @Override

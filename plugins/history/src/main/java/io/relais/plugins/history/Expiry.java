@@ -20,6 +20,9 @@ final class Expiry {
 
   private static final long PAUSE_MILLIS = 10_000;
 
+  /// A device that keeps sending old points must not stop the expiry.
+  private static final long PAUSES_MILLIS_MAX = TimeRange.HOUR;
+
   /// The first times that stay.
   private record Cutoff(long points, long summaries) {
     static Cutoff of(Keeping keeping, long nowMillis) {
@@ -46,6 +49,7 @@ final class Expiry {
   private @Nullable Cutoff finished;
   private long doneBelowMillis; // in the current round
   private long pausedUntilSteadyMillis = Long.MIN_VALUE;
+  private long pauseLimitMillis = Long.MAX_VALUE;
   private @Nullable Delay counted;
   private volatile @Nullable Keeping countedRetention;
   private volatile @Nullable PendingDeletion pending;
@@ -64,7 +68,9 @@ final class Expiry {
       var expired = new TimeRange(0, Cutoff.of(keeping, clock.millis()).points);
       if (rows.stream().filter(row -> expired.containsNanos(row.point().timeNanos())).count()
           >= IMPORTED_POINTS_MIN) {
-        pausedUntilSteadyMillis = clock.steadyMillis() + PAUSE_MILLIS;
+        long now = clock.steadyMillis();
+        pauseLimitMillis = Math.min(pauseLimitMillis, now + PAUSES_MILLIS_MAX);
+        pausedUntilSteadyMillis = Math.min(pauseLimitMillis, now + PAUSE_MILLIS);
         finished = null;
       }
     }
@@ -85,6 +91,7 @@ final class Expiry {
     } else {
       finish(cutoff);
       finished = cutoff;
+      pauseLimitMillis = Long.MAX_VALUE;
     }
     return true;
   }

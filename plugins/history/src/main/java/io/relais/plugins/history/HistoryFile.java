@@ -5,14 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
-import io.relais.telemetry.history.Damage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,19 +28,12 @@ import org.slf4j.LoggerFactory;
 /// that it cannot be opened or stops working twice in a row, this sets the file aside and begins a
 /// new one. A single unreadable block is only reported, because all other data is still of use.
 ///
-/// Owner: any thread. One thread at a time writes, while others read. Limits: [#SET_ASIDE_MAX]
-/// damaged files.
+/// Owner: any thread. One thread at a time writes, while others read.
 final class HistoryFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryFile.class);
   static final String NAME = "history.duckdb";
   static final String LOG_NAME = NAME + ".wal";
   private static final String COPY = "copy";
-  private static final String DAMAGED = "damaged-";
-
-  /// Says why a block could not be read, so that the alarm survives a restart.
-  private static final String UNREADABLE = "unreadable.txt";
-
-  private static final int SET_ASIDE_MAX = 3;
   private static final Duration WAIT_FOR_QUERIES = Duration.ofSeconds(5);
 
   interface Writing<T> {
@@ -55,6 +46,7 @@ final class HistoryFile implements AutoCloseable {
 
   final Path exports;
   final long memoryBytes;
+  final DamageRecords damageRecords;
   private final @Nullable Path folder;
   private final RetentionClock clock;
   private final ReentrantLock writing = new ReentrantLock(true);
@@ -73,6 +65,7 @@ final class HistoryFile implements AutoCloseable {
   HistoryFile(@Nullable Path folder, long memoryBytes, RetentionClock clock) {
     this.clock = clock;
     this.folder = folder;
+    this.damageRecords = new DamageRecords(folder);
     this.memoryBytes = memoryBytes;
     exports =
         folder == null
@@ -178,7 +171,7 @@ final class HistoryFile implements AutoCloseable {
     Files.deleteIfExists(requireNonNull(folder).resolve(LOG_NAME));
     PrivateFiles.sync(folder);
     Files.move(copy.resolve(NAME), folder.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
-    Files.deleteIfExists(folder.resolve(UNREADABLE)); // every block of a copy is new
+    damageRecords.onNewFile();
     PrivateFiles.sync(folder);
     var unused = catalog();
   }
@@ -274,38 +267,22 @@ final class HistoryFile implements AutoCloseable {
         clock.wallMillis());
   }
 
-  private synchronized void onUnreadableBlock(String problem) throws IOException {
-    if (folder != null && !Files.exists(folder.resolve(UNREADABLE))) {
-      LOG.error("A part of the history cannot be read: {}", problem);
-      PrivateFiles.write(folder.resolve(UNREADABLE), problem + "\n");
-    }
-  }
-
   /// @param wasOpen whether the failure came after the database was opened
   private void recover(Exception failure, boolean wasOpen) throws IOException {
     String message = Database.problem(failure);
     closeCatalog();
     if (wasOpen && Failures.isUnreadableBlock(message)) {
-      onUnreadableBlock(message);
+      damageRecords.onUnreadableBlock(message);
       return;
     }
     if (!Failures.mayBeDamage(message)) {
       return;
     }
     closeDatabase();
-    if (folder != null
-        && !Failures.isOfSurroundings(message, folder)
+    if (!Failures.isOfSurroundings(message, folder)
         && ++damages >= 2
-        && damaged().size() < SET_ASIDE_MAX) {
-      Path aside = Files.createDirectory(folder.resolve(DAMAGED + clock.wallMillis()));
-      // The log goes first, so that a new file never meets an old log.
-      for (Path file : list(folder, NAME).reversed()) {
-        Files.move(file, aside.resolve(file.getFileName()));
-      }
+        && damageRecords.setAside(message, clock.wallMillis())) {
       damages = 0;
-      Files.deleteIfExists(folder.resolve(UNREADABLE));
-      LOG.error(
-          "The history is damaged and begins again. Its files are now in {}: {}", aside, message);
     }
   }
 
@@ -316,7 +293,7 @@ final class HistoryFile implements AutoCloseable {
     } catch (SQLException e) {
       String problem = Database.problem(e);
       if (Failures.isUnreadableBlock(problem)) {
-        onUnreadableBlock(problem);
+        damageRecords.onUnreadableBlock(problem);
       }
       if (Failures.mayBeDamage(problem)) {
         write(Catalog::check); // fails, and so recovers, if the database has stopped working
@@ -342,47 +319,6 @@ final class HistoryFile implements AutoCloseable {
       }
     } finally {
       using.readLock().unlock();
-    }
-  }
-
-  /// The folders with databases that were set aside.
-  List<Path> damaged() throws IOException {
-    List<Path> found = new ArrayList<>(folder == null ? List.of() : list(folder, DAMAGED));
-    found.removeIf(aside -> aside.getFileName().toString().startsWith(LogRecovery.DAMAGED));
-    return found;
-  }
-
-  List<Damage> damages() throws IOException {
-    List<Damage> found = new ArrayList<>();
-    damaged().forEach(aside -> found.add(Damage.ofFilesSetAside(aside)));
-    for (Path copy : folder == null ? List.<Path>of() : list(folder, LogRecovery.DAMAGED)) {
-      found.add(
-          new Damage(
-              copy.getFileName().toString(),
-              "the write-ahead log of the history was damaged, so the points that were written last before the start are missing. Queries name the gap. Older points are intact. Move the copy of the log in %s elsewhere to end this alarm"
-                  .formatted(copy),
-              false));
-    }
-    if (folder != null && Files.exists(folder.resolve(UNREADABLE))) {
-      found.add(
-          new Damage(
-              NAME,
-              "a part of the history cannot be read, so some queries fail. Check the disk, and restore a backup that 'relais store verify' accepts. To go on with the damaged file, delete %s, which describes the error"
-                  .formatted(folder.resolve(UNREADABLE)),
-              true));
-    }
-    return found;
-  }
-
-  static List<Path> list(Path in, String prefix) throws IOException {
-    if (!Files.isDirectory(in)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(in)) {
-      return files
-          .filter(file -> file.getFileName().toString().startsWith(prefix))
-          .sorted()
-          .toList();
     }
   }
 

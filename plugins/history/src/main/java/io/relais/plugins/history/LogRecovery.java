@@ -89,7 +89,7 @@ final class LogRecovery {
 
   private static Path keepCopy(Path log, String name) throws IOException {
     Path folder = requireNonNull(log.getParent());
-    List<Path> harmless = HistoryFile.list(folder, RECOVERED);
+    List<Path> harmless = DamageRecords.list(folder, RECOVERED);
     for (Path old : harmless.subList(0, Math.max(0, harmless.size() - HARMLESS_COPIES_MAX + 1))) {
       DataDirectory.delete(old);
     }

@@ -205,7 +205,7 @@ class FollowerTest {
     assertThat(taken).containsExactly(0, 1);
 
     publish(2, 3);
-    var unused = follower.flush("r"::equals, false);
+    var _ = follower.flush("r"::equals, false);
     follower.step();
 
     assertThat(taken).containsExactly(0, 1, 2);
