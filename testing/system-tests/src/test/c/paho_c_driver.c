@@ -3,6 +3,7 @@
 
 #include <MQTTAsync.h>
 #include <semaphore.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -12,6 +13,7 @@ static bool is_mqtt_5;
 /* The library refuses a publish while its buffer is full, so an application has to wait. */
 static sem_t free_buffer_slots;
 static sem_t disconnect_finished;
+static atomic_bool is_closing;
 
 /* The library has separate callbacks for MQTT 3 and MQTT 5, and refuses the wrong kind. */
 #define SET_CALLBACKS(target, success, failure) \
@@ -93,6 +95,10 @@ static void on_connected(void *, char *)
 static void on_connection_lost(void *, char *)
 {
     report("disconnected\tconnection lost");
+    /* The library drops a queued disconnect with the connection, and calls none of its callbacks. */
+    if (is_closing) {
+        sem_post(&disconnect_finished);
+    }
 }
 
 static void on_disconnect_packet(void *, MQTTProperties *, enum MQTTReasonCodes reason)
@@ -200,6 +206,7 @@ void client_close(void)
     MQTTAsync_disconnectOptions disconnect = MQTTAsync_disconnectOptions_initializer;
     disconnect.context = "closed";
     SET_CALLBACKS(disconnect, on_success, on_failure);
+    is_closing = true;
     if (MQTTAsync_disconnect(client, &disconnect) == MQTTASYNC_SUCCESS) {
         sem_wait(&disconnect_finished);
     }
