@@ -257,6 +257,12 @@ public final class Checker {
     }
   }
 
+  /// A copy of the numbers of the messages that were acknowledged on a topic.
+  public BitSet acknowledged(String name) {
+    Topic topic = topics.get(name);
+    return topic == null ? new BitSet() : BitSet.valueOf(topic.owed.toLongArray());
+  }
+
   /// The first ones of each rule.
   public List<Violation> violations() {
     return List.copyOf(violations);

@@ -7,16 +7,24 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// The clients of a history. They have the roles of those in the lab.
+/// The clients of a history. They have the roles of those in the lab. Two of three histories also
+/// have features: streams, a republisher and declarations.
 ///
 /// Owner: the simulation's thread.
 final class Workload {
   private static final String ALL = "lab/#";
+  private static final int POLL_MILLIS = 200;
+  private static final int WAIT_MILLIS_MAX = 120_000;
 
   private final SimulatedCluster cluster;
   private final List<SimulatedSubscriber> subscribers;
+  private final SimulatedRepublisher republisher;
+  private final SimulatedStreams streams;
+  private final SimulatedDeclarations declarations;
+  private final boolean hasFeatures; // not in all histories, because they take about 40% longer
   private int wills;
   private int devices;
 
@@ -29,6 +37,10 @@ final class Workload {
             new SimulatedSubscriber(client("subscriber"), alone),
             new SimulatedSubscriber(client("group/g1"), shared),
             new SimulatedSubscriber(client("group/g2"), shared));
+    republisher = new SimulatedRepublisher(cluster);
+    streams = new SimulatedStreams(cluster, republisher);
+    declarations = new SimulatedDeclarations(cluster);
+    hasFeatures = !cluster.scheduler.onceIn(3);
   }
 
   private SimulatedClient client(String name) {
@@ -37,10 +49,14 @@ final class Workload {
 
   void startSubscribers() {
     subscribers.forEach(SimulatedSubscriber::start);
+    if (hasFeatures) {
+      streams.create();
+    }
   }
 
   boolean areSubscribed() {
-    return subscribers.stream().allMatch(SimulatedSubscriber::isSubscribed);
+    return (!hasFeatures || streams.isCreated())
+        && subscribers.stream().allMatch(SimulatedSubscriber::isSubscribed);
   }
 
   void startOthers() {
@@ -56,6 +72,43 @@ final class Workload {
     }
     SimulatedClient device = client("device");
     device.keepVisiting(() -> useNewerFormats(device));
+    if (hasFeatures) {
+      streams.start();
+      republisher.start();
+      declarations.start();
+    }
+  }
+
+  /// Checks that the features work after the faults, and that the streams are complete. It lets
+  /// time pass, and needs a log that still takes entries.
+  void checkAtEnd() {
+    if (!hasFeatures) {
+      return;
+    }
+    long startMillis = cluster.scheduler.millis();
+    int entries = streams.sourceEntries();
+    require(
+        "a declaration is applied",
+        declarations::declareOnAnyNode,
+        () -> declarations.isDoneSince(startMillis));
+    require(
+        "the republisher catches up",
+        republisher::runOnAnyNode,
+        () -> republisher.isDoneBelow(entries));
+    long doneMillis = cluster.scheduler.millis();
+    require(
+        "the streams are read", streams::checkOnAnyNode, () -> streams.isCheckedUpTo(doneMillis));
+  }
+
+  private void require(String what, Runnable attempt, BooleanSupplier isDone) {
+    for (int waited = 0; !isDone.getAsBoolean(); waited += POLL_MILLIS) {
+      if (waited >= WAIT_MILLIS_MAX) {
+        cluster.history.record("workload", Kind.STUCK, 0, "expected that " + what);
+        return;
+      }
+      attempt.run();
+      cluster.scheduler.runFor(POLL_MILLIS);
+    }
   }
 
   private SimulatedConnection visitAsReader(SimulatedClient client, String topic) {

@@ -1,0 +1,142 @@
+package io.relais.lab.simulation;
+
+import io.relais.cluster.Store;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.Command;
+import io.relais.storage.Outcome;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Two administrators who apply declarations at the same moment, each based on the revision that
+/// their node has. A declaration creates a document and a user with its own name, and removes those
+/// of the previous one. So a node must always have exactly the parts of one declaration.
+///
+/// Owner: the simulation's thread.
+final class SimulatedDeclarations {
+  private static final String COLLECTION = "declared";
+  private static final String VERSION = "version";
+
+  /// The document with the name of the current declaration.
+  private static final String CURRENT = "current";
+
+  private final SimulatedCluster cluster;
+  private final SimulatedFeature feature;
+  private final Map<String, Integer> revisions = new HashMap<>(); // that each one would create
+  private final Map<Integer, String> winners = new HashMap<>(); // by revision
+  private final Set<String> rejected = new HashSet<>();
+  private long appliedMillis = -1; // when the newest acknowledged declaration was submitted
+
+  SimulatedDeclarations(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    feature = new SimulatedFeature(cluster, "administrator");
+  }
+
+  void start() {
+    feature.repeat(
+        8_000,
+        () -> {
+          declareOnAnyNode();
+          declareOnAnyNode();
+        });
+  }
+
+  void declareOnAnyNode() {
+    feature.onAnyNode(this::declare);
+  }
+
+  /// Whether a declaration has succeeded since then, or the cluster format does not allow any.
+  boolean isDoneSince(long millis) {
+    return cluster.roster().format() < ClusterFormats.FOURTH || appliedMillis >= millis;
+  }
+
+  private void declare(SimulatedNode node) {
+    int base = checkState(node);
+    String name = "d" + (revisions.size() + 1);
+    revisions.put(name, base + 1);
+    List<Command> changes = new ArrayList<>();
+    changes.add(
+        base == 0
+            ? new Command.PutDocument(COLLECTION, VERSION, true, "1")
+            : new Command.ReplaceDocument(
+                COLLECTION, VERSION, String.valueOf(base), String.valueOf(base + 1)));
+    changes.add(new Command.PutDocument(COLLECTION, CURRENT, false, name));
+    changes.add(new Command.PutDocument(COLLECTION, name, false, "true"));
+    changes.add(new Command.PutUser(name, "hash"));
+    String previous = node.applier.store().documents().get(COLLECTION, CURRENT);
+    if (previous != null) {
+      changes.add(new Command.DropDocument(COLLECTION, previous));
+      changes.add(new Command.DropUser(previous));
+    }
+    Collections.shuffle(changes, cluster.scheduler.random); // the condition need not come first
+    long startMillis = cluster.scheduler.millis();
+    node.lane()
+        .submit(
+            new Command.Together(changes),
+            SimulatedFeature.asTask(
+                node, outcome -> onOutcome(node, name, base + 1, startMillis, outcome)));
+  }
+
+  private void onOutcome(
+      SimulatedNode node, String name, int revision, long startMillis, Outcome outcome) {
+    String subject = "%s for revision %d on %s".formatted(name, revision, node.name);
+    if (outcome.equals(new Outcome.Found(true))) {
+      feature.note("has applied " + subject);
+      appliedMillis = Math.max(appliedMillis, startMillis);
+      onWon(name, revision);
+    } else {
+      feature.note("could not apply " + subject);
+      rejected.add(name);
+      checkNotRejected(winners.getOrDefault(revision, ""));
+    }
+    // Unless the store has refused it, this declaration or a rival has created the revision.
+    int stored = checkState(node);
+    if (stored < revision && !(outcome instanceof Outcome.Refused)) {
+      feature.reportWrong("%s for %s, which has revision %d".formatted(outcome, subject, stored));
+    }
+  }
+
+  /// Checks that a node has one whole declaration, or nothing.
+  ///
+  /// @return the node's revision; 0: nothing is declared
+  private int checkState(SimulatedNode node) {
+    Store store = node.applier.store();
+    Map<String, String> documents = new TreeMap<>(store.documents().all(COLLECTION));
+    List<String> users = List.copyOf(store.users().names());
+    if (documents.isEmpty() && users.isEmpty()) {
+      return 0;
+    }
+    String name = documents.getOrDefault(CURRENT, "");
+    int revision = revisions.getOrDefault(name, 0);
+    if (documents.equals(Map.of(VERSION, String.valueOf(revision), CURRENT, name, name, "true"))
+        && users.equals(List.of(name))) {
+      onWon(name, revision);
+    } else {
+      feature.reportWrong(
+          "a partial declaration on %s: the documents %s and the users %s"
+              .formatted(node.name, documents, users));
+    }
+    return Integer.parseInt(documents.getOrDefault(VERSION, "0"));
+  }
+
+  /// A declaration has won if it is acknowledged, or if any node has it.
+  private void onWon(String name, int revision) {
+    String winner = winners.computeIfAbsent(revision, _ -> name);
+    if (!winner.equals(name)) {
+      feature.reportWrong(
+          "two winners of revision %d: %s and %s".formatted(revision, winner, name));
+    }
+    checkNotRejected(name);
+  }
+
+  private void checkNotRejected(String winner) {
+    if (rejected.contains(winner)) {
+      feature.reportWrong("a rejection of " + winner + ", which was applied");
+    }
+  }
+}

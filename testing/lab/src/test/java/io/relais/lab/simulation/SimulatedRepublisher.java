@@ -1,0 +1,133 @@
+package io.relais.lab.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.StreamBlock;
+import io.relais.storage.StreamState;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/// Republishes the source stream on each node that believes it leads, so at times on two. The copy
+/// of an entry has that entry's offset as its number. If each entry is republished exactly once,
+/// copy number N is therefore at offset N of the stream of copies.
+///
+/// Owner: the simulation's thread.
+final class SimulatedRepublisher {
+  static final String KEY = "$republish";
+  static final String TOPIC = "copies";
+
+  /// The cluster format that brought [Command.Republish].
+  private static final int FORMAT = 3;
+
+  private static final int PAGE_BYTES = 1_000;
+  private static final int ENTRIES_PER_COMMAND_MAX = 4;
+
+  private final SimulatedCluster cluster;
+  private final SimulatedFeature feature;
+  private final Set<SimulatedNode> busy = new HashSet<>(); // they wait for their store
+  private final BitSet acknowledged = new BitSet(); // offsets
+
+  SimulatedRepublisher(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    feature = new SimulatedFeature(cluster, "republisher");
+  }
+
+  void start() {
+    feature.repeat(700, this::runOnAnyNode);
+  }
+
+  void runOnAnyNode() {
+    feature.onAnyNode(this::readIfLeading);
+  }
+
+  BitSet acknowledged() {
+    return acknowledged.get(0, acknowledged.length());
+  }
+
+  /// Whether it has passed an offset, or the cluster format does not allow republishing.
+  boolean isDoneBelow(int offset) {
+    return cluster.roster().format() < FORMAT || acknowledged.length() >= offset;
+  }
+
+  private void readIfLeading(SimulatedNode node) {
+    StreamState stream = node.applier.store().streams().get(SimulatedStreams.SOURCE);
+    if (stream == null || busy.contains(node) || !node.applier.store().leads()) {
+      return;
+    }
+    int from = (int) position(stream).offset();
+    busy.add(node);
+    feature.readStream(
+        node,
+        stream.id(),
+        from,
+        PAGE_BYTES,
+        page -> {
+          // If the page starts late, another node has moved on, and the store has deleted entries.
+          if (page.isEmpty() || page.getFirst().offset() > from) {
+            busy.remove(node);
+          } else {
+            republish(node, stream.id(), from, (int) page.getLast().offset() + 1);
+          }
+        });
+  }
+
+  /// Submits all commands for a page without waiting for the outcomes in between.
+  private void republish(SimulatedNode node, long stream, int from, int end) {
+    int below = Math.min(end, from + 1 + cluster.scheduler.random.nextInt(ENTRIES_PER_COMMAND_MAX));
+    List<Message> copies =
+        IntStream.range(from, below)
+            .mapToObj(offset -> SimulatedClient.message(TOPIC, offset))
+            .toList();
+    var followed = new Command.Followed(stream, KEY, below, 0, copies.size(), 0);
+    node.lane()
+        .submit(
+            new Command.Republish(from, followed, copies),
+            outcome -> {
+              if (outcome instanceof Outcome.Found(boolean isApplied)) {
+                onOutcome(node, from, below, isApplied);
+              }
+              if (below == end) {
+                busy.remove(node);
+              }
+            });
+    if (below < end) {
+      republish(node, stream, below, end);
+    }
+  }
+
+  private void onOutcome(SimulatedNode node, int from, int below, boolean isApplied) {
+    String range = "offsets %d to %d on %s".formatted(from, below - 1, node.name);
+    feature.note((isApplied ? "has republished " : "came too late for ") + range);
+    if (isApplied) {
+      if (!acknowledged.get(from, below).isEmpty()) {
+        feature.reportWrong("a second acknowledgement for " + range);
+      }
+      acknowledged.set(from, below);
+    }
+  }
+
+  void checkCopy(StreamBlock.Entry copy) {
+    int number = SimulatedClient.number(copy.message());
+    if (number != copy.offset()) {
+      feature.reportWrong("the copy of entry %d in place of %d".formatted(number, copy.offset()));
+    }
+  }
+
+  /// The copies and the offset change in one command, so they must agree at any time.
+  void checkPosition(SimulatedNode node, StreamState source, StreamState copies) {
+    StreamState.Position position = position(source);
+    if (position.offset() != copies.next() || position.written() != copies.next()) {
+      feature.reportWrong("%d copies on %s at %s".formatted(copies.next(), node.name, position));
+    }
+  }
+
+  private static StreamState.Position position(StreamState source) {
+    return requireNonNull(source.followers().get(KEY));
+  }
+}
