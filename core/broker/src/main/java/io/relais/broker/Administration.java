@@ -98,7 +98,8 @@ public final class Administration implements FlatAdministration, AutoCloseable {
             () -> settings.get().limits().connections(),
             desk,
             counters,
-            listenerCounters);
+            listenerCounters,
+            services.remote());
   }
 
   /// Changes the state. The result comes when the change is stored safely.

@@ -88,11 +88,13 @@ final class Barrier {
     final Runnable then;
     final List<Other> missing = new ArrayList<>(2);
     long position; // that this node must apply before it continues
+    long progressNanos; // when it was sent, or last answered
 
     Request(long stamp, Frame kind, Runnable then) {
       this.stamp = stamp;
       this.kind = kind;
       this.then = then;
+      this.progressNanos = stamp;
     }
 
     boolean isOverdue(long nowNanos) {
@@ -108,6 +110,7 @@ final class Barrier {
   private final Map<Long, Request> requests = new LinkedHashMap<>();
   private final PriorityQueue<Request> waitingForLog =
       new PriorityQueue<>(Comparator.comparingLong(request -> request.position));
+  private final AnswerDelays delays = new AnswerDelays();
   private long lastStamp;
   private long renewedNanos;
   private volatile boolean isLeaseUsed; // since it was renewed
@@ -221,11 +224,27 @@ final class Barrier {
     updateLeases();
     Request request = requests.get(answer.stamp);
     if (request != null && request.missing.remove(other)) {
+      if (request.missing.isEmpty()) {
+        noteDelay(request, other);
+      }
+      request.progressNanos = now();
       if (request.kind == Frame.CATCH_UP) {
         request.position = Math.max(request.position, answer.position);
       }
       onFewerMissing(request);
     }
+  }
+
+  /// A takeover waits for a client, which says nothing about its node.
+  private void noteDelay(Request request, Other last) {
+    if (request.kind != Frame.TAKE_OVER) {
+      delays.onLastAnswer(last.name, now() - request.progressNanos, now());
+    }
+  }
+
+  /// The nodes that have lately made subscribers of this node wait.
+  synchronized Set<String> delayingNodes() {
+    return delays.slowNodes(now());
   }
 
   private void onFewerMissing(Request request) {
@@ -297,6 +316,9 @@ final class Barrier {
     waitingForLog.removeIf(request -> request.isOverdue(now));
     for (Request request : List.copyOf(requests.values())) {
       if (request.isOverdue(now)) {
+        if (request.missing.size() == 1) {
+          noteDelay(request, request.missing.getFirst());
+        }
         finish(request);
       } else if (request.missing.removeIf(other -> !waitsFor(request, other))) {
         onFewerMissing(request);

@@ -116,7 +116,7 @@ public final class Broker implements AutoCloseable {
     var dispatchers = new Dispatchers(loops, tree, store.isShared());
     var rates =
         new Rates(node.rates(), node.loops(), settings.limits().connections(), store.isShared());
-    var local = new LocalClients(loops.getFirst(), directory);
+    var local = new LocalClients(loops.getFirst(), directory, store);
     var remote = new RemoteNodes(store, tree, dispatchers, distributors, local, rates);
     var documents = new DocumentChanges();
     var effects =

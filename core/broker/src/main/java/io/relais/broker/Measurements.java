@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class Measurements {
   private final Desk desk;
   private final NodeCounters counters;
   private final ListenerCounters listenerCounters;
+  private final RemoteNodes remote;
   private volatile SlowLimits slowLimits =
       new SlowLimits(Duration.ZERO, 100, Duration.ofMinutes(5));
 
@@ -39,7 +41,9 @@ public final class Measurements {
       IntSupplier connectionsMax,
       Desk desk,
       NodeCounters counters,
-      ListenerCounters listenerCounters) {
+      ListenerCounters listenerCounters,
+      RemoteNodes remote) {
+    this.remote = remote;
     this.store = store;
     this.tree = tree;
     this.loops = loops;
@@ -58,6 +62,11 @@ public final class Measurements {
   /// The number of dropped messages, for all reasons.
   public long droppedMessages() {
     return counters.drops();
+  }
+
+  /// The other nodes for which subscriptions on this node have lately had to wait.
+  public Set<String> delayingNodes() {
+    return remote.delayingNodes();
   }
 
   public ListenerCounters listenerCounters() {

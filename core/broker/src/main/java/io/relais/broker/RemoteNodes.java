@@ -310,6 +310,11 @@ final class RemoteNodes implements Bus.Receiver {
     }
   }
 
+  /// See [Barrier#delayingNodes].
+  Set<String> delayingNodes() {
+    return barrier.delayingNodes();
+  }
+
   /// See [Barrier#applied].
   long applied() {
     return barrier.applied();

@@ -163,7 +163,7 @@ final class OneLoop implements AutoCloseable {
             tree,
             dispatchers,
             distributors,
-            new LocalClients(loop, directory),
+            new LocalClients(loop, directory, store),
             new Rates(RateSettings.OFF, 1, 100, false));
     applied = new AppliedMessages(parts.distributor(), new Inflow());
     parts.distributor().start(distributors);

@@ -1,16 +1,16 @@
 package io.relais.cluster;
 
 import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.peer.Presence;
 import io.relais.runtime.Clock;
 import io.relais.storage.table.StoreFailure;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,16 +29,14 @@ final class CheckpointKeeper implements AutoCloseable {
   private static final long DUE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final Clock clock;
-  private final Checkpoints checkpoints;
-  private final CheckpointTransfer transfer;
+  private final CheckpointStorage checkpoints;
+  private final Supplier<Map<String, Presence>> others;
+  private final CopySources sources;
   private final Tables tables;
   private final Runnable wake;
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          Thread.ofPlatform().daemon().name("relais-checkpoints").factory());
+  private final ExecutorService thread;
   private final AtomicBoolean isMaking = new AtomicBoolean();
-  private final AtomicReference<@Nullable CompletableFuture<Position>> toLink =
-      new AtomicReference<>();
+  private volatile boolean isPrepared; // the applier links the files next
   private volatile @Nullable Exception failure;
   private volatile boolean hasFetched;
   private boolean closed; // guarded by this
@@ -46,18 +44,22 @@ final class CheckpointKeeper implements AutoCloseable {
   private long madeNanos;
 
   /// @param wake lets the applier call [#look] soon
+  /// @param thread is closed with this
   CheckpointKeeper(
-      Checkpoints checkpoints,
-      CheckpointTransfer transfer,
+      CheckpointStorage checkpoints,
+      Supplier<Map<String, Presence>> others,
       Tables tables,
       Runnable wake,
+      ExecutorService thread,
       Clock clock) {
     this.clock = clock;
     this.madeNanos = clock.nanos();
     this.checkpoints = checkpoints;
-    this.transfer = transfer;
+    this.others = others;
+    this.sources = new CopySources(clock);
     this.tables = tables;
     this.wake = wake;
+    this.thread = thread;
   }
 
   /// Any thread.
@@ -94,52 +96,29 @@ final class CheckpointKeeper implements AutoCloseable {
       return Position.NONE;
     }
     if (isMaking.compareAndSet(false, true)) {
-      thread.execute(this::make);
+      thread.execute(this::prepare);
     }
-    return transfer.needsLog() && !isDiskFull ? Position.NONE : newest;
+    return checkpoints.needsLog() && !isDiskFull ? Position.NONE : newest;
   }
 
-  private void make() {
+  private void prepare() {
     try {
-      transfer.release();
+      checkpoints.release();
       tables.prepareCheckpoint();
-      Position at = askApplier().join();
-      if (!at.equals(Position.NONE)) {
-        checkpoints.finish(at);
-      }
+      isPrepared = true;
+      wake.run();
     } catch (IOException | RuntimeException e) {
       failure = e;
-    } finally {
-      isMaking.set(false);
     }
-  }
-
-  private synchronized CompletableFuture<Position> askApplier() {
-    if (closed) {
-      return CompletableFuture.completedFuture(Position.NONE);
-    }
-    var linked = new CompletableFuture<Position>();
-    toLink.set(linked);
-    wake.run();
-    return linked;
   }
 
   /// Called between two entries.
   ///
   /// @throws StoreFailure if a checkpoint cannot be made
   void look(Position last) {
-    CompletableFuture<Position> linked = toLink.get();
-    if (linked != null) {
-      try {
-        boolean isNew = last.index() > checkpoints.newest().index();
-        if (isNew) {
-          checkpoints.begin(tables);
-        }
-        toLink.set(null);
-        linked.complete(isNew ? last : Position.NONE);
-      } catch (IOException e) {
-        failure = e;
-      }
+    if (isPrepared) {
+      isPrepared = false;
+      link(last);
     }
     Exception failed = failure;
     if (failed != null) {
@@ -147,9 +126,33 @@ final class CheckpointKeeper implements AutoCloseable {
     }
   }
 
-  /// Downloads the checkpoint of another node. The next opening of the state uses it. Any thread.
-  void fetch(String from) throws IOException {
-    String name = hasFetched ? "" : transfer.download(from);
+  private synchronized void link(Position last) {
+    if (closed || last.index() <= checkpoints.newest().index()) {
+      isMaking.set(false);
+      return;
+    }
+    try {
+      checkpoints.begin(tables);
+      thread.execute(() -> finish(last));
+    } catch (IOException e) {
+      failure = e;
+    }
+  }
+
+  private void finish(Position at) {
+    try {
+      checkpoints.finish(at);
+      isMaking.set(false);
+    } catch (IOException | RuntimeException e) {
+      failure = e;
+    }
+  }
+
+  /// Downloads a checkpoint, from another node than the leader if the leader's copy is damaged. The
+  /// next opening of the state uses it. The log calls this until it succeeds. Any thread.
+  void fetch(String leader) throws IOException {
+    String from = hasFetched ? null : sources.choose(leader, others.get());
+    String name = from == null ? "" : download(from, from.equals(leader));
     if (!name.isEmpty()) {
       synchronized (this) { // the log must not take it for one of this node
         closed = true;
@@ -158,6 +161,20 @@ final class CheckpointKeeper implements AutoCloseable {
       LOG.info("Copied the data of {}, because the log does not go back far enough", from);
       hasFetched = true;
       wake.run();
+    }
+  }
+
+  private String download(String from, boolean isLeader) throws IOException {
+    try {
+      String name = checkpoints.download(from, isLeader ? Position.NONE : checkpoints.newest());
+      if (name.isEmpty() && !isLeader) {
+        sources.onUnusable(from);
+      }
+      return name;
+    } catch (CheckpointStorage.DamagedCopy e) {
+      sources.onUnusable(from);
+      LOG.warn("{}. This node tries another source", e.getMessage());
+      return "";
     }
   }
 
@@ -171,10 +188,6 @@ final class CheckpointKeeper implements AutoCloseable {
   public void close() {
     synchronized (this) {
       closed = true;
-      CompletableFuture<Position> linked = toLink.getAndSet(null);
-      if (linked != null) {
-        linked.complete(Position.NONE);
-      }
     }
     thread.close();
   }

@@ -1,9 +1,12 @@
 package io.relais.cluster;
 
+import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.Transfers;
 import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.Tables;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -24,9 +27,10 @@ import org.slf4j.LoggerFactory;
 /// the other node can catch up afterwards, however long the download took.
 ///
 /// Owner: its monitor guards the offers. One thread at a time downloads.
-final class CheckpointTransfer {
+final class CheckpointTransfer implements CheckpointStorage {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointTransfer.class);
   private static final String KIND = "checkpoint";
+  private static final String REJECTION = "checkpoint is damaged";
   private static final Duration KEPT = Duration.ofMinutes(3);
   private static final int FILES_MAX = 100_000;
 
@@ -45,16 +49,40 @@ final class CheckpointTransfer {
   private final Clock clock;
   private final Checkpoints checkpoints;
   private final Transfers transfers;
+  private final StoreHealth health;
   private final Map<String, Offer> offers = new HashMap<>(); // by node
   private String downloading = ""; // the ID of the offer
 
-  CheckpointTransfer(Checkpoints checkpoints, Transfers transfers, Clock clock) {
+  CheckpointTransfer(
+      Checkpoints checkpoints, Transfers transfers, StoreHealth health, Clock clock) {
+    this.health = health;
     this.clock = clock;
     this.checkpoints = checkpoints;
     this.transfers = transfers;
     transfers.offer(
         Transfers.WHOLE_CHECKPOINT, (to, unused, out) -> send(to, "", Map.of(), false, out));
     transfers.offer(KIND, (to, in, out) -> send(to, in.readUTF(), readSizes(in), true, out));
+    transfers.offer(REJECTION, (from, unused, unused2) -> onRejected(from));
+  }
+
+  @Override
+  public Position newest() {
+    return checkpoints.newest();
+  }
+
+  @Override
+  public void begin(Tables tables) throws IOException {
+    checkpoints.begin(tables);
+  }
+
+  @Override
+  public void finish(Position at) throws IOException {
+    checkpoints.finish(at);
+  }
+
+  @Override
+  public void accept(String name) throws IOException {
+    checkpoints.accept(name);
   }
 
   // ---- sending
@@ -117,8 +145,31 @@ final class CheckpointTransfer {
     offer.endedNanos = clock.nanos();
   }
 
-  /// Whether another node needs the entries after an older checkpoint.
-  synchronized boolean needsLog() {
+  /// Verifies the offer here too, because the damage may have happened on the other node.
+  private void onRejected(String by) throws IOException {
+    Offer offer;
+    synchronized (this) {
+      offer = offers.get(by);
+      if (offer == null) {
+        return;
+      }
+      offer.readers++;
+    }
+    try {
+      checkpoints.verify(offer.folder);
+      LOG.warn("{} has received a damaged copy of intact data. Check its disk and memory", by);
+    } catch (StoreFailure e) {
+      if (!e.isDamage()) {
+        throw new IOException("The rejected checkpoint cannot be verified", e);
+      }
+      health.onDamage(e);
+    } finally {
+      leave(offer);
+    }
+  }
+
+  @Override
+  public synchronized boolean needsLog() {
     return offers.values().stream().anyMatch(one -> !isOver(one));
   }
 
@@ -126,8 +177,8 @@ final class CheckpointTransfer {
     return offer.readers == 0 && clock.nanos() - offer.endedNanos > KEPT.toNanos();
   }
 
-  /// Deletes the checkpoints that nobody has asked for lately.
-  void release() throws IOException {
+  @Override
+  public void release() throws IOException {
     List<Offer> over;
     synchronized (this) {
       over = offers.values().stream().filter(this::isOver).toList();
@@ -142,10 +193,32 @@ final class CheckpointTransfer {
 
   /// Fills [Checkpoints#download] with the newest checkpoint of another node. After a failure, the
   /// next call continues.
-  ///
-  /// @return its name, or an empty string if that node has none
-  String download(String from) throws IOException {
+  @Override
+  public String download(String from, Position after) throws IOException {
     Path into = checkpoints.download();
+    String name = receive(from, after, into);
+    try {
+      if (!name.isEmpty()) {
+        checkpoints.verify(into);
+      }
+      return name;
+    } catch (StoreFailure e) {
+      DataDirectory.delete(into);
+      reject(from);
+      throw new DamagedCopy(from, e);
+    }
+  }
+
+  /// A node of an older version ignores this.
+  private void reject(String source) {
+    try {
+      transfers.ask(source, REJECTION, (unused, unused2) -> true);
+    } catch (IOException e) {
+      LOG.warn("{} could not be told that its data is damaged: {}", source, e.toString());
+    }
+  }
+
+  private String receive(String from, Position after, Path into) throws IOException {
     PrivateFiles.createFolder(into);
     boolean continues = transfers.isKnownBy(from);
     String name =
@@ -162,6 +235,9 @@ final class CheckpointTransfer {
               }
               downloading = id;
               String sent = in.readUTF();
+              if (sent.isEmpty() || Checkpoints.position(sent).index() <= after.index()) {
+                return "";
+              }
               Transfers.receive(in, into);
               return sent;
             });

@@ -103,6 +103,11 @@ final class Checkpoints {
     return download;
   }
 
+  /// @throws StoreFailure if the files in this folder are damaged
+  void verify(Path checkpoint) throws IOException {
+    engine.verify(checkpoint);
+  }
+
   /// Completes a downloaded checkpoint. Before it is used, the log must be emptied, because the
   /// entries between its end and the checkpoint are missing. See [#useDownloaded].
   ///
@@ -124,6 +129,13 @@ final class Checkpoints {
     Path newest = all().getLast();
     Files.move(newest, path(position(newest)), StandardCopyOption.ATOMIC_MOVE);
     PrivateFiles.sync(folder);
+  }
+
+  /// Moves all checkpoints into a folder that does not exist yet.
+  synchronized void moveTo(Path target) throws IOException {
+    Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
+    PrivateFiles.createFolder(folder);
+    noteNewest();
   }
 
   synchronized void clear() throws IOException {

@@ -3,6 +3,7 @@ package io.relais.cluster;
 import io.relais.cluster.log.LogFailure;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.peer.NodeTls;
+import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Peers.Change;
 import io.relais.cluster.peer.Presence;
@@ -23,9 +24,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,11 +65,23 @@ public final class ClusterControl {
   /// @param sendAway disconnects all of them, without waiting
   public record Service(Supplier<String> address, Runnable sendAway) {}
 
+  /// The state of this node that outlasts the opening of its log.
+  interface Self {
+    Presence presence();
+
+    /// See [StepAside#refusesClients].
+    boolean refusesClients();
+
+    List<NodeProblem> problems();
+  }
+
   private final Clock clock;
+  private final LongConsumer pause;
+  private final Self self;
   private final ClusterSettings settings;
   private final String node;
   private final KnownMembers members;
-  private final Peers peers;
+  private final PeerView peers;
   private final ReplicatedLog log;
   private final Requests requests;
   private final SharedLimits limits;
@@ -80,11 +93,15 @@ public final class ClusterControl {
   ClusterControl(
       ClusterSettings settings,
       KnownMembers members,
-      Peers peers,
+      PeerView peers,
       ReplicatedLog log,
       Requests requests,
       State state,
-      Clock clock) {
+      Self self,
+      Clock clock,
+      LongConsumer pause) {
+    this.self = self;
+    this.pause = pause;
     this.clock = clock;
     this.settings = settings;
     this.node = settings.node();
@@ -99,7 +116,8 @@ public final class ClusterControl {
             state,
             requests.lane(Runnable::run),
             () -> node.equals(log.leader()),
-            clock);
+            clock,
+            pause);
   }
 
   SharedLimits limits() {
@@ -128,7 +146,7 @@ public final class ClusterControl {
   }
 
   boolean isServing() {
-    return service != null && !draining;
+    return service != null && !isDraining();
   }
 
   /// Where clients reach this node. Empty: unknown.
@@ -190,7 +208,30 @@ public final class ClusterControl {
   private void takeVote(String member) throws Refused {
     lockVoters();
     try {
+      Map<String, Presence> present = peers.presentNow();
+      Presence leaving = present.get(member);
+      // A node without data gives up a vote that it cannot use. A damaged one can still vote.
+      if (leaving != null
+          && leaving.health().isDamaged()
+          && joined().contains(member)
+          && !Majority.of(self.presence(), present.values())
+              .canRepair(member, Majority.voters(log))) {
+        throw new Refused("The other nodes cannot do without '" + member + "' yet");
+      }
       log.setMembers(joinedWithout(member));
+    } finally {
+      changingVoters.unlock();
+    }
+  }
+
+  /// On the leader: agrees that a member with a full disk leaves the log to the others.
+  private void letStepAside(String member) throws Refused {
+    lockVoters();
+    try {
+      var cluster = Majority.of(self.presence(), peers.presentNow().values());
+      if (!cluster.hasRoomWithout(member, log.status().voters())) {
+        throw new Refused("Without '" + member + "', the nodes with room are no majority");
+      }
     } finally {
       changingVoters.unlock();
     }
@@ -435,8 +476,7 @@ public final class ClusterControl {
   }
 
   private void drainThisNode() throws Refused {
-    Service own = service;
-    if (own == null) {
+    if (service == null) {
       throw new Refused("The node '" + node + "' is still starting");
     }
     requireOtherServer();
@@ -449,7 +489,7 @@ public final class ClusterControl {
         throw e;
       }
     }
-    handOver(own);
+    handOver();
     if (node.equals(log.leader())) {
       throw new Refused("The node '" + node + "' is draining, but is still the leader. Try again");
     }
@@ -465,13 +505,13 @@ public final class ClusterControl {
   public void drainToStop() {
     stopping = true;
     draining = true; // first, so that nodes that stop together do not choose each other
-    Service own = service;
-    if (own != null && !serving(peers.presentNow()).isEmpty()) {
-      handOver(own);
+    if (service != null && !serving(peers.presentNow()).isEmpty()) {
+      handOver();
     }
   }
 
-  private void handOver(Service own) {
+  /// Moves the leadership and the clients to other nodes.
+  void handOver() {
     LOG.info("This node is draining: its clients are sent to the other nodes");
     List<String> fit = successors(node, peers.present());
     if (node.equals(log.leader()) && !fit.isEmpty()) {
@@ -481,12 +521,19 @@ public final class ClusterControl {
         LOG.warn("This node could not hand over the leadership: {}", e.getMessage());
       }
     }
-    own.sendAway.run();
+    Service own = service;
+    if (own != null) {
+      own.sendAway.run();
+    }
   }
 
   /// Any thread, without waiting.
   public boolean isDraining() {
-    return draining;
+    return draining || self.refusesClients();
+  }
+
+  List<NodeProblem> problems() {
+    return self.problems();
   }
 
   /// The client address of another node that is ready, chosen at random. Null if there is none. Any
@@ -524,6 +571,7 @@ public final class ClusterControl {
       switch (change) {
         case RESIGN -> takeVote(member);
         case JOIN -> admit(member);
+        case STEP_ASIDE -> letStepAside(member);
         case REMOVE -> dismiss(member);
         case TRANSFER -> log.transferLeadership(member);
         case DRAIN -> drainThisNode();
@@ -551,7 +599,7 @@ public final class ClusterControl {
       if (clock.nanos() - start > most.toNanos() || Thread.currentThread().isInterrupted()) {
         return false;
       }
-      LockSupport.parkNanos(LOOKS_EACH_NANOS);
+      pause.accept(LOOKS_EACH_NANOS);
     }
     return true;
   }

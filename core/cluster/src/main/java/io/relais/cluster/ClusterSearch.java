@@ -1,7 +1,7 @@
 package io.relais.cluster;
 
 import io.relais.cluster.Membership.Phase;
-import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Presence.Standing;
 import io.relais.cluster.peer.Roster;
@@ -19,7 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,14 +33,15 @@ import org.slf4j.LoggerFactory;
 /// Owner: the thread that starts the node.
 final class ClusterSearch {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSearch.class);
-  private static final long LOOKS_EACH_MILLIS = 200;
   private static final int DISCOVERED_MAX = 32;
 
   private final ClusterSettings settings;
-  private final Peers peers;
+  private final PeerView peers;
+  private final RandomGenerator random;
   private volatile String waitsFor = "Looking for the other nodes";
 
-  ClusterSearch(ClusterSettings settings, Peers peers) {
+  ClusterSearch(ClusterSettings settings, PeerView peers, RandomGenerator random) {
+    this.random = random;
     this.settings = settings;
     this.peers = peers;
   }
@@ -50,50 +52,53 @@ final class ClusterSearch {
   }
 
   /// @param hasData whether this node has the data of a single node
-  Membership find(boolean hasData) throws IOException, InterruptedException {
-    while (true) {
-      Map<String, Presence> others = new TreeMap<>(peers.presentNow());
-      Set<String> silent = new TreeSet<>(settings.configured().names());
-      discover(others, silent);
-      silent.remove(settings.node());
-      silent.removeAll(others.keySet());
-      if (hasData) {
-        requireEmpty(others.values());
-      }
-      Presence member =
-          others.values().stream()
-              .filter(other -> other.standing() == Standing.MEMBER)
-              .max(Comparator.comparingLong(other -> other.roster().version()))
-              .orElse(null);
-      if (member == null) {
-        requireSameSettings(others.values());
-        if (silent.isEmpty() && creates(others.values(), hasData)) {
-          var first = new Roster(0, ClusterFormats.OWN.newest(), settings.configured().seats());
-          return new Membership(
-              Phase.CREATING, UUID.randomUUID(), settings.node(), first, settings.logType());
-        }
-        waitsFor =
-            silent.isEmpty()
-                ? "All nodes are running. Waiting for %s to create the cluster. If this takes long, its log says why"
-                    .formatted(creator(others.values()))
-                : "A new cluster starts when all nodes are running. Waiting for " + silent;
-      } else if (member.roster().has(settings.node())) {
-        var found =
-            new Membership(
-                Phase.JOINING,
-                UUID.fromString(member.cluster()),
-                settings.node(),
-                member.roster(),
-                member.logType());
-        found.check(settings);
-        return found;
-      } else {
-        waitsFor =
-            "This node is not a member of the cluster yet. Add it with `relais ctl cluster add %s %s`"
-                .formatted(settings.node(), Roster.written(settings.address()));
-      }
-      TimeUnit.MILLISECONDS.sleep(LOOKS_EACH_MILLIS);
+  /// @return null if the caller must try again later
+  @Nullable Membership find(boolean hasData) throws IOException {
+    Map<String, Presence> others = new TreeMap<>(peers.presentNow());
+    Set<String> silent = new TreeSet<>(settings.configured().names());
+    discover(others, silent);
+    silent.remove(settings.node());
+    silent.removeAll(others.keySet());
+    if (hasData) {
+      requireEmpty(others.values());
     }
+    Presence member =
+        others.values().stream()
+            .filter(other -> other.standing() == Standing.MEMBER)
+            .max(Comparator.comparingLong(other -> other.roster().version()))
+            .orElse(null);
+    if (member == null) {
+      requireSameSettings(others.values());
+      if (silent.isEmpty() && creates(others.values(), hasData)) {
+        var first = new Roster(0, ClusterFormats.OWN.newest(), settings.configured().seats());
+        return new Membership(
+            Phase.CREATING,
+            new UUID(random.nextLong(), random.nextLong()),
+            settings.node(),
+            first,
+            settings.logType());
+      }
+      waitsFor =
+          silent.isEmpty()
+              ? "All nodes are running. Waiting for %s to create the cluster. If this takes long, its log says why"
+                  .formatted(creator(others.values()))
+              : "A new cluster starts when all nodes are running. Waiting for " + silent;
+    } else if (member.roster().has(settings.node())) {
+      var found =
+          new Membership(
+              Phase.JOINING,
+              UUID.fromString(member.cluster()),
+              settings.node(),
+              member.roster(),
+              member.logType());
+      found.check(settings);
+      return found;
+    } else {
+      waitsFor =
+          "This node is not a member of the cluster yet. Add it with `relais ctl cluster add %s %s`"
+              .formatted(settings.node(), Roster.written(settings.address()));
+    }
+    return null;
   }
 
   /// Checks the configured nodes that the data of this node does not know. If they are another

@@ -23,6 +23,7 @@ final class EntryApplier implements AutoCloseable {
       "If every node ends there at each start, also with more heap, `relais cluster recover --skip %d` leaves it out";
 
   final NodeState own;
+  final Milestones milestones;
   private final State state;
   private final @Nullable AppliedMark mark;
   private final long unfinished;
@@ -37,6 +38,7 @@ final class EntryApplier implements AutoCloseable {
     this.state = own.state;
     this.clocks = new SystemClocks(own.logTimeMillis(), own.clock.millis());
     this.last = last;
+    this.milestones = new Milestones(last, state.logTimeMillis());
     this.mark = mark;
     this.unfinished = unfinished;
   }
@@ -93,6 +95,7 @@ final class EntryApplier implements AutoCloseable {
     state.commitLater(clocks.onEntry(entry.begin().node(), now, entry.wallMillis()));
     own.advanceTo(state.logTimeMillis());
     last = at;
+    milestones.onApplied(at, state.logTimeMillis());
     return isNew;
   }
 

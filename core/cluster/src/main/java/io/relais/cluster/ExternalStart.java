@@ -109,7 +109,7 @@ final class ExternalStart {
   /// A node that knows a leader has checked its own data against the log.
   private boolean copiesCheckpoint(UUID cluster) throws IOException, InterruptedException {
     for (Presence other : peers.presentNow().values()) {
-      String name = other.hasLeader() ? download(other.node()) : "";
+      String name = other.isHealthy() ? download(other.node()) : "";
       if (!name.isEmpty() && check(cluster, Checkpoints.position(name)) == Finding.PRESENT) {
         checkpoints.clear();
         checkpoints.accept(name);
@@ -122,7 +122,7 @@ final class ExternalStart {
 
   private String download(String from) throws IOException {
     try {
-      return transfer.download(from);
+      return transfer.download(from, Position.NONE);
     } catch (IOException e) {
       LOG.warn("The checkpoint of {} could not be fetched: {}", from, e.toString());
       return "";

@@ -11,8 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +35,7 @@ final class KnownMembers {
   private final ClusterSettings settings;
   private final Storage storage;
   private final Consumer<Throwable> failed;
-  private final CompletableFuture<Boolean> removed = new CompletableFuture<>();
+  private volatile boolean isRemoved;
   private volatile @Nullable Membership membership; // null: no cluster yet
   private Consumer<Roster> follower = unused -> {};
 
@@ -89,11 +87,7 @@ final class KnownMembers {
   }
 
   boolean isRemoved() {
-    return removed.isDone();
-  }
-
-  void whenRemoved(Runnable then, Executor by) {
-    var unused = removed.thenRunAsync(then, by);
+    return isRemoved;
   }
 
   synchronized void forget() {
@@ -133,7 +127,7 @@ final class KnownMembers {
       LOG.info("The cluster now uses format {}. Its members are {}", roster.format(), roster);
     }
     if (next.phase() == Phase.REMOVED) {
-      removed.complete(true);
+      isRemoved = true;
     }
   }
 

@@ -3,7 +3,6 @@ package io.relais.cluster;
 import io.relais.cluster.Requests.Read;
 import io.relais.cluster.Requests.Request;
 import io.relais.cluster.Requests.Submission;
-import io.relais.cluster.peer.Peers;
 import io.relais.storage.Command;
 import io.relais.storage.State;
 import io.relais.storage.StateSizes;
@@ -214,11 +213,6 @@ final class LocalOrder implements Order {
 
   @Override
   public @Nullable ClusterView cluster() {
-    return null;
-  }
-
-  @Override
-  public @Nullable Peers peers() {
     return null;
   }
 

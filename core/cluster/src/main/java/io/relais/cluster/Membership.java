@@ -32,8 +32,11 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster, String 
     COPYING,
     /// It has all data and votes.
     MEMBER,
-    /// Its data differs from that of a majority. It keeps the data until it has given up its vote.
+    /// Its data is damaged, or differs from that of a majority. It votes without applying entries
+    /// until the leader has taken its vote away.
     DIFFERING,
+    /// Its data directory is a copy, and the real member was running. It must never join.
+    CLONE,
     /// It was removed from the cluster. Its data must not be used again.
     REMOVED
   }
@@ -47,6 +50,11 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster, String 
     Roster.Seat after = newer.seats().get(node);
     boolean stays = before != null && after != null && before.since() == after.since();
     return new Membership(stays ? phase : Phase.REMOVED, cluster, node, newer, logType);
+  }
+
+  static String cloneAdvice(Path data) {
+    return "The data directory %s is a copy of that of a running member, so it cannot join the cluster. To add a node, give it an empty data directory and another node.id. To move the member, stop it, and copy its data directory again. To use the copy on its own, run `relais cluster recover` with a configuration that has no cluster"
+        .formatted(data.toAbsolutePath().normalize());
   }
 
   static boolean isIn(Path logFolder) {
@@ -103,6 +111,9 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster, String 
     Roster.Seat seat = roster.seats().get(node);
     if (seat == null || phase == Phase.REMOVED) {
       throw new NodeRemoved(data);
+    }
+    if (phase == Phase.CLONE) {
+      throw new IOException(cloneAdvice(data));
     }
     if (!logType.equals(settings.logType())) {
       throw new IOException(

@@ -9,7 +9,10 @@ import io.relais.storage.State;
 import io.relais.storage.table.StoreFailure;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +33,14 @@ final class NodeFiles {
   final Path tables;
   final Path logFolder;
   final Checkpoints checkpoints;
+  private final Path beforeRepair;
   private final Engines engines;
 
   NodeFiles(Path data, Engines engines) throws IOException {
     this.tables = data.resolve(TABLES);
     this.logFolder = data.resolve(LOG_FOLDER);
     this.checkpoints = new Checkpoints(data.resolve(CHECKPOINTS), engines.tables());
+    this.beforeRepair = data.resolve(DataDirectory.BEFORE_REPAIR);
     this.engines = engines;
   }
 
@@ -110,6 +115,56 @@ final class NodeFiles {
     PrivateFiles.createFolder(tables);
     try (Tables single = engines.openTables(tables)) {
       checkpoints.make(single, at);
+    }
+  }
+
+  boolean hasDataSetAside() {
+    return Files.exists(beforeRepair);
+  }
+
+  /// Empties the node for a repair, but keeps its files. If an unfinished repair has already set
+  /// files aside, those are kept instead. After a crash, another call finishes the work.
+  void setDataAside() throws IOException {
+    if (!hasTables() && checkpoints.newest().equals(Position.NONE) && !hasDataSetAside()) {
+      return;
+    }
+    LOG.info("The former data stays in {} until this node has a verified copy", beforeRepair);
+    PrivateFiles.createFolder(beforeRepair);
+    moveAside(tables);
+    if (!Files.exists(beforeRepair.resolve(CHECKPOINTS))) {
+      checkpoints.moveTo(beforeRepair.resolve(CHECKPOINTS));
+    }
+    checkpoints.clear();
+    syncMoves();
+    moveAside(logFolder); // last, because it has the membership, which says that this must be done
+    syncMoves();
+  }
+
+  private void moveAside(Path folder) throws IOException {
+    Path target = beforeRepair.resolve(folder.getFileName());
+    if (Files.exists(folder) && !Files.exists(target)) {
+      Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
+    }
+    DataDirectory.delete(folder);
+  }
+
+  private void syncMoves() throws IOException {
+    PrivateFiles.sync(beforeRepair);
+    PrivateFiles.sync(beforeRepair.resolveSibling("."));
+  }
+
+  /// The node has a copy of this cluster's data. Files from another cluster are kept.
+  void deleteDataSetAside(UUID cluster) throws IOException {
+    Membership former = Membership.read(beforeRepair.resolve(LOG_FOLDER));
+    if (former == null || former.cluster().equals(cluster)) {
+      DataDirectory.delete(beforeRepair);
+    } else {
+      // Under another name, so that this node does not count as damaged at each start.
+      Path kept = beforeRepair.resolveSibling("cluster-" + former.cluster());
+      Files.move(beforeRepair, kept, StandardCopyOption.ATOMIC_MOVE);
+      LOG.warn(
+          "{} has the data of this node from an earlier cluster. Delete it when you no longer need it",
+          kept);
     }
   }
 

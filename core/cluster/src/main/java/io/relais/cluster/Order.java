@@ -1,6 +1,5 @@
 package io.relais.cluster;
 
-import io.relais.cluster.peer.Peers;
 import io.relais.storage.StoreLimits;
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +43,6 @@ interface Order {
 
   /// See [Store#cluster].
   @Nullable ClusterView cluster();
-
-  /// The connections to the other nodes. Null on a single node.
-  @Nullable Peers peers();
 
   /// See [Store#incarnation].
   long incarnation();

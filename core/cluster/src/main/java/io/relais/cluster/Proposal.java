@@ -2,7 +2,7 @@ package io.relais.cluster;
 
 import io.relais.cluster.Requests.Request;
 import io.relais.cluster.log.ReplicatedLog;
-import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Receipt;
 import io.relais.runtime.Clock;
 import java.util.List;
@@ -47,7 +47,7 @@ final class Proposal {
 
   /// Tries to send it on this thread, which saves two switches of threads. It usually appears
   /// before anybody needs its receipt.
-  boolean offer(ReplicatedLog log, Peers peers) {
+  boolean offer(ReplicatedLog log, PeerView peers) {
     String leader = log.leader();
     attempt = new Attempt(leader, log.term());
     againAtNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS_MIN);

@@ -5,7 +5,7 @@ import io.relais.cluster.Requests.Request;
 import io.relais.cluster.Requests.Submission;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.log.ReplicatedLog.Position;
-import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Presence;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
@@ -102,7 +102,7 @@ final class ReplicatedOrder implements Order {
   private volatile long incarnation;
   private volatile boolean closed;
   private final @Nullable CheckpointKeeper checkpoints; // null: entries are never forgotten
-  private final @Nullable Peers peers;
+  private final @Nullable PeerView peers;
   private final @Nullable KnownMembers members;
   private final AbsentNodes absent;
   private final ReplicaCheck check;
@@ -128,7 +128,7 @@ final class ReplicatedOrder implements Order {
       Requests requests,
       ReplicatedLog.Source log,
       @Nullable CheckpointKeeper checkpoints,
-      @Nullable Peers peers,
+      @Nullable PeerView peers,
       @Nullable KnownMembers members,
       long reserveBytes) {
     this(
@@ -151,7 +151,7 @@ final class ReplicatedOrder implements Order {
       Requests requests,
       ReplicatedLog.Source log,
       @Nullable CheckpointKeeper checkpoints,
-      @Nullable Peers peers,
+      @Nullable PeerView peers,
       @Nullable KnownMembers members,
       long reserveBytes,
       ExecutorService sender,
@@ -207,7 +207,7 @@ final class ReplicatedOrder implements Order {
       return checkpoints == null ? Position.NONE : checkpoints.begin(space.isFull());
     }
 
-    /// The checkpoint is opened when the state starts again, see [#join].
+    /// The checkpoint is opened when the state starts again, see [#mustReopen].
     @Override
     public void fetchCheckpoint(String from) throws IOException {
       if (checkpoints != null) {
@@ -219,14 +219,18 @@ final class ReplicatedOrder implements Order {
   /// Applies entries until this node has caught up, and releases the sessions of its earlier runs.
   /// Called on the thread that starts the node.
   ///
-  /// @return false if a checkpoint of another node has arrived, or the log has closed itself
+  /// @return false if the state must be opened again first, see [#mustReopen]
   boolean join() throws InterruptedException {
-    while (!hasFetched() && !log.hasClosed()) {
-      if (joinStep(SENT_NANOS)) {
-        return true;
-      }
+    boolean hasJoined = false;
+    while (!hasJoined && !mustReopen()) {
+      hasJoined = joinStep(SENT_NANOS);
     }
-    return false;
+    return hasJoined;
+  }
+
+  /// Whether a checkpoint of another node has arrived, or the log has closed itself.
+  boolean mustReopen() {
+    return hasFetched() || log.hasClosed();
   }
 
   /// One step of [#join]. It applies at most one entry.
@@ -238,6 +242,7 @@ final class ReplicatedOrder implements Order {
     if (next != null) {
       apply(next);
     }
+    space.look(own.logTimeMillis());
     sendAgainIfLost();
     cancelEntryToFormerLeader();
     if (checkpoints != null) {
@@ -320,6 +325,18 @@ final class ReplicatedOrder implements Order {
   ///
   /// @return false if there was nothing to do
   boolean step(boolean isClosing) {
+    try {
+      return applyAndSend(isClosing);
+    } catch (StoreFailure e) {
+      if (!e.isDamage() || members == null || members.roster().names().size() == 1) {
+        throw e;
+      }
+      markAsWrong(members);
+      throw new StoreFailure(HealthMonitor.damaged(e.getMessage()), e);
+    }
+  }
+
+  private boolean applyAndSend(boolean isClosing) {
     Arrived next = arrived.poll();
     if (next != null) {
       apply(next);
@@ -644,18 +661,22 @@ final class ReplicatedOrder implements Order {
     if (majority.isEmpty()) {
       return;
     }
+    if (members != null) {
+      markAsWrong(members);
+    }
+    throw new StoreFailure(
+        "After entry %d of the log, the data of this node differs from that of %s. Check its disk and memory. At its next start, it copies their data"
+            .formatted(entry.report().index(), String.join(" and ", majority)));
+  }
+
+  private static void markAsWrong(KnownMembers members) {
     try {
-      if (members != null) {
-        members.enter(Membership.Phase.DIFFERING);
-      }
+      members.enter(Membership.Phase.DIFFERING);
     } catch (IOException e) {
       LOG.error(
           "This node could not mark its data as wrong. Move its data directory away before it starts again",
           e);
     }
-    throw new StoreFailure(
-        "After entry %d of the log, the data of this node differs from that of %s. Check its disk and memory. At its next start, it deletes its data and copies theirs"
-            .formatted(entry.report().index(), String.join(" and ", majority)));
   }
 
   /// The other nodes have taken away this node's sessions, and ignored its entry. It is sent again
@@ -760,7 +781,10 @@ final class ReplicatedOrder implements Order {
     Arrived next = arrived.peek();
     long applied = next == null ? status.given() : Math.min(status.given(), next.at.index() - 1);
     // A node whose disk hangs does not learn of commits.
-    long newest = Math.max(status.committed(), peers == null ? -1 : peers.appliedByOthers());
+    Map<String, Presence> others = peers == null ? Map.of() : peers.present();
+    long newest =
+        Math.max(
+            status.committed(), Majority.newestApplied(others, status.voters(), status.leader()));
     return new ClusterView(
         status.leader(),
         status.voters(),
@@ -795,16 +819,6 @@ final class ReplicatedOrder implements Order {
         ? null
         : "the cluster's log, for which a change has waited %d s; check the disks and the network"
             .formatted(waited / 1_000);
-  }
-
-  /// The index of the last entry that this node has applied. Any thread.
-  long applied() {
-    return entries.last().index();
-  }
-
-  @Override
-  public @Nullable Peers peers() {
-    return peers;
   }
 
   @Override

@@ -57,6 +57,11 @@ final class Requests {
     LockSupport.parkNanos(this, nanos);
   }
 
+  /// Whether a message was submitted and is not applied yet. Any thread.
+  boolean hasWaitingMessages() {
+    return waitingBytes.get() > 0 || offeredBytes.get() > 0;
+  }
+
   Lane lane(Executor loop) {
     return new LoopLane(loop);
   }

@@ -1,9 +1,8 @@
 package io.relais.cluster;
 
-import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Presence;
 import io.relais.runtime.Clock;
-import io.relais.runtime.Threads;
 import io.relais.storage.Command;
 import io.relais.storage.State;
 import io.relais.storage.StoreLimits;
@@ -11,9 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,29 +20,31 @@ import org.slf4j.LoggerFactory;
 /// configurations. A limit changes when all members run and want the same value. So a single file
 /// that is wrong changes nothing.
 ///
-/// Owner: any thread. It has a virtual thread from [#begin] to [#close].
-final class SharedLimits implements AutoCloseable {
+/// Owner: any thread. Only one thread calls [#step].
+final class SharedLimits {
   private static final Logger LOG = LoggerFactory.getLogger(SharedLimits.class);
-  private static final Duration LOOKS_EACH = Duration.ofMillis(500);
   private static final Duration START_MAX = Duration.ofSeconds(5);
   private static final Duration START_LOOKS_EACH = Duration.ofMillis(100);
 
   private final Clock clock;
   private final KnownMembers members;
-  private final Peers peers;
+  private final PeerView peers;
   private final State state;
   private final Lane lane;
   private final BooleanSupplier leads;
-  private final Thread thread = Threads.light().name("relais-limits").unstarted(this::run);
+  private final LongConsumer pause;
+  private volatile boolean mayChange; // the node has begun, and no change is in flight
   private volatile @Nullable StoreLimits wanted;
 
   SharedLimits(
       KnownMembers members,
-      Peers peers,
+      PeerView peers,
       State state,
       Lane lane,
       BooleanSupplier leads,
-      Clock clock) {
+      Clock clock,
+      LongConsumer pause) {
+    this.pause = pause;
     this.clock = clock;
     this.members = members;
     this.peers = peers;
@@ -76,9 +76,9 @@ final class SharedLimits implements AutoCloseable {
         first = agreed(others);
         break;
       }
-      LockSupport.parkNanos(START_LOOKS_EACH.toNanos());
+      pause.accept(START_LOOKS_EACH.toNanos());
     }
-    thread.start();
+    mayChange = true;
     return first;
   }
 
@@ -101,32 +101,22 @@ final class SharedLimits implements AutoCloseable {
     return state.limits().withAgreed(all);
   }
 
-  private void run() {
-    try {
-      while (true) {
-        Thread.sleep(LOOKS_EACH);
-        if (leads.getAsBoolean() && !agreed(peers.present()).equals(state.limits())) {
-          // Asks again, because older answers would undo what the API has just set.
-          set(agreed(peers.presentNow()));
-        }
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("This node does not compare its limits any more");
+  /// Call this from time to time. On the leader, it stores the limits that all nodes want.
+  void step() {
+    if (!mayChange || !leads.getAsBoolean() || agreed(peers.present()).equals(state.limits())) {
+      return;
     }
-  }
-
-  private void set(StoreLimits limits) throws InterruptedException {
+    // Asks again, because older answers would undo what the API has just set.
+    StoreLimits limits = agreed(peers.presentNow());
     if (!limits.equals(state.limits())) {
-      var applied = new CountDownLatch(1);
-      lane.submit(new Command.SetLimits(limits), unused -> applied.countDown());
+      mayChange = false;
+      lane.submit(new Command.SetLimits(limits), unused -> onChanged());
       lane.flush();
-      applied.await();
-      LOG.info("The limits of the store are now those that all nodes have in their configuration");
     }
   }
 
-  @Override
-  public void close() {
-    thread.interrupt();
+  private void onChanged() {
+    LOG.info("The limits of the store are now those that all nodes have in their configuration");
+    mayChange = true;
   }
 }

@@ -50,7 +50,7 @@ final class StartWatch {
   ///
   /// @param own null: the node has not found a cluster yet
   /// @param search why it has not found one
-  /// @param log why it cannot use an external log, or null
+  /// @param log what else it waits for, like an external log, or null
   /// @param hasLeader whether the cluster has a leader
   /// @param others the nodes that answer
   /// @param incompatible the members whose version does not fit, each with a message

@@ -19,6 +19,7 @@ import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
@@ -56,6 +57,9 @@ public final class Store implements AutoCloseable {
   private final Order order;
   private final Requests requests;
   private final Bus bus;
+  private final @Nullable Peers peers;
+  private final StoreHealth health;
+  private final Scrubber scrubber;
   private final @Nullable ClusterControl control;
   private final CalendarTime calendar;
   private final Thread applier;
@@ -68,8 +72,13 @@ public final class Store implements AutoCloseable {
       Requests requests,
       Order order,
       Bus bus,
+      @Nullable Peers peers,
       @Nullable ClusterControl control,
+      StoreHealth health,
       Consumer<Throwable> failed) {
+    this.peers = peers;
+    this.health = health;
+    this.scrubber = new Scrubber(own.tables, health, own.clock);
     this.node = node;
     this.bus = bus;
     this.control = control;
@@ -118,6 +127,8 @@ public final class Store implements AutoCloseable {
         new LocalOrder(node, own, requests, reserveBytes),
         Bus.NONE,
         null,
+        null,
+        new StoreHealth(),
         failed);
   }
 
@@ -144,7 +155,7 @@ public final class Store implements AutoCloseable {
             null,
             0);
     order.join();
-    return new Store(node, own, requests, order, log.bus(), null, failed);
+    return new Store(node, own, requests, order, log.bus(), null, null, new StoreHealth(), failed);
   }
 
   /// Starts to apply commands.
@@ -155,6 +166,9 @@ public final class Store implements AutoCloseable {
     prepare(limits, effects);
     requests.arriveAt(applier);
     applier.start();
+    if (durable) {
+      scrubber.start();
+    }
   }
 
   /// [#start] without the thread, for a caller that takes the steps of the order itself.
@@ -248,7 +262,6 @@ public final class Store implements AutoCloseable {
   /// @return empty if the node has not joined the cluster yet
   /// @throws IOException if it does not answer
   public String about(String other) throws IOException {
-    Peers peers = order.peers();
     if (peers == null) {
       throw new IOException("There is no connection to other nodes");
     }
@@ -257,7 +270,6 @@ public final class Store implements AutoCloseable {
 
   /// Sets the answer to [#about] for the other nodes.
   public void tellAbout(Supplier<String> about) {
-    Peers peers = order.peers();
     if (peers != null) {
       peers.tellAbout(about);
     }
@@ -265,7 +277,6 @@ public final class Store implements AutoCloseable {
 
   /// Copies files between the nodes. Null on a single node, and on a node that brings its own log.
   public @Nullable Transfers transfers() {
-    Peers peers = order.peers();
     return peers == null ? null : peers.transfers();
   }
 
@@ -378,11 +389,37 @@ public final class Store implements AutoCloseable {
     Documents.purge(own.tables);
   }
 
-  /// Copies the store while it is in use. Any thread. This takes as long as the disk needs.
+  /// Copies the store while it is in use, and verifies the copy. Any thread. This takes as long as
+  /// the disk needs to read the whole store.
   ///
   /// @param into a folder that does not exist yet, on the same disk
+  /// @throws StoreFailure also if the store is damaged
   public void checkpoint(Path into) {
-    own.tables.checkpoint(into);
+    try {
+      own.tables.checkpoint(into);
+      own.tables.verifyCheckpoint(into);
+    } catch (StoreFailure e) {
+      if (e.isDamage()) {
+        health.onDamage(e);
+      }
+      throw e;
+    }
+  }
+
+  /// Any thread.
+  public StoreHealth health() {
+    return health;
+  }
+
+  /// What is wrong with the members of the cluster, including this node. Empty on a single node.
+  /// Any thread.
+  public List<NodeProblem> nodeProblems() {
+    return control == null ? List.of() : control.problems();
+  }
+
+  /// Whether a lane has flushed a message that this node has not applied yet. Any thread.
+  public boolean hasWaitingMessages() {
+    return requests.hasWaitingMessages();
   }
 
   /// Whether messages are refused because the disk is nearly full. Any thread.
@@ -423,9 +460,7 @@ public final class Store implements AutoCloseable {
   /// Applies everything that was submitted, then stops. After this call, nothing may be submitted.
   @Override
   public void close() {
-    if (control != null) {
-      control.limits().close();
-    }
+    scrubber.close();
     closing = true;
     LockSupport.unpark(applier);
     try {

@@ -2,6 +2,7 @@ package io.relais.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.cluster.peer.Health;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Roster;
 import java.time.Duration;
@@ -76,6 +77,7 @@ class SlowNodesTest {
         2,
         applied,
         0,
-        null);
+        null,
+        Health.UNKNOWN);
   }
 }

@@ -9,6 +9,7 @@ import io.relais.cluster.Store;
 import io.relais.node.feature.Meters;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
+import io.relais.storage.table.StoreFailure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ public final class Backups {
               .orElse(reader -> reader.read(List.of()));
       Backup.write(
           data.resolve(DataDirectory.BACKUP),
-          store::checkpoint,
+          into -> checkpoint(store, into),
           history,
           () -> Json.MAPPER.writeValueAsBytes(node.secrets().forBackup(passphrase)),
           to);
@@ -61,6 +62,19 @@ public final class Backups {
       }
     } finally {
       one.release();
+    }
+  }
+
+  private static void checkpoint(Store store, Path into) {
+    try {
+      store.checkpoint(into);
+    } catch (StoreFailure e) {
+      if (!e.isDamage()) {
+        throw e;
+      }
+      throw ApiException.conflict(
+          "The store is damaged, so a backup could not be restored. %s. Keep your earlier backups"
+              .formatted(e.getMessage()));
     }
   }
 

@@ -60,6 +60,12 @@ public final class DataDirectory implements AutoCloseable {
   /// Marks a copy that must not reach other systems.
   public static final String ISOLATED = "isolated";
 
+  /// The former data of a cluster member, until it has a verified copy from another node.
+  public static final String BEFORE_REPAIR = "before-repair";
+
+  /// The last known IP addresses of the members of a cluster.
+  public static final String ADDRESSES = "addresses";
+
   private static final Set<String> OURS =
       Set.of(
           LOCK,
@@ -79,6 +85,8 @@ public final class DataDirectory implements AutoCloseable {
           "checkpoints",
           "checkpoints.sent",
           "checkpoint.new",
+          BEFORE_REPAIR,
+          ADDRESSES,
           "recovery",
           "recovery.new");
 

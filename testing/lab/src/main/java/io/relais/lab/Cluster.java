@@ -41,6 +41,7 @@ final class Cluster {
   private final History history;
   private final List<Node> nodes = new ArrayList<>();
   private final Certificates certificates;
+  private final Dns dns;
   private final Path file;
   private final Map<Integer, Integer> moves = new ConcurrentHashMap<>(); // by node
   private final Api api = new Api();
@@ -51,6 +52,7 @@ final class Cluster {
     this.options = options;
     this.history = history;
     this.certificates = new Certificates(home, program);
+    this.dns = new Dns(home, options.nodes);
     // Always a file, so that the nodes do not find one by themselves.
     this.file =
         options.configuration != null
@@ -58,7 +60,7 @@ final class Cluster {
             : Files.writeString(home.resolve("empty.yaml"), "{}\n");
     for (int number = 1; number <= options.nodes; number++) {
       int own = number;
-      nodes.add(new Node(number, home, network, history, program, () -> settings(own)));
+      nodes.add(new Node(number, home, network, dns, history, program, () -> settings(own)));
     }
   }
 
@@ -72,7 +74,7 @@ final class Cluster {
             "store=disk",
             "listeners.0.allow-anonymous=true",
             "admin.bind=0.0.0.0:" + Api.PORT,
-            "cluster.bind=" + peerAddress(number),
+            "cluster.bind=" + Network.address(number) + ":" + peerPort(number),
             IntStream.rangeClosed(1, options.nodes)
                 .filter(member -> member <= VOTERS_MAX || member == number)
                 .mapToObj(member -> Node.name(member) + "=" + peerAddress(member))
@@ -85,7 +87,7 @@ final class Cluster {
   }
 
   private String peerAddress(int number) {
-    return Network.address(number) + ":" + peerPort(number);
+    return Dns.hostName(number) + ":" + peerPort(number);
   }
 
   int peerPort(int number) {
@@ -99,6 +101,10 @@ final class Cluster {
 
   Certificates certificates() {
     return certificates;
+  }
+
+  Dns dns() {
+    return dns;
   }
 
   List<Node> nodes() {

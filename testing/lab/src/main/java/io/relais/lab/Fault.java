@@ -32,6 +32,9 @@ enum Fault {
   LOST_MAJORITY(true),
   LARGE_MESSAGE(true),
   NEW_AUTHORITY(true),
+  BIT_FLIP(true),
+  SNAPSHOTS(true),
+  DNS_OUTAGE(true),
 
   /// Happens once, in the first round of a run with `--previous`.
   UPGRADE(true);
@@ -52,6 +55,7 @@ enum Fault {
   boolean isRolling() {
     return switch (this) {
       case ROLLING_RESTART, UPGRADE, MOVE, LOST_MAJORITY, LARGE_MESSAGE, NEW_AUTHORITY -> true;
+      case BIT_FLIP, SNAPSHOTS, DNS_OUTAGE -> true;
       default -> false;
     };
   }

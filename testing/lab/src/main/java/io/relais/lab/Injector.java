@@ -67,6 +67,7 @@ final class Injector {
     List<Node> victims = victims();
     Node one = victims.getFirst();
     var procedures = new Procedures(cluster, program, leader);
+    var sicknesses = new Sicknesses(cluster, random);
     return switch (fault) {
       case KILL -> kill(List.of(one));
       case KILL_MAJORITY -> kill(voters(victims, cluster.voters().size() / 2 + 1));
@@ -93,6 +94,9 @@ final class Injector {
       case MOVE -> procedures.move(random.nextBoolean() ? victims : List.of(one));
       case LOST_MAJORITY -> procedures.loseMajority();
       case NEW_AUTHORITY -> procedures.changeAuthority();
+      case BIT_FLIP -> sicknesses.flipBit(one, victims.get(1));
+      case SNAPSHOTS -> sicknesses.restoreSnapshots(one);
+      case DNS_OUTAGE -> sicknesses.failDns(leader);
       case LARGE_MESSAGE -> procedures.publishLarge(one, network, client);
     };
   }

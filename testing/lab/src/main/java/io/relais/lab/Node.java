@@ -38,6 +38,7 @@ final class Node {
   private final Path folder;
   private final Path log;
   private final Network network;
+  private final Dns dns;
   private final History history;
   private final Supplier<List<String>> options;
   private final Path faketime = findFaketime();
@@ -52,6 +53,7 @@ final class Node {
       int number,
       Path home,
       Network network,
+      Dns dns,
       History history,
       List<String> program,
       Supplier<List<String>> options)
@@ -60,6 +62,7 @@ final class Node {
     this.folder = home.resolve(name());
     this.log = home.resolve(name() + ".log");
     this.network = network;
+    this.dns = dns;
     this.history = history;
     this.program = program;
     this.options = options;
@@ -91,6 +94,10 @@ final class Node {
 
   synchronized FaultyDisk disk() {
     return disk;
+  }
+
+  synchronized Path data() {
+    return disk.watched().resolve("data");
   }
 
   /// Takes effect at the next start.
@@ -128,6 +135,7 @@ final class Node {
     variables.put("FAKETIME_DONT_FAKE_MONOTONIC", "1");
     variables.put("FAKETIME_FORCE_MONOTONIC_FIX", "0");
     variables.put("NO_FAKE_STAT", "1");
+    variables.put("JAVA_TOOL_OPTIONS", dns.jvmOption());
     variables.put("RELAIS_ADMIN_PASSWORD", Api.PASSWORD);
     // In a session of its own, so that Ctrl-C reaches only the lab.
     List<String> command = new ArrayList<>(List.of("setsid", "env"));
@@ -135,7 +143,7 @@ final class Node {
     command.addAll(program);
     command.addAll(List.of(words));
     command.addAll(options.get());
-    command.addAll(List.of("--set", "data=" + disk.watched().resolve("data")));
+    command.addAll(List.of("--set", "data=" + data()));
     return new ProcessBuilder(on.command(command))
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -271,6 +279,28 @@ final class Node {
   synchronized void replaceDisk() throws IOException {
     deleteDisk();
     disk = new FaultyDisk(Files.createDirectory(folder.resolve("storage")));
+  }
+
+  /// Copies the data directory of a running node at one instant, as a volume snapshot does.
+  synchronized void takeSnapshot() throws IOException, InterruptedException {
+    String snapshot = folder.resolve("snapshot").toString();
+    Commands.run("rm", "-rf", snapshot);
+    signal("STOP");
+    try {
+      while (isRunning()) {
+        Thread.sleep(10);
+      }
+      Commands.run("cp", "-a", data().toString(), snapshot);
+    } finally {
+      signal("CONT");
+    }
+  }
+
+  /// Gives a stopped node the disk from [#takeSnapshot].
+  synchronized void restoreSnapshot() throws IOException {
+    replaceDisk();
+    Files.move(folder.resolve("snapshot"), data());
+    disk.adopt();
   }
 
   synchronized void deleteDisk() {

@@ -1,7 +1,13 @@
 package io.relais.cluster;
 
+import static java.util.Objects.requireNonNull;
+
+import io.relais.cluster.log.LogServer;
 import io.relais.cluster.log.ReplicatedLog;
-import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.peer.Bus;
+import io.relais.cluster.peer.PeerChecks;
+import io.relais.cluster.peer.PeerView;
+import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Roster;
 import io.relais.runtime.Clock;
 import io.relais.storage.Command;
@@ -13,140 +19,189 @@ import io.relais.storage.Queues;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.Cursor;
-import io.relais.storage.table.HeapTables;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.AbstractExecutorService;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
-/// The real [Store] of a node, wired like that of a [ClusterNode], but without threads, files and
-/// sockets. The simulation takes the steps of its applier.
+/// The real [ClusterMember] of a node with its [Store], wired like in a [ClusterNode], but without
+/// threads, files and sockets. The simulation takes the steps of its start, its applier and its
+/// health checks.
 ///
 /// Owner: the simulation's thread.
 public final class SteppedStore {
-  /// What a node keeps from one start to the next.
-  public static final class Disk {
-    private final HeapTables tables = new HeapTables();
-    private Position applied = Position.NONE;
-    private Membership membership;
+  static final long RESERVE_BYTES = 256 << 20;
+  private static final long CATCH_UP_MILLIS = 10;
 
-    public Disk(String node, Roster roster) {
-      membership = new Membership(Membership.Phase.MEMBER, new UUID(0, 0), node, roster, "raft");
-    }
+  /// What the simulation provides to a node.
+  public interface Surroundings {
+    /// Lets the node answer the others, and check on them.
+    PeerChecks connect(Peers.Duties duties);
 
-    public Roster roster() {
-      return membership.roster();
-    }
+    PeerView peers();
 
-    public boolean isRemoved() {
-      return membership.phase() == Membership.Phase.REMOVED;
-    }
+    /// @throws IOException if that member cannot be reached now
+    SteppedStore reach(String member) throws IOException;
 
-    public long appliedIndex() {
-      return applied.index();
-    }
+    /// @param createsCluster whether the node is the first voter, if the log is new
+    ReplicatedLog openLog(ReplicatedLog.Replica replica, boolean createsCluster);
+
+    void afterLatency(Runnable task);
+
+    /// Lets the rest of the simulation run while the caller waits.
+    void pause(long millis);
+
+    Effects effects();
+
+    void sendClientsAway();
   }
 
-  private final Disk disk;
-  private final Effects effects;
-  private final KnownMembers members;
-  private final EntryApplier entries;
-  private final ReplicatedOrder order;
-  private final Store store;
-  private boolean hasJoined;
+  final SimulatedMachine machine;
+  private final SimulatedDisk disk;
+  private final Surroundings surroundings;
+  private final StoreHealth health = new StoreHealth();
+  private final ClusterMember member;
+  private final Clock clock;
+  private final String node;
+  private @Nullable Store store;
 
+  /// @param configured the members in the configuration of the node, including itself
+  /// @param externalLog null: the nodes keep the log themselves
+  /// @throws IOException if the disk does not fit the configuration
   public SteppedStore(
-      Disk disk,
-      InetSocketAddress address,
-      ReplicatedLog.Source log,
-      Effects effects,
+      String node,
+      SimulatedDisk disk,
+      Roster configured,
+      @Nullable LogServer externalLog,
+      Surroundings surroundings,
       Clock clock,
-      RandomGenerator random) {
+      RandomGenerator random)
+      throws IOException {
+    this.node = node;
     this.disk = disk;
-    this.effects = effects;
-    String node = disk.membership.node();
+    this.surroundings = surroundings;
+    this.clock = clock;
+    InetSocketAddress address = requireNonNull(configured.addresses().get(node));
     var settings =
         new ClusterSettings(
             node,
             address,
             address,
-            disk.roster(),
+            configured,
             null,
             null,
             Path.of(node),
             Duration.ZERO,
-            0,
-            null);
-    try {
-      members =
-          new KnownMembers(
-              settings, disk.membership, next -> disk.membership = next, SteppedStore::fail);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    var own = new NodeState(disk.tables, clock);
-    members.learn(own.state.documents());
-    var requests = new Requests();
-    entries = new EntryApplier(own, disk.applied, null, -1);
-    order =
-        new ReplicatedOrder(
-            node, entries, requests, log, null, null, members, 0, new SameThread(), random);
-    store = new Store(node, own, requests, order, log.bus(), null, SteppedStore::fail);
+            RESERVE_BYTES,
+            externalLog);
+    var members =
+        new KnownMembers(
+            settings, disk.membership, next -> disk.membership = next, SteppedStore::fail);
+    machine = new SimulatedMachine(disk, surroundings, health, clock, random);
+    member = new ClusterMember(settings, members, machine, health, clock);
   }
 
   private static void fail(Throwable cause) {
     throw new IllegalStateException(cause);
   }
 
-  /// Applies at most one entry.
+  /// Takes one step of the start, or applies at most one entry.
   ///
   /// @return the milliseconds until the next step, unless an entry or a request arrives
-  public long step() {
-    boolean isBusy = hasJoined ? order.step(false) : joinStep();
-    disk.applied = entries.last();
-    return isBusy ? 0 : TimeUnit.NANOSECONDS.toMillis(order.pauseNanos());
+  /// @throws IOException or [StoreFailure] if the process exits
+  public long step() throws IOException {
+    try {
+      if (store == null) {
+        return startStep();
+      }
+      ReplicatedOrder order = open().order();
+      return order.step(false) ? 0 : TimeUnit.NANOSECONDS.toMillis(order.pauseNanos());
+    } finally {
+      machine.noteApplied();
+    }
   }
 
-  private boolean joinStep() {
+  private long startStep() throws IOException {
+    Duration pause;
     try {
-      hasJoined = order.joinStep(0);
+      pause = member.startStep();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      fail(e);
+      throw new IllegalStateException(e);
     }
-    if (hasJoined) {
-      store.prepare(StoreLimits.defaults(), effects);
+    ClusterMember.Open open = member.started();
+    if (open == null) {
+      // A real node would wait for an entry within the step.
+      return pause.isZero() ? CATCH_UP_MILLIS : pause.toMillis();
     }
-    return hasJoined;
+    store =
+        new Store(
+            node,
+            open.state(),
+            open.requests(),
+            open.order(),
+            Bus.NONE,
+            null,
+            open.control(),
+            health,
+            SteppedStore::fail);
+    store.prepare(StoreLimits.defaults(), surroundings.effects());
+    open.control().serve(new ClusterControl.Service(() -> "", surroundings::sendClientsAway));
+    return 0;
+  }
+
+  /// @return the milliseconds until the next call
+  /// @throws IOException if the process exits
+  public long watch() throws IOException {
+    if (store != null) {
+      member.watch();
+    }
+    return ClusterMember.WATCH_PERIOD.toMillis();
+  }
+
+  /// Runs one pass of the real [Scrubber].
+  public void scrub() {
+    if (store != null) {
+      var waits = new ArrayDeque<>(List.of(true));
+      new Scrubber(open().state().tables, health, clock).run(_ -> waits.poll() != null);
+    }
+  }
+
+  private ClusterMember.Open open() {
+    return requireNonNull(member.started());
   }
 
   public boolean hasJoined() {
-    return hasJoined;
+    return store != null;
   }
 
   public Store store() {
-    return store;
+    return requireNonNull(store);
   }
 
-  public Command change(Roster next) {
-    return members.change(next);
+  public ClusterControl control() {
+    return open().control();
   }
 
-  public void learn(Roster roster) {
-    members.learn(roster);
+  /// What a node that has not joined would write to its log.
+  public String waitsFor() {
+    StartWatch.Situation situation = member.situation(null);
+    return situation.own() == null
+        ? situation.search()
+        : situation.own().phase() + " " + Objects.toString(situation.log(), "");
   }
 
   /// What must be the same on all nodes that have applied the same entries.
   public List<String> records() {
-    List<String> records = new ArrayList<>(List.of("digest " + entries.own.state.digest()));
+    List<String> records = new ArrayList<>(List.of("digest " + open().state().state.digest()));
     HexFormat hex = HexFormat.of();
     try (Cursor cursor = disk.tables.cursor(new byte[0], new byte[] {-1})) {
       for (; cursor.isValid(); cursor.next()) {
@@ -172,40 +227,5 @@ public final class SteppedStore {
       format = Math.max(format, CommandCodec.formatOf(written.array()[0]));
     }
     return format;
-  }
-
-  private static final class SameThread extends AbstractExecutorService {
-    private boolean isShutdown;
-
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
-
-    @Override
-    public void shutdown() {
-      isShutdown = true;
-    }
-
-    @Override
-    public List<Runnable> shutdownNow() {
-      shutdown();
-      return List.of();
-    }
-
-    @Override
-    public boolean isShutdown() {
-      return isShutdown;
-    }
-
-    @Override
-    public boolean isTerminated() {
-      return isShutdown;
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) {
-      return isShutdown;
-    }
   }
 }

@@ -13,6 +13,7 @@ import io.relais.broker.view.HeldBytes;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.Replication;
 import io.relais.cluster.Store;
+import io.relais.cluster.StoreHealth;
 import io.relais.cluster.TimeCounts;
 import io.relais.node.feature.Meters;
 import io.relais.rest.http.Refusals;
@@ -22,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 
@@ -88,6 +90,17 @@ public final class Metrics {
         "1 while the disk is nearly full",
         broker,
         b -> b.store().isDiskFull() ? 1 : 0);
+    StoreHealth health = broker.store().health();
+    gauge(
+        "store.damaged",
+        "1 if the store of this node is known to be damaged",
+        health,
+        h -> h.damage() == null ? 0 : 1);
+    gauge(
+        "store.scrub.last.clean.timestamp.seconds",
+        "When a scrub last found all table files intact; 0: not since the start",
+        health,
+        h -> (double) TimeUnit.MILLISECONDS.toSeconds(h.cleanScrubMillis()));
     held("strangers", broker, HeldBytes::strangers);
     held("senders", broker, HeldBytes::senders);
     FunctionCounter.builder("relais.store.syncs", broker.store().syncs(), syncs -> syncs.count())

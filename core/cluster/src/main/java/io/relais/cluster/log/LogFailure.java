@@ -6,7 +6,19 @@ import org.jspecify.annotations.Nullable;
 public final class LogFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean isDamage;
+
   public LogFailure(String message, @Nullable Throwable cause) {
+    this(message, cause, false);
+  }
+
+  public LogFailure(String message, @Nullable Throwable cause, boolean isDamage) {
     super(message, cause);
+    this.isDamage = isDamage;
+  }
+
+  /// Whether entries that this node has stored are corrupt or missing.
+  public boolean isDamage() {
+    return isDamage;
   }
 }

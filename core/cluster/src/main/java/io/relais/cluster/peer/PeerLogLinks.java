@@ -3,6 +3,7 @@ package io.relais.cluster.peer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// [LogLinks] on the port of the [Peers], with their TLS and their checks of who connects.
@@ -26,7 +27,9 @@ final class PeerLogLinks implements LogLinks {
   }
 
   private final Peers peers;
+  private final Set<Link> links = ConcurrentHashMap.newKeySet();
   private volatile LogLinks.@Nullable Server server;
+  private volatile boolean isPaused;
 
   PeerLogLinks(Peers peers) {
     this.peers = peers;
@@ -34,7 +37,31 @@ final class PeerLogLinks implements LogLinks {
 
   @Override
   public LogLinks.Line open(String member) throws IOException {
-    return new Open(peers.openWatched(member, Peers.Request.LOG));
+    requireActive();
+    return track(peers.openWatched(member, Peers.Request.LOG));
+  }
+
+  private void requireActive() throws IOException {
+    if (isPaused) {
+      throw new IOException("This node has stepped aside");
+    }
+  }
+
+  private Open track(Link link) {
+    links.removeIf(other -> other.plain.isClosed());
+    links.add(link);
+    if (isPaused) {
+      Peers.close(link);
+    }
+    return new Open(link);
+  }
+
+  /// See [PeerView#pauseLog].
+  void pause(boolean next) {
+    isPaused = next;
+    if (next) {
+      links.forEach(Peers::close);
+    }
   }
 
   @Override
@@ -49,8 +76,9 @@ final class PeerLogLinks implements LogLinks {
 
   void answer(String member, Link link) throws IOException {
     LogLinks.Server own = server;
+    requireActive();
     if (own != null) {
-      Link.readPromptly("relais-log-from-" + member, () -> own.serve(new Open(link)));
+      Link.readPromptly("relais-log-from-" + member, () -> own.serve(track(link)));
     }
   }
 }

@@ -8,16 +8,12 @@ import io.relais.storage.table.StoreFailure;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -37,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// to check on it. Limits: [#STRANGERS_MAX] connections that have not said what they want, and a
 /// few of each node for each [Request]. A node that stops sending or reading in the middle of a
 /// request is disconnected, see [Link].
-public final class Peers implements AutoCloseable {
+public final class Peers implements PeerView, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
   /// The number of kinds of requests that this version knows.
@@ -58,6 +54,8 @@ public final class Peers implements AutoCloseable {
   private static final int CHECKS_EACH_MILLIS = 500;
   private static final int CHECKS_APART_MILLIS = 20; // at least
   private static final int CHECK_MILLIS = 1_000; // after that, the node counts as silent
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration BIND_LOOKUP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration WARNS_EACH = Duration.ofSeconds(30);
 
   /// What a node can ask another one to do. Each change concerns one member.
@@ -73,7 +71,10 @@ public final class Peers implements AutoCloseable {
     /// To the member itself.
     DRAIN,
     /// To the member itself: it should accept clients again.
-    RESUME
+    RESUME,
+    /// To the leader: the disk of the member is nearly full, and it wants to leave the log to the
+    /// others.
+    STEP_ASIDE
   }
 
   /// Answers the requests of other nodes.
@@ -128,27 +129,40 @@ public final class Peers implements AutoCloseable {
   }
 
   private final String node;
-  private volatile Map<String, InetSocketAddress> addresses = Map.of();
   private final Set<String> checked = new TreeSet<>(); // guarded by this
   private final @Nullable NodeTls tls;
   private final Duties duties;
+  private final HostResolver resolver;
+  private final PeerChecks checks;
   private final ServerSocket server;
   private final LinkBus bus;
   private final EntryLinks entryLinks = new EntryLinks(this);
   private final PeerLogLinks logLinks = new PeerLogLinks(this);
   private final Transfers transfers = new Transfers(this);
   private final Set<Link> watched = ConcurrentHashMap.newKeySet(); // closed if they are stuck
-  private final Map<String, InetSocketAddress> otherAddresses = new ConcurrentHashMap<>();
   private final Map<String, Semaphore> wakes = new ConcurrentHashMap<>(); // for the checks
-  private final Map<String, Long> silentSinceNanos = new ConcurrentHashMap<>();
   private final Guests guests = new Guests();
   private volatile Supplier<String> about = () -> "";
-  private volatile BiConsumer<String, InetSocketAddress> found = (unused, unused2) -> {};
-  private final Map<String, Presence> present = new ConcurrentHashMap<>();
-  private final Map<String, String> incompatible = new ConcurrentHashMap<>();
   private volatile boolean closed;
   private final Clock clock = Clock.SYSTEM; // as the timeouts of its sockets
   private final Interval warnings = new Interval(clock, WARNS_EACH);
+
+  /// For a node that does not remember IP addresses from one start to the next.
+  public Peers(
+      String node,
+      InetSocketAddress bind,
+      Map<String, InetSocketAddress> addresses,
+      @Nullable NodeTls tls,
+      Duties duties)
+      throws IOException {
+    this(
+        node,
+        bind,
+        addresses,
+        tls,
+        duties,
+        new HostResolver(HostResolver::lookUpInSystem, Map.of(), unused -> {}, Clock.SYSTEM));
+  }
 
   /// Starts to answer other nodes, and to check on them.
   ///
@@ -160,16 +174,19 @@ public final class Peers implements AutoCloseable {
       InetSocketAddress bind,
       Map<String, InetSocketAddress> addresses,
       @Nullable NodeTls tls,
-      Duties duties)
+      Duties duties,
+      HostResolver resolver)
       throws IOException {
+    this.resolver = resolver;
     this.tls = tls;
     this.node = node;
     this.duties = duties;
+    this.checks = new PeerChecks(node, duties, new CheckRequests(), resolver, clock);
     this.bus = new LinkBus(node, new Dialer());
     this.server = new ServerSocket();
     server.setReuseAddress(true);
     try {
-      server.bind(new InetSocketAddress(bind.getHostString(), bind.getPort()), BACKLOG);
+      server.bind(resolver.resolveAnew(bind, BIND_LOOKUP_TIMEOUT), BACKLOG);
     } catch (IOException e) {
       server.close();
       throw new IOException(
@@ -183,13 +200,10 @@ public final class Peers implements AutoCloseable {
 
   /// Starts to talk to new members, and disconnects those that were removed. Does not wait.
   public synchronized void setMembers(Map<String, InetSocketAddress> members) {
-    addresses = Map.copyOf(members);
+    checks.setMembers(members);
     bus.setNodes(members.keySet());
     for (String other : checked) {
       if (!members.containsKey(other)) {
-        present.remove(other);
-        silentSinceNanos.remove(other);
-        otherAddresses.remove(other);
         entryLinks.close(other);
         guests.leaveAll(kind(other, Request.ENTRY));
         guests.leaveAll(kind(other, Request.ANSWERED_ENTRY));
@@ -204,15 +218,12 @@ public final class Peers implements AutoCloseable {
 
   /// Looks for a member at this address too, whenever it does not answer at the known one.
   public void lookAlsoAt(String member, InetSocketAddress address) {
-    otherAddresses.put(member, address);
-    checkSoon(member);
+    checks.lookAlsoAt(member, address);
   }
 
-  /// Where the nodes reach each other, as `HOST:PORT`.
+  @Override
   public Map<String, String> addresses() {
-    Map<String, String> written = new TreeMap<>();
-    addresses.forEach((name, at) -> written.put(name, Roster.written(at)));
-    return written;
+    return checks.addresses();
   }
 
   /// The links to the other nodes.
@@ -228,44 +239,43 @@ public final class Peers implements AutoCloseable {
     return transfers;
   }
 
-  /// Whether the link to a node is open, and what the node sends first on it has arrived.
+  @Override
+  public void pauseLog(boolean isPaused) {
+    logLinks.pause(isPaused);
+  }
+
+  @Override
+  public AddressClaims claims() {
+    return checks.claims();
+  }
+
+  @Override
   public boolean isLinked(String other) {
     return bus.isGreetedBy(other);
   }
 
   // ---- which nodes are there
 
-  /// What the nodes say that answered last time, by name.
+  @Override
   public Map<String, Presence> present() {
-    return Map.copyOf(present);
+    return checks.present();
   }
 
-  /// The last entry that another node of this cluster has applied, as far as this one knows.
-  public long appliedByOthers() {
-    String cluster = duties.presence().cluster();
-    return present.values().stream()
-        .filter(other -> other.cluster().equals(cluster))
-        .mapToLong(Presence::applied)
-        .max()
-        .orElse(Presence.UNKNOWN);
-  }
-
-  /// Whether a member has not answered for this time.
+  @Override
   public boolean isSilentFor(String other, Duration time) {
-    Long since = silentSinceNanos.get(other);
-    return since != null && clock.nanos() - since >= time.toNanos();
+    return checks.isSilentFor(other, time);
   }
 
   /// Whether a node is present, and its version knows a request.
   boolean knows(String other, Request request) {
-    Presence presence = present.get(other);
+    Presence presence = checks.present(other);
     return presence != null && request.ordinal() < presence.requests();
   }
 
   /// The nodes that are present, and whose version does not know a request.
   Set<String> lacking(Request request) {
     Set<String> older = new TreeSet<>();
-    for (Presence other : present.values()) {
+    for (Presence other : present().values()) {
       if (request.ordinal() >= other.requests()) {
         older.add(other.node());
       }
@@ -273,44 +283,32 @@ public final class Peers implements AutoCloseable {
     return older;
   }
 
-  /// The members that answered last time with a format that does not fit, each with a message. They
-  /// are not [#present].
+  @Override
   public Map<String, String> incompatible() {
-    Map<String, String> members = new TreeMap<>(incompatible);
-    members.keySet().retainAll(addresses.keySet());
-    return members;
+    return checks.incompatible();
   }
 
-  /// Like [#present], but asks all nodes now. This takes a second or two if one is silent.
+  @Override
   public Map<String, Presence> presentNow() {
     Map<String, Presence> now = new ConcurrentHashMap<>(); // older answers cannot overwrite these
     try (ExecutorService threads = Threads.onePerTask()) {
       bus.nodes()
           .forEach(
               other ->
-                  threads.execute(() -> check(other, null).ifPresent(one -> now.put(other, one))));
+                  threads.execute(
+                      () ->
+                          checks
+                              .check(other, this::presenceAt)
+                              .ifPresent(one -> now.put(other, one))));
     }
     return now;
   }
 
   private void checkOn(String other) {
-    InetAddress before = null;
     Semaphore wake = wakes.computeIfAbsent(other, unused -> new Semaphore(0));
     try (var watch = new Watch()) {
       while (keepsChecking(other)) {
-        if (check(other, watch).isEmpty()) {
-          lookElsewhere(other);
-        }
-        InetSocketAddress address = addresses.get(other);
-        InetAddress now = address == null ? null : resolve(address).getAddress();
-        if (now != null) {
-          if (before != null && !now.equals(before)) {
-            LOG.info("{} has moved to {}", other, now.getHostAddress());
-            entryLinks.close(other);
-            duties.onMoved(other);
-          }
-          before = now;
-        }
+        checks.checkRound(other, address -> presenceOf(other, address, watch));
         watched.removeIf(link -> link.plain.isClosed());
         watched.stream().filter(Link::isStuck).forEach(Peers::close);
         long earliestNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(CHECKS_APART_MILLIS);
@@ -332,125 +330,74 @@ public final class Peers implements AutoCloseable {
 
   /// @param listener gets each member that answers at another address than the known one
   public void whenFound(BiConsumer<String, InetSocketAddress> listener) {
-    found = listener;
-  }
-
-  private void lookElsewhere(String other) {
-    InetSocketAddress at = otherAddresses.get(other);
-    if (at == null || at.equals(addresses.get(other))) {
-      return;
-    }
-    try {
-      Presence there = presenceAt(at);
-      if (there.node().equals(other) && isSameCluster(there)) {
-        found.accept(other, at);
-        entryLinks.close(other);
-        checkSoon(other);
-      }
-    } catch (IOException e) {
-      LOG.trace("{} does not answer at {}: {}", other, at, e.toString());
-    }
-  }
-
-  private boolean isSameCluster(Presence other) {
-    return !other.cluster().isEmpty() && other.cluster().equals(duties.presence().cluster());
+    checks.whenFound(listener);
   }
 
   private synchronized boolean keepsChecking(String other) {
-    if (closed || !addresses.containsKey(other)) {
+    if (closed || !checks.isMember(other)) {
       checked.remove(other);
     }
     return checked.contains(other);
   }
 
-  /// @param watch null: asks only once
-  private Optional<Presence> check(String other, @Nullable Watch watch) {
-    try {
-      Presence presence = watch == null ? presenceAt(address(other)) : presenceOf(other, watch);
-      incompatible.remove(other);
-      if (!presence.node().equals(other)) {
-        warn("The node at the address of '{}' is named '{}' (node.id)", other, presence.node());
-        onSilent(other, false);
-        return Optional.empty();
-      }
-      onPresent(presence);
-      if (isSameCluster(presence)) {
-        exchangeRosters(presence);
-        tellOwnAddress(presence);
-      }
-      return Optional.of(presence);
-    } catch (IOException e) {
-      LOG.trace("{} does not answer: {}", other, e.toString());
-      incompatible.compute(
-          other, (unused, unused2) -> e instanceof IncompatibleNode ? e.getMessage() : null);
-      onSilent(other, e instanceof SocketException || e instanceof EOFException);
-      return Optional.empty();
-    }
-  }
-
-  private void onPresent(Presence other) {
-    boolean isBack;
-    synchronized (this) {
-      isBack = addresses.containsKey(other.node()) && present.put(other.node(), other) == null;
-    }
-    silentSinceNanos.remove(other.node());
-    if (isBack) {
-      duties.onBack(other.node());
-    }
-  }
-
-  /// @param isRefused whether its machine has said that nobody listens
-  private void onSilent(String other, boolean isRefused) {
-    boolean wasPresent = present.remove(other) != null;
-    silentSinceNanos.putIfAbsent(other, clock.nanos());
-    if (!closed && (wasPresent && isRefused || isSilentFor(other, UNREACHABLE))) {
-      duties.onUnreachable(other);
-    }
-  }
-
-  private Presence presenceOf(String other, Watch watch) throws IOException {
+  private Presence presenceOf(String other, InetSocketAddress address, Watch watch)
+      throws IOException {
     Presence presence = watch.ask();
     if (presence != null) {
       return presence;
     }
-    presence = presenceAt(address(other));
+    presence = presenceAt(address);
     // Any other node would turn the watch away.
-    if (presence.node().equals(other) && presence.roster().has(node) && isSameCluster(presence)) {
+    if (presence.node().equals(other)
+        && presence.roster().has(node)
+        && checks.isSameCluster(presence)) {
       watch.begin(open(other, Request.WATCH), CHECK_MILLIS);
     }
     return presence;
   }
 
-  /// The log cannot tell every node about a change. A removed node gets no more entries, and one
-  /// that was away may need a checkpoint from a leader that it does not know.
-  private void exchangeRosters(Presence other) throws IOException {
-    Presence own = duties.presence();
-    if (other.roster().version() > own.roster().version()) {
-      duties.onRoster(other.roster());
-    } else if (other.roster().version() < own.roster().version()) {
-      Link link = open(other.node(), Request.ROSTER);
+  private final class CheckRequests implements PeerChecks.Network {
+    @Override
+    public Presence at(InetSocketAddress address) throws IOException {
+      return presenceAt(address);
+    }
+
+    @Override
+    public void sendRoster(String other, Roster roster) throws IOException {
+      Link link = open(other, Request.ROSTER);
       try (link.socket) {
-        link.out.writeUTF(own.roster().encode());
+        link.out.writeUTF(roster.encode());
         link.out.flush();
       }
     }
-  }
 
-  /// A node that has moved can store its new address only after the leader has reached it there.
-  private void tellOwnAddress(Presence other) throws IOException {
-    InetSocketAddress own = address(node);
-    Roster.Seat known = other.roster().seats().get(node);
-    if (known != null && !known.isAt(own) && knows(other.node(), Request.ADDRESS)) {
+    @Override
+    public String claimAddress(Presence other, InetSocketAddress own) throws IOException {
       Link link = open(other.node(), Request.ADDRESS);
       try (link.socket) {
         link.out.writeUTF(own.getHostString());
         link.out.writeShort(own.getPort());
+        boolean answers = other.health().isKnown();
+        if (answers) {
+          link.out.writeLong(duties.presence().health().process());
+        }
         link.out.flush();
+        return answers ? link.in.readUTF() : "";
       }
+    }
+
+    @Override
+    public void onMoved(String other) {
+      entryLinks.close(other);
+    }
+
+    @Override
+    public void checkSoon(String other) {
+      Peers.this.checkSoon(other);
     }
   }
 
-  /// Asks whichever node has this address.
+  @Override
   public Presence presenceAt(InetSocketAddress address) throws IOException {
     Link link = open(address, Request.PRESENCE);
     try (link.socket) {
@@ -484,20 +431,17 @@ public final class Peers implements AutoCloseable {
     return entryLinks.send(leader, entry);
   }
 
-  /// Sends an entry only if that cannot block. [#sendEntry] with the same entry then gives the
-  /// receipt.
+  @Override
   public boolean offerEntry(String leader, byte[] entry) {
     return entryLinks.offer(leader, entry);
   }
 
-  /// Makes [#sendEntry] return, because that node does not lead any more.
+  @Override
   public void cancelEntry(String formerLeader) {
     entryLinks.close(formerLeader);
   }
 
-  /// Asks another node for a change, and waits until it is done.
-  ///
-  /// @return why it is refused, or an empty string
+  @Override
   public String ask(String other, Change change, String member) throws IOException {
     Link link = open(other, Request.CHANGE);
     try (link.socket) {
@@ -539,19 +483,6 @@ public final class Peers implements AutoCloseable {
     out.flush();
   }
 
-  private InetSocketAddress address(String other) throws IOException {
-    InetSocketAddress address = addresses.get(other);
-    if (address == null) {
-      throw new IOException("The node '" + other + "' is not a member of the cluster");
-    }
-    return address;
-  }
-
-  /// Looks up the name each time, because its address may have changed.
-  private static InetSocketAddress resolve(InetSocketAddress address) {
-    return new InetSocketAddress(address.getHostString(), address.getPort());
-  }
-
   /// Opens a connection that is closed if the other node stops reading.
   Link openWatched(String other, Request request) throws IOException {
     Link link = open(other, request);
@@ -560,7 +491,7 @@ public final class Peers implements AutoCloseable {
   }
 
   private Link open(String other, Request request) throws IOException {
-    Link link = open(address(other), request);
+    Link link = open(checks.address(other), request);
     link.out.writeUTF(other); // another node may have its IP address by now
     return link;
   }
@@ -568,7 +499,7 @@ public final class Peers implements AutoCloseable {
   private Link open(InetSocketAddress address, Request request) throws IOException {
     var socket = new Socket();
     try {
-      socket.connect(resolve(address), CONNECT_MILLIS);
+      socket.connect(resolver.resolve(address, LOOKUP_TIMEOUT), CONNECT_MILLIS);
       var link = new Link(socket, tls, true);
       link.out.writeInt(MAGIC);
       formats().write(link.out);
@@ -623,7 +554,7 @@ public final class Peers implements AutoCloseable {
         duties.presence().write(link.out);
         link.out.flush();
         IncompatibleNode.check(other, formats, formats());
-        if (!present.containsKey(other)) {
+        if (checks.present(other) == null) {
           checkSoon(other); // it has just started
         }
         return;
@@ -639,7 +570,7 @@ public final class Peers implements AutoCloseable {
         }
       } else if (kind == Request.ROSTER.ordinal()) { // also from members that are new to this node
         duties.onRoster(Roster.decode(link.in.readUTF()));
-      } else if (!addresses.containsKey(other)) {
+      } else if (!checks.isMember(other)) {
         warn("The node '{}' is not a member of the cluster and is turned away", other);
       } else {
         Request request = Request.values()[kind];
@@ -691,10 +622,12 @@ public final class Peers implements AutoCloseable {
         watched.add(link);
         logLinks.answer(other, link);
       }
-      case ADDRESS ->
-          lookAlsoAt(
-              other,
-              InetSocketAddress.createUnresolved(link.readName(), link.in.readUnsignedShort()));
+      case ADDRESS -> {
+        var claimed =
+            InetSocketAddress.createUnresolved(link.readName(), link.in.readUnsignedShort());
+        long process = Presence.added(link.in::readLong, Health.UNKNOWN.process());
+        link.out.writeUTF(checks.onAddressClaim(other, claimed, process));
+      }
       case ABOUT -> link.out.writeUTF(about.get());
       case QUESTION -> write(bus.answer(link.read(QUESTION_BYTES_MAX)), link.out);
       case WATCH ->
@@ -730,9 +663,14 @@ public final class Peers implements AutoCloseable {
     }
   }
 
+  public boolean isClosed() {
+    return closed;
+  }
+
   @Override
   public void close() {
     closed = true;
+    checks.close();
     try {
       server.close();
     } catch (IOException e) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param cluster the id of its cluster. Empty: it has none yet
 /// @param hasLeader whether it knows a leader of that cluster
-/// @param isDiskFull whether its disk is nearly full
+/// @param isDiskFull whether all nodes must refuse messages, because its disk is nearly full
 /// @param roster the members of its cluster. Without a cluster, those of its configuration
 /// @param isServing whether it has started and does not drain
 /// @param clientAddress where clients reach it, as `HOST:PORT`. Empty: unknown
@@ -40,7 +40,8 @@ public record Presence(
     int newestFormat,
     long applied,
     int requests,
-    @Nullable StoreLimits limits) {
+    @Nullable StoreLimits limits,
+    Health health) {
   public static final long UNKNOWN = -1;
 
   /// The type of the log that the nodes keep themselves.
@@ -67,6 +68,14 @@ public record Presence(
         .toList();
   }
 
+  /// Whether it has good data of its cluster, and follows a leader.
+  public boolean isHealthy() {
+    return standing == Standing.MEMBER
+        && hasLeader
+        && !health.isDamaged()
+        && !health.hasSteppedAside();
+  }
+
   public boolean hasSameTime() {
     return Math.abs(clockAheadMillis) < CLOCKS_DIFFER_MILLIS;
   }
@@ -91,6 +100,7 @@ public record Presence(
     }
     out.writeByte(written.length());
     out.write(written.array(), 0, written.length());
+    health.write(out);
   }
 
   static Presence read(DataInputStream in) throws IOException {
@@ -109,7 +119,8 @@ public record Presence(
           added(in::readUnsignedByte, 1),
           added(in::readLong, UNKNOWN),
           added(in::readUnsignedByte, 0),
-          readLimits(in));
+          readLimits(in),
+          added(() -> Health.read(in), Health.UNKNOWN));
     } catch (IllegalArgumentException | StoreFailure e) {
       throw new IOException("The node runs another version of Relais", e);
     }
@@ -120,12 +131,12 @@ public record Presence(
     return bytes.length == 0 ? null : StoreLimits.read(new ByteReader(bytes));
   }
 
-  private interface Field<T> {
+  interface Field<T> {
     T read() throws IOException;
   }
 
   /// Reads a field that older versions do not send.
-  private static <T> T added(Field<T> field, T otherwise) throws IOException {
+  static <T> T added(Field<T> field, T otherwise) throws IOException {
     try {
       return field.read();
     } catch (EOFException e) {

@@ -58,7 +58,8 @@ class PeersTest {
           2,
           -1,
           Peers.REQUESTS,
-          null);
+          null,
+          Health.UNKNOWN);
     }
 
     @Override
@@ -344,16 +345,19 @@ class PeersTest {
             1,
             -1,
             0,
-            null);
+            null,
+            Health.UNKNOWN);
     String recorded = "\0\2n1\0\6MEMBER\0\1c\1\0\0\n7\nn1 h 9 7\1\0\3h:1";
     String added = "\0\4raft\1" + "\377".repeat(Long.BYTES);
     String later = "\0\0"; // no requests, no limits
+    String health = "\0".repeat(16);
     var bytes = new ByteArrayOutputStream();
 
     presence.write(new DataOutputStream(bytes));
 
-    assertThat(bytes.toString(ISO_8859_1)).startsWith(recorded).endsWith(added + later);
-    for (String rest : List.of("", added, added + later + "a later field")) {
+    assertThat(bytes.toString(ISO_8859_1)).startsWith(recorded).endsWith(added + later + health);
+    for (String rest :
+        List.of("", added, added + later, added + later + health + "a later field")) {
       byte[] sent = (recorded + "\0".repeat(Long.BYTES) + rest).getBytes(ISO_8859_1);
       assertThat(Presence.read(new DataInputStream(new ByteArrayInputStream(sent))))
           .usingRecursiveComparison()

@@ -29,6 +29,19 @@ public interface TableEngine {
   /// Copies tables that nobody has open into an empty folder.
   void copy(Path from, Path to) throws IOException;
 
+  /// Reads all of tables that nobody has open, and compares the checksums. Changes no file.
+  ///
+  /// @throws StoreFailure with the name of a damaged file
+  default void verify(Path folder) throws IOException {
+    List<Damage> damage = checkLog(folder);
+    if (!damage.isEmpty()) {
+      throw StoreFailure.damage(damage.getFirst().toString(), null);
+    }
+    try (Tables tables = openToRead(folder, 1 << 20)) {
+      tables.verify();
+    }
+  }
+
   /// Checks the logs of tables that nobody has open.
   ///
   /// @param folder may not exist

@@ -1,6 +1,7 @@
 package io.relais.storage.table;
 
 import java.nio.file.Path;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Sorted keys with values, which store the state. Changes are written in batches. Keys are
@@ -45,6 +46,18 @@ public interface Tables extends AutoCloseable {
   ///
   /// @throws StoreFailure with the name of a damaged file
   default void verify() {}
+
+  /// Compares the checksums of one file after another, while the tables are in use. Any thread, but
+  /// not while the tables are being closed.
+  ///
+  /// @param afterFile gets the size of each file, and returns whether to continue
+  /// @throws StoreFailure with the name of a damaged file
+  default void scrub(LongPredicate afterFile) {}
+
+  /// Checks that a folder from [#checkpoint] can be opened and read completely. Any thread.
+  ///
+  /// @throws StoreFailure with the name of a damaged file
+  default void verifyCheckpoint(Path folder) {}
 
   @Override
   void close();

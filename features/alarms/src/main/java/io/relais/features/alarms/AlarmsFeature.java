@@ -6,6 +6,7 @@ import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.TimeIds;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.ClusterView;
+import io.relais.cluster.NodeProblem;
 import io.relais.cluster.Store;
 import io.relais.node.ApiParts;
 import io.relais.node.Feature;
@@ -62,7 +63,7 @@ public final class AlarmsFeature implements Feature {
     log = new AlarmLog(context.broker());
     alarms = new Alarms(store.node(), store::logTimeMillis, new TimeIds("%019d", store), log);
     kernel = new AlarmWatch(node, alarms);
-    cluster = new ClusterWatch(alarms);
+    cluster = new ClusterWatch(alarms, node.configuration().node().id());
     plugins = new PluginWatch(node.plugins(), api.questions(), alarms);
     features = new FeatureWatch(alarms, context.clock());
 
@@ -126,9 +127,16 @@ public final class AlarmsFeature implements Feature {
   private Duration check() {
     kernel.check();
     ClusterView view = store.cluster();
+    List<NodeProblem> problems = store.nodeProblems();
+    cluster.checkStores(
+        store.health().damage(), problems, view != null && view.addresses().size() > 1);
     if (view != null) {
       ClusterControl control = store.control();
-      cluster.checkNodes(view, control != null && control.isUpgradePending());
+      cluster.checkNodes(
+          view,
+          problems,
+          node.broker().administration().measurements().delayingNodes(),
+          control != null && control.isUpgradePending());
       cluster.checkConfiguration(node.running().unfit(), node.running().unappliedLimits());
     }
     plugins.check(node.clock().instant());

@@ -1,9 +1,12 @@
 package io.relais.features.alarms;
 
 import io.relais.cluster.ClusterView;
+import io.relais.cluster.NodeProblem;
 import io.relais.node.feature.AlarmKind;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the cluster every second, and reports to [Alarms].
@@ -14,31 +17,52 @@ final class ClusterWatch {
   private static final int LOSS_SECONDS = 3_600; // a loss does not heal, but the alarm must end
 
   private final Alarms alarms;
+  private final String ownNode;
   private long seconds;
   private long unappliedSeconds;
 
-  ClusterWatch(Alarms alarms) {
+  ClusterWatch(Alarms alarms, String ownNode) {
+    this.ownNode = ownNode;
     this.alarms = alarms;
   }
 
   /// Only the leader knows which nodes are gone.
-  void checkNodes(ClusterView cluster, boolean isUpgradePending) {
+  ///
+  /// @param delaying the nodes for which subscriptions on this node have had to wait
+  void checkNodes(
+      ClusterView cluster,
+      List<NodeProblem> problems,
+      Set<String> delaying,
+      boolean isUpgradePending) {
     seconds++;
-    alarms.keepOnly(NodeAlarm.NODE_GONE.kind, List.copyOf(cluster.silent()));
-    for (String silent : cluster.silent()) {
+    Map<String, String> aside = messages(problems, NodeProblem.Kind.STEPPED_ASIDE);
+    nodes(NodeAlarm.NODE_STEPPED_ASIDE.kind, cluster, aside);
+    nodes(NodeAlarm.NODE_DIVERGED.kind, cluster, messages(problems, NodeProblem.Kind.DIVERGED));
+    nodes(NodeAlarm.NODE_CLONED.kind, cluster, messages(problems, NodeProblem.Kind.CLONED));
+
+    List<String> gone = cluster.silent().stream().filter(node -> !aside.containsKey(node)).toList();
+    alarms.keepOnly(NodeAlarm.NODE_GONE.kind, gone);
+    for (String silent : gone) {
       alarms.see(
           NodeAlarm.NODE_GONE.kind, silent, "%s does not answer the other nodes".formatted(silent));
     }
-    nodes(
-        NodeAlarm.NODE_SLOW.kind,
-        cluster,
-        cluster.slow(),
-        "%s is far behind, so publishers are slowed down; check its CPU, disk and network");
+
+    Map<String, String> slow =
+        messages(
+            delaying,
+            "%s delays subscriptions on this node; drain it, and check its disk, CPU and network");
+    slow.putAll(messages(problems, NodeProblem.Kind.SLOW));
+    slow.putAll(
+        messages(
+            cluster.slow(),
+            "%s is far behind, so publishers are slowed down; check its CPU, disk and network"));
+    nodes(NodeAlarm.NODE_SLOW.kind, cluster, slow);
     nodes(
         NodeAlarm.REPLICA_DIFFERS.kind,
         cluster,
-        cluster.differing(),
-        "the data of %s has differed from that of this node; if a majority agrees, the other node stops, and copies their data at its next start");
+        messages(
+            cluster.differing(),
+            "the data of %s has differed from that of this node; if a majority agrees, the other node stops, and copies their data at its next start"));
 
     alarms.see(
         NodeAlarm.UPGRADE_PENDING.kind,
@@ -50,7 +74,7 @@ final class ClusterWatch {
         () ->
             "all nodes run the new version; when you no longer need the way back, run `relais ctl cluster finalize` to switch on its new features");
 
-    boolean isCutOff = cluster.isCutOff();
+    boolean isCutOff = cluster.isCutOff() && !aside.containsKey(ownNode);
     alarms.see(
         NodeAlarm.NO_QUORUM.kind,
         null,
@@ -63,6 +87,23 @@ final class ClusterWatch {
                 + cluster.missing());
     String loss = cluster.external() == null ? null : cluster.external().loss();
     alarms.see(NodeAlarm.LOG_LOST.kind, null, seconds < LOSS_SECONDS ? loss : null);
+  }
+
+  /// Also for a single node.
+  ///
+  /// @param ownDamage the error that names a damaged file of this node; null: there is none
+  void checkStores(@Nullable String ownDamage, List<NodeProblem> problems, boolean hasOtherNodes) {
+    Map<String, String> damaged = messages(problems, NodeProblem.Kind.DAMAGED);
+    if (ownDamage != null) {
+      String advice =
+          hasOtherNodes
+              ? "the node exits when the others can do without it, and copies their data at its next start; check its disk"
+              : "the node stops when it reads this file, and backups fail; check the disk, and restore a backup";
+      damaged.put(
+          ownNode, "the data of %s is damaged (%s); %s".formatted(ownNode, ownDamage, advice));
+    }
+    alarms.keepOnly(NodeAlarm.STORE_DAMAGED.kind, damaged.keySet());
+    damaged.forEach((node, message) -> alarms.see(NodeAlarm.STORE_DAMAGED.kind, node, message));
   }
 
   /// @param unfit why this node cannot apply what the API has set; null: it can
@@ -93,12 +134,26 @@ final class ClusterWatch {
                 + "; a limit of the store changes when all nodes run and have the same value");
   }
 
+  private static Map<String, String> messages(List<NodeProblem> problems, NodeProblem.Kind kind) {
+    Map<String, String> byNode = new TreeMap<>();
+    problems.stream()
+        .filter(problem -> problem.kind() == kind)
+        .forEach(problem -> byNode.put(problem.node(), problem.message()));
+    return byNode;
+  }
+
   /// @param message has `%s` for the name of the node
-  private void nodes(AlarmKind name, ClusterView cluster, Set<String> bad, String message) {
+  private static Map<String, String> messages(Set<String> nodes, String message) {
+    Map<String, String> byNode = new TreeMap<>();
+    nodes.forEach(node -> byNode.put(node, message.replace("%s", node)));
+    return byNode;
+  }
+
+  /// @param messages for the nodes that have the problem
+  private void nodes(AlarmKind name, ClusterView cluster, Map<String, String> messages) {
     alarms.keepOnly(name, List.copyOf(cluster.addresses().keySet()));
     for (String node : cluster.addresses().keySet()) {
-      boolean isBad = bad.contains(node);
-      alarms.see(name, node, isBad, !isBad, 0, 1, () -> message.replace("%s", node));
+      alarms.see(name, node, messages.get(node));
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.api.Alarm;
 import io.relais.broker.control.TimeIds;
 import io.relais.cluster.ClusterView;
+import io.relais.cluster.NodeProblem;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ClusterWatchTest implements Alarms.Listener {
   private final List<String> events = new ArrayList<>();
   private final ClusterWatch watch =
-      new ClusterWatch(new Alarms("n1", () -> 0, new TimeIds("%019d", ""), this));
+      new ClusterWatch(new Alarms("n1", () -> 0, new TimeIds("%019d", ""), this), "n1");
   private final Map<String, String> nodes = new HashMap<>(Map.of("n1", "a:1", "n2", "b:1"));
 
   @Override
@@ -29,10 +30,14 @@ class ClusterWatchTest implements Alarms.Listener {
     events.add("-" + alarm.name());
   }
 
+  private List<NodeProblem> problems = List.of();
+
   private void pass(int seconds, @Nullable String leader, Set<String> silent, Set<String> slow) {
     for (int i = 0; i < seconds; i++) {
       watch.checkNodes(
           new ClusterView(leader, nodes.keySet(), silent, nodes, 0, 0, null, slow, Set.of()),
+          problems,
+          Set.of(),
           false);
     }
   }
@@ -62,6 +67,21 @@ class ClusterWatchTest implements Alarms.Listener {
     nodes.remove("n2");
     pass(1, "n1", Set.of(), Set.of());
     assertThat(events).endsWith("-node-slow");
+  }
+
+  @Test
+  void a_node_that_has_stepped_aside_is_neither_gone_nor_without_a_quorum() {
+    problems = List.of(new NodeProblem(NodeProblem.Kind.STEPPED_ASIDE, "n1", "its disk is full"));
+    pass(20, null, Set.of("n1"), Set.of());
+    assertThat(events).containsExactly("+node-stepped-aside");
+  }
+
+  @Test
+  void damage_to_the_own_store_is_one_alarm() {
+    problems = List.of(new NodeProblem(NodeProblem.Kind.DAMAGED, "n1", "it is damaged"));
+    watch.checkStores("9.sst", problems, true);
+    watch.checkStores(null, List.of(), true);
+    assertThat(events).containsExactly("+store-damaged", "-store-damaged");
   }
 
   @Test

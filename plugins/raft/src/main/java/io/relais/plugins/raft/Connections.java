@@ -161,7 +161,7 @@ final class Connections implements RaftServerRpc {
 
   @Override
   public InetSocketAddress getInetSocketAddress() {
-    return new InetSocketAddress(settings.bind().getHostString(), settings.bind().getPort());
+    return settings.bind(); // Ratis only prints it, so it needs no DNS lookup
   }
 
   @Override

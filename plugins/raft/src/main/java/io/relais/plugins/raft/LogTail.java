@@ -30,6 +30,15 @@ final class LogTail {
   private static final Pattern CLOSED = Pattern.compile(RaftLog.SEGMENT + "\\d+-(\\d+)");
   static final byte[] HEADER = "RaftLog1".getBytes(US_ASCII);
 
+  /// An entry that had been on the disk is corrupt or missing.
+  static final class Damaged extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Damaged(String message) {
+      super(message);
+    }
+  }
+
   private LogTail() {}
 
   /// @param synced the index of an entry that is known to have been on the disk
@@ -49,7 +58,7 @@ final class LogTail {
       }
     }
     if (last < synced) {
-      throw new IOException(
+      throw new Damaged(
           "the log ends at entry %d, but this node had stored entries up to %d"
               .formatted(last, synced));
     }
@@ -73,7 +82,7 @@ final class LogTail {
       return last; // Ratis fills the file with zeros in advance
     }
     if (last < synced) {
-      throw new IOException(
+      throw new Damaged(
           "entry %d at byte %d of %s is damaged, and this node had stored entries up to %d"
               .formatted(last + 1, end, file, synced));
     }

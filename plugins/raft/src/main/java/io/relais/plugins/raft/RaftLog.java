@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,6 +36,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -89,15 +92,15 @@ public final class RaftLog implements Consensus.Log {
       division = server.getDivision(group);
       connections = (Connections) server.getServerRpc();
       ratis.answerAtOnce(division);
+    } catch (IOException | CompletionException e) {
+      throw failureToOpen(e);
+    }
+    try {
       server.start();
       ratis.keepCommitSignals(division);
-    } catch (IOException e) {
-      throw new LogFailure("The log in " + settings.folder() + " cannot be opened", e);
-    } catch (CompletionException e) {
-      throw new LogFailure(
-          "The log in %s cannot be read (%s). If the other nodes work, move the data directory away, and this node copies their data. If they do not, see `relais cluster recover --help`"
-              .formatted(settings.folder(), e.getCause()),
-          e);
+    } catch (IOException | CompletionException e) {
+      close(); // releases the lock on the folder, because the node may repair itself
+      throw failureToOpen(e);
     }
     try {
       connections.serveOlderMembers();
@@ -106,6 +109,26 @@ public final class RaftLog implements Consensus.Log {
       throw e;
     }
     watcher.start();
+  }
+
+  private LogFailure failureToOpen(Exception failure) {
+    Optional<Throwable> damage =
+        Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+            .filter(cause -> cause instanceof LogTail.Damaged || cause instanceof ChecksumException)
+            .findFirst();
+    if (damage.isPresent()) {
+      return new LogFailure(
+          "The log in %s cannot be read (%s). If no other node has the data, see `relais cluster recover --help`"
+              .formatted(settings.folder(), damage.get().getMessage()),
+          failure,
+          true);
+    }
+    return new LogFailure(
+        failure instanceof IOException
+            ? "The log in " + settings.folder() + " cannot be opened"
+            : "The log in %s cannot be read (%s). If the other nodes work, move the data directory away, and this node copies their data. If they do not, see `relais cluster recover --help`"
+                .formatted(settings.folder(), failure.getCause()),
+        failure);
   }
 
   private void watch() {

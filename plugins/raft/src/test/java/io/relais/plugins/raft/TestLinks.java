@@ -2,6 +2,7 @@ package io.relais.plugins.raft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.cluster.peer.Health;
 import io.relais.cluster.peer.LogLinks;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Presence;
@@ -86,7 +87,8 @@ final class TestLinks implements LogLinks, Peers.Duties, AutoCloseable {
         2,
         -1,
         Peers.REQUESTS,
-        null);
+        null,
+        Health.UNKNOWN);
   }
 
   @Override

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongPredicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -19,6 +21,7 @@ import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -26,6 +29,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.SstFileManager;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -55,6 +60,9 @@ public final class RocksTables implements Tables {
   // Files that are not merged yet then stay as they are, because too many of them would stop
   // writes.
   private static final int NEW_FILES_MAX = 16;
+
+  private static final Pattern UNREADABLE_SECTOR =
+      Pattern.compile("While pread .*Input/output error");
 
   private final Path folder;
   private final long writeBufferBytes;
@@ -124,7 +132,7 @@ public final class RocksTables implements Tables {
       files.close();
       bloom.close();
       cache.close();
-      throw new StoreFailure("Cannot open the store in " + folder + ": " + e.getMessage(), e);
+      throw failure("open", folder, e);
     }
   }
 
@@ -216,8 +224,18 @@ public final class RocksTables implements Tables {
   }
 
   private StoreFailure failure(String what, RocksDBException e) {
-    return new StoreFailure(
-        "Cannot %s the store in %s: %s".formatted(what, folder, e.getMessage()), e);
+    return failure(what, folder, e);
+  }
+
+  private static StoreFailure failure(String what, Path folder, RocksDBException e) {
+    String message = "Cannot %s the store in %s: %s".formatted(what, folder, e.getMessage());
+    return isDamage(e) ? StoreFailure.damage(message, e) : new StoreFailure(message, e);
+  }
+
+  /// RocksDB reports an unreadable sector like any other I/O error, so only the text tells.
+  private static boolean isDamage(RocksDBException e) {
+    return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption
+        || UNREADABLE_SECTOR.matcher(String.valueOf(e.getMessage())).find();
   }
 
   @Override
@@ -325,6 +343,41 @@ public final class RocksTables implements Tables {
       db.verifyChecksum();
     } catch (RocksDBException e) {
       throw failure("verify", e);
+    }
+  }
+
+  @Override
+  public void scrub(LongPredicate afterFile) {
+    for (LiveFileMetaData live : db.getLiveFilesMetaData()) {
+      Path file = Path.of(live.path(), live.fileName());
+      // Without the options of the tables, so that the read cache stays as it is.
+      try (var plain = new Options();
+          var reader = new SstFileReader(plain)) {
+        reader.open(file.toString());
+        reader.verifyChecksum();
+      } catch (RocksDBException e) {
+        if (isLive(live.fileName())) { // otherwise, a merge has replaced the file
+          throw Files.exists(file)
+              ? failure("verify", e)
+              : StoreFailure.damage("The file " + file + " is missing", e);
+        }
+      }
+      if (!afterFile.test(live.size())) {
+        return;
+      }
+    }
+  }
+
+  private boolean isLive(String fileName) {
+    return db.getLiveFilesMetaData().stream().anyMatch(live -> live.fileName().equals(fileName));
+  }
+
+  @Override
+  public void verifyCheckpoint(Path checkpoint) {
+    try {
+      new RocksEngine().verify(checkpoint);
+    } catch (IOException e) {
+      throw new StoreFailure("Cannot read " + checkpoint + ": " + e.getMessage(), e);
     }
   }
 

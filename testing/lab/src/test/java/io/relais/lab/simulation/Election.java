@@ -29,24 +29,35 @@ final class Election {
   }
 
   void tick() {
-    long now = cluster.scheduler.millis();
     if (leader() == null) {
-      SimulatedNode candidate = cluster.anyNode();
       leader = null;
-      if (!hasMajority(candidate)) {
+      if (!elect(cluster.anyNode())) {
         return;
       }
-      leader = candidate;
-      term++;
-      electedMillis = now;
-      cluster.history.note(candidate.name, "leads");
     }
-    String name = requireNonNull(leader).name;
+    SimulatedNode leading = requireNonNull(leader);
     for (SimulatedNode node : cluster.nodes()) {
-      if (follows(node, name)) {
-        contacts.put(node.name, new Contact(name, term, now));
+      if (follows(node, leading)) {
+        contacts.put(node.name, new Contact(leading.name, term, cluster.scheduler.millis()));
       }
     }
+  }
+
+  /// @return false if the candidate has no majority
+  boolean elect(SimulatedNode candidate) {
+    if (!hasMajority(candidate)) {
+      return false;
+    }
+    leader = candidate;
+    term++;
+    electedMillis = cluster.scheduler.millis();
+    cluster.history.note(candidate.name, "leads");
+    tick();
+    return true;
+  }
+
+  long term() {
+    return term;
   }
 
   /// The node that can commit entries now.
@@ -55,19 +66,31 @@ final class Election {
   }
 
   private boolean hasMajority(SimulatedNode candidate) {
-    int margin = 0;
-    for (SimulatedNode node : cluster.nodes()) {
-      if (cluster.roster().votes(node.name)) {
-        margin += follows(node, candidate.name) ? 1 : -1;
-      }
-    }
-    return margin > 0 && candidate.isRunning() && cluster.roster().votes(candidate.name);
+    return hasMajority(candidate, cluster.log.voters());
   }
 
-  private boolean follows(SimulatedNode node, String leading) {
+  boolean hasMajority(SimulatedNode candidate, Set<String> voters) {
+    int votes = 0;
+    for (SimulatedNode node : cluster.nodes()) {
+      if (voters.contains(node.name) && follows(node, candidate)) {
+        votes++;
+      }
+    }
+    return 2 * votes > voters.size()
+        && voters.contains(candidate.name)
+        && follows(candidate, candidate);
+  }
+
+  boolean follows(SimulatedNode node, SimulatedNode leading) {
     return node.isRunning()
-        && cluster.roster().has(node.name)
-        && cluster.links.connects(node.name, leading);
+        && cluster.log.isSentTo(node)
+        && leading.peers().carriesLogTo(node)
+        && cluster.links.connects(node.name, leading.name);
+  }
+
+  /// A log that has just opened knows no leader.
+  void forget(String node) {
+    contacts.remove(node);
   }
 
   /// This may be a former leader.
@@ -86,7 +109,7 @@ final class Election {
   Set<String> silent(String asking, Duration since) {
     Set<String> silent = new TreeSet<>();
     if (asking.equals(leader())) {
-      for (String member : cluster.roster().names()) {
+      for (String member : cluster.log.members()) {
         Contact last = contacts.get(member);
         long heardMillis = Math.max(electedMillis, last == null ? 0 : last.millis);
         if (cluster.scheduler.millis() - heardMillis >= since.toMillis()) {

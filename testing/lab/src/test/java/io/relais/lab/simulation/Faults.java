@@ -1,13 +1,12 @@
 package io.relais.lab.simulation;
 
-import io.relais.cluster.SteppedStore;
-import io.relais.cluster.peer.Roster;
-import io.relais.storage.ClusterFormats;
+import io.relais.cluster.ClusterControl;
+import io.relais.cluster.SimulatedDisk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.Set;
 
 /// Causes faults and changes of the cluster. Any of them can overlap.
 ///
@@ -28,13 +27,33 @@ final class Faults {
     CLOCK_JUMP,
     ADD_NODE,
     REMOVE_NODE,
-    FINALIZE
+    FINALIZE,
+    DRAIN,
+    TRANSFER,
+    SHORT_LOG,
+    DAMAGE,
+    OLD_SNAPSHOT,
+    CLONE,
+    FULL_DISK,
+    ALL_DISKS_FULL,
+    DNS_OUTAGE
+  }
+
+  private static final int AFTERMATH_MILLIS = 15_000;
+  private static final Runnable NOTHING = () -> {};
+
+  private interface Operation {
+    void run(ClusterControl control) throws ClusterControl.Refused;
   }
 
   private final SimulatedCluster cluster;
   private final Scheduler scheduler;
+  private final boolean isAlone;
+  private boolean isRemoving; // a node is being removed, or has been
 
-  Faults(SimulatedCluster cluster) {
+  /// @param isAlone whether a single fault must not bring a second one with it
+  Faults(SimulatedCluster cluster, boolean isAlone) {
+    this.isAlone = isAlone;
     this.cluster = cluster;
     this.scheduler = cluster.scheduler;
   }
@@ -49,19 +68,30 @@ final class Faults {
           scheduler.onceIn(3)
               ? scheduler.random.nextInt(9_000, 16_000)
               : scheduler.random.nextInt(5_000);
-      scheduler.after(startMillis, () -> begin(durationMillis));
+      scheduler.after(
+          startMillis, () -> begin(scheduler.anyOf(List.of(Fault.values())), durationMillis));
       endMillis = Math.max(endMillis, startMillis + durationMillis);
     }
     return endMillis;
   }
 
-  private void begin(int durationMillis) {
-    Fault fault = scheduler.anyOf(List.of(Fault.values()));
+  /// @return the name of the victim, if the fault has one
+  String begin(Fault fault, int durationMillis) {
     List<SimulatedNode> victims = new ArrayList<>(cluster.members());
     Collections.shuffle(victims, scheduler.random);
     cluster.history.note(
         "fault", fault + " for " + durationMillis + " ms, victims first: " + names(victims));
-    scheduler.after(durationMillis, inject(fault, victims, durationMillis));
+    cluster.disturbances++;
+    cluster.activeFaults++;
+    Runnable end = inject(fault, victims, durationMillis);
+    scheduler.after(
+        durationMillis,
+        () -> {
+          end.run();
+          // Its effects, like a restart or a repair, last longer.
+          scheduler.after(AFTERMATH_MILLIS, () -> cluster.activeFaults--);
+        });
+    return victims.getFirst().name;
   }
 
   /// @return ends the fault
@@ -75,16 +105,8 @@ final class Faults {
       case KILL_TWO -> kill(victims.subList(0, 2));
       case KILL_ALL -> kill(victims);
       case KILL_STARTING -> killTwice(victim, durationMillis);
-      case LOST_DATA -> {
-        victim.kill();
-        yield () ->
-            cluster.restart(
-                victim, victim.address, new SteppedStore.Disk(victim.name, cluster.roster()));
-      }
-      case MOVE -> {
-        victim.kill();
-        yield () -> cluster.restart(victim, cluster.newAddress(), victim.disk);
-      }
+      case LOST_DATA -> loseData(victim);
+      case MOVE -> move(victim);
       case PAUSE -> {
         victim.pause();
         yield victim::resume;
@@ -102,16 +124,115 @@ final class Faults {
       case CLOCK_JUMP ->
           jump(cluster.nodes().getFirst().clock); // always the same, so most are right
       case ADD_NODE ->
-          change(
-              roster ->
-                  roster.with(
-                      cluster.newName(),
-                      cluster.newAddress(),
-                      roster.format() < ClusterFormats.SECOND || scheduler.onceIn(2)));
-      case REMOVE_NODE ->
-          change(roster -> roster.voters().size() > 2 ? roster.without(victim.name) : roster);
-      case FINALIZE -> change(roster -> roster.withFormat(ClusterFormats.OWN.newest()));
+          operate(
+              control -> control.add(cluster.newName(), cluster.newAddress(), scheduler.onceIn(2)));
+      case REMOVE_NODE -> remove(victim);
+      case FINALIZE -> operate(ClusterControl::finalizeUpgrade);
+      case DRAIN -> drain(victim.name);
+      case TRANSFER -> operate(control -> control.transfer(null));
+      case SHORT_LOG -> shortenLog();
+      case DAMAGE -> damage(victim, victims.get(1));
+      case OLD_SNAPSHOT -> restoreLater(victim);
+      case CLONE -> startClone(victim);
+      case FULL_DISK -> fill(List.of(victim));
+      case ALL_DISKS_FULL -> fill(victims);
+      case DNS_OUTAGE -> cluster.dns.fail(scheduler.onceIn(2));
     };
+  }
+
+  /// Whether the cluster can recover without an operator if a node loses its data or is removed.
+  private boolean canSpare(SimulatedNode victim) {
+    Set<String> voters = cluster.log.voters();
+    List<SimulatedNode> others =
+        cluster.members().stream()
+            .filter(node -> node != victim && voters.contains(node.name))
+            .toList();
+    return !isRemoving
+        && others.stream().anyMatch(node -> node.disk.hasGoodData())
+        && 2 * others.stream().filter(node -> node.disk.hasLog()).count() > voters.size();
+  }
+
+  private Runnable loseData(SimulatedNode victim) {
+    if (!canSpare(victim)) {
+      return NOTHING;
+    }
+    Runnable restart = kill(List.of(victim));
+    victim.disk.erase();
+    return restart;
+  }
+
+  private Runnable move(SimulatedNode victim) {
+    if (cluster.hasClone()) { // nobody could tell which of the two is the member
+      return NOTHING;
+    }
+    victim.kill();
+    return () -> cluster.restart(victim, cluster.newAddress());
+  }
+
+  private Runnable shortenLog() {
+    cluster.log.shorten();
+    scheduler.after(500, cluster.log::shorten);
+    return NOTHING;
+  }
+
+  /// In half of the cases, another node needs a copy of the data at that moment.
+  private Runnable damage(SimulatedNode victim, SimulatedNode other) {
+    if (!canSpare(victim) || !victim.disk.hasGoodData()) {
+      return NOTHING;
+    }
+    shortenLog();
+    victim.disk.isDamaged = true;
+    return !isAlone && scheduler.onceIn(2) ? loseData(other) : NOTHING;
+  }
+
+  private Runnable restoreLater(SimulatedNode victim) {
+    if (!victim.disk.hasGoodData()) {
+      return NOTHING;
+    }
+    SimulatedDisk snapshot = victim.disk.snapshot();
+    return () -> {
+      SimulatedNode current = cluster.node(victim.name);
+      current.kill();
+      current.disk.restore(snapshot);
+      cluster.restart(current, current.address);
+    };
+  }
+
+  private Runnable startClone(SimulatedNode victim) {
+    if (victim.isServing() && !cluster.hasClone()) {
+      cluster.startClone(victim);
+    }
+    return NOTHING;
+  }
+
+  private Runnable fill(List<SimulatedNode> victims) {
+    victims.forEach(node -> node.disk.isFull = true);
+    return () -> victims.forEach(node -> node.disk.isFull = false);
+  }
+
+  private Runnable remove(SimulatedNode victim) {
+    if (cluster.roster().voters().size() <= 2 || !canSpare(victim)) {
+      return NOTHING;
+    }
+    isRemoving = true;
+    operate(control -> control.remove(victim.name, NOTHING));
+    return () -> resume(victim.name); // if the removal has failed
+  }
+
+  private Runnable drain(String name) {
+    operate(control -> control.drain(name));
+    return () -> resume(name);
+  }
+
+  private void resume(String name) {
+    SimulatedNode node = cluster.node(name);
+    node.after(
+        AFTERMATH_MILLIS,
+        () -> {
+          if (node.applier.hasJoined()) {
+            request(node, control -> control.resume(name));
+          }
+        });
   }
 
   private static List<String> names(List<SimulatedNode> nodes) {
@@ -120,7 +241,7 @@ final class Faults {
 
   private Runnable kill(List<SimulatedNode> victims) {
     victims.forEach(SimulatedNode::kill);
-    return () -> victims.forEach(dead -> cluster.restart(dead, dead.address, dead.disk));
+    return () -> victims.forEach(dead -> cluster.restart(dead, dead.address));
   }
 
   private Runnable killTwice(SimulatedNode victim, int durationMillis) {
@@ -148,12 +269,20 @@ final class Faults {
     return () -> clock.jump(ahead.negated());
   }
 
-  /// Asks any node once. Another fault can prevent the change, or delay it.
-  private Runnable change(UnaryOperator<Roster> change) {
+  /// An operator asks any node once. Another fault can prevent the change, or delay it.
+  private Runnable operate(Operation operation) {
     SimulatedNode asked = cluster.anyNode();
     if (asked.isServing()) {
-      asked.lane().submit(asked.applier.change(change.apply(asked.disk.roster())), _ -> {});
+      asked.after(0, () -> request(asked, operation));
     }
-    return () -> {};
+    return NOTHING;
+  }
+
+  private void request(SimulatedNode asked, Operation operation) {
+    try {
+      operation.run(asked.applier.control());
+    } catch (ClusterControl.Refused e) {
+      cluster.history.note(asked.name, "refuses: " + e.getMessage());
+    }
   }
 }

@@ -43,7 +43,7 @@ final class Scheduler {
       millis = next.millis;
       next.action.run();
     }
-    millis = end;
+    millis = Math.max(millis, end); // a task may have waited, and so run the scheduler itself
   }
 
   boolean onceIn(int times) {

@@ -1,29 +1,52 @@
 package io.relais.lab.simulation;
 
-import io.relais.cluster.SteppedStore;
+import static java.util.Objects.requireNonNull;
+
+import io.relais.cluster.NodeRemoved;
+import io.relais.cluster.SimulatedDisk;
 import io.relais.cluster.peer.Roster;
 import io.relais.storage.ClusterFormats;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/// The nodes of one history, with all that they share. It starts new members, stops removed ones,
-/// and passes rosters between nodes that reach each other.
+/// The nodes of one history, with all that they share. It starts new members, and restarts nodes
+/// that have exited, as a supervisor does. An exit without a cause is a violation.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedCluster {
   private static final int TICK_MILLIS = 200;
-  private static final int FAREWELL_MILLIS = 1_000;
+  private static final int RESTART_MILLIS = 500;
+
+  /// A second process with the name and the data of a member.
+  ///
+  /// @param disturbances as [#disturbances] was at its start
+  private record Clone(SimulatedNode node, int disturbances) {}
 
   final Scheduler scheduler;
   final Recorder history;
   final Links links;
+  final SimulatedDns dns = new SimulatedDns();
   final SimulatedLog log;
+
+  /// Counts the faults that have begun, and those that still last.
+  int disturbances;
+
+  int activeFaults;
+
+  /// The node whose disk has entries that the cluster has lost; null: there is none.
+  @Nullable String diverged;
+
   private final List<SimulatedNode> nodes = new ArrayList<>(); // the last run of each
+  private @Nullable Clone clone;
   private Roster roster;
   private int names;
+  private int ports;
 
   SimulatedCluster(long seed) {
     scheduler = new Scheduler(seed);
@@ -35,15 +58,23 @@ final class SimulatedCluster {
       founders.put(newName(), newAddress());
     }
     int newest = ClusterFormats.OWN.newest();
-    roster =
-        Roster.ofFounders(founders)
-            .withFormat(
-                scheduler.onceIn(2)
-                    ? newest
-                    : scheduler.random.nextInt(ClusterFormats.OWN.oldest(), newest));
-    history.note(
-        "cluster", founders.size() + " nodes, " + log.type + ", format " + roster.format());
-    startNewMembers();
+    boolean isNew = scheduler.onceIn(2);
+    int format = isNew ? newest : scheduler.random.nextInt(ClusterFormats.OWN.oldest(), newest);
+    roster = new Roster(0, format, Roster.ofFounders(founders).seats());
+    history.note("cluster", founders.size() + " nodes, " + log.type + ", format " + format);
+    // Only an earlier version can have created a cluster with an older format.
+    if (!isNew) {
+      log.setFounders(founders.keySet());
+    }
+    founders.forEach(
+        (name, address) ->
+            nodes.add(
+                launch(
+                    name,
+                    address,
+                    isNew
+                        ? new SimulatedDisk()
+                        : SimulatedDisk.ofMember(name, roster, log.typeName()))));
     tick();
   }
 
@@ -52,7 +83,8 @@ final class SimulatedCluster {
   }
 
   InetSocketAddress newAddress() {
-    return InetSocketAddress.createUnresolved("node.invalid", scheduler.random.nextInt(1, 65_536));
+    ports++;
+    return InetSocketAddress.createUnresolved("host" + ports + ".invalid", ports);
   }
 
   /// The newest one that any node has seen.
@@ -60,36 +92,31 @@ final class SimulatedCluster {
     return roster;
   }
 
-  void onRoster(Roster seen) {
-    if (seen.version() > roster.version()) {
-      roster = seen;
-      history.note("cluster", "has the roster " + seen.encode());
-      startNewMembers();
+  void onRoster(@Nullable Roster seen) {
+    if (seen == null || seen.version() <= roster.version()) {
+      return;
     }
-  }
-
-  private void startNewMembers() {
+    roster = seen;
+    history.note("cluster", "has the roster " + seen.encode());
     roster
         .addresses()
         .forEach(
             (name, address) -> {
               if (nodes.stream().noneMatch(node -> node.name.equals(name))) {
-                nodes.add(
-                    new SimulatedNode(this, name, address, new SteppedStore.Disk(name, roster)));
+                nodes.add(launch(name, address, new SimulatedDisk()));
               }
             });
   }
 
-  private void tick() {
-    for (SimulatedNode node : nodes) {
-      SimulatedNode other = anyNode();
-      if (node.isRunning() && other.isRunning() && links.connects(node.name, other.name)) {
-        node.applier.learn(other.disk.roster());
-      }
-      if (node.disk.isRemoved()) {
-        node.after(FAREWELL_MILLIS, node::kill);
-      }
+  private SimulatedNode launch(String name, InetSocketAddress address, SimulatedDisk disk) {
+    try {
+      return new SimulatedNode(this, name, address, disk);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
+
+  private void tick() {
     log.tick();
     scheduler.after(TICK_MILLIS, this::tick);
   }
@@ -103,15 +130,88 @@ final class SimulatedCluster {
     return nodes.stream().filter(node -> roster.has(node.name)).toList();
   }
 
+  /// The last run of a node.
+  SimulatedNode node(String name) {
+    return nodes.stream().filter(node -> node.name.equals(name)).findAny().orElseThrow();
+  }
+
   SimulatedNode anyNode() {
     return scheduler.anyOf(nodes);
   }
 
-  /// Starts a dead node again, unless that has happened already or it was removed.
-  void restart(SimulatedNode dead, InetSocketAddress address, SteppedStore.Disk disk) {
-    if (nodes.contains(dead) && roster.has(dead.name)) {
-      history.note(dead.name, "starts after entry " + disk.appliedIndex());
-      nodes.set(nodes.indexOf(dead), new SimulatedNode(this, dead.name, address, disk));
+  @Nullable SimulatedNode listenerAt(InetSocketAddress address) {
+    for (SimulatedNode node : nodes) {
+      if (!node.isDead() && node.address.equals(address)) {
+        return node;
+      }
     }
+    return hasClone() && requireNonNull(clone).node.address.equals(address) ? clone.node : null;
+  }
+
+  /// Starts a dead node again, unless that has happened already or it was removed.
+  ///
+  /// @param address a node without data gets its address in the roster instead
+  void restart(SimulatedNode dead, InetSocketAddress address) {
+    Roster.Seat seat = roster.seats().get(dead.name);
+    if (nodes.contains(dead) && seat != null) {
+      history.note(dead.name, "starts after entry " + dead.disk.appliedIndex());
+      Roster stored = dead.disk.roster();
+      InetSocketAddress known =
+          stored == null ? seat.address() : requireNonNull(stored.addresses().get(dead.name));
+      nodes.set(
+          nodes.indexOf(dead), launch(dead.name, dead.disk.hasLog() ? address : known, dead.disk));
+    }
+  }
+
+  void onExit(SimulatedNode node, Exception cause) {
+    String message = String.valueOf(cause.getMessage());
+    history.note(node.name, "exits: " + message.split("\\. ", 2)[0]);
+    if (!nodes.contains(node)) {
+      requireCause(
+          message.contains("still runs at") || cause instanceof NodeRemoved || node.disk.isDamaged,
+          cause);
+    } else if (node.name.equals(diverged)) {
+      requireCause(message.contains("do not have"), cause);
+    } else {
+      requireCause(
+          cause instanceof NodeRemoved
+              || message.contains("fell so far behind")
+              || message.contains("the cluster knows this node at")
+              || message.contains("The store is damaged") && node.disk.isDamaged,
+          cause);
+      scheduler.after(RESTART_MILLIS, () -> restart(node, node.address));
+    }
+  }
+
+  private static void requireCause(boolean hasCause, Exception exit) {
+    if (!hasCause) {
+      throw new IllegalStateException("A node has exited without a cause: " + exit, exit);
+    }
+  }
+
+  // ---- clones
+
+  boolean hasClone() {
+    return clone != null && !clone.node.isDead();
+  }
+
+  void startClone(SimulatedNode original) {
+    SimulatedNode node = launch(original.name, newAddress(), original.disk.snapshot());
+    clone = new Clone(node, activeFaults == 1 ? disturbances : -1);
+  }
+
+  /// If another fault has hidden the real node, its clone cannot be told from a move.
+  void onLogOpened(SimulatedNode node) {
+    if (clone == null || clone.node != node) {
+      return;
+    }
+    if (clone.disturbances == disturbances) {
+      throw new IllegalStateException("A clone of " + node.name + " has taken its seat");
+    }
+    history.note(node.name, "is replaced by its clone");
+    SimulatedNode original = node(node.name);
+    original.kill();
+    nodes.set(nodes.indexOf(original), node);
+    clone = null;
   }
 }

@@ -1,5 +1,6 @@
 package io.relais.lab.simulation;
 
+import io.relais.cluster.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
@@ -28,6 +29,7 @@ final class SimulatedConnection {
   private boolean isClosed;
 
   // The end of the node.
+  private final Lane.Series series = new Lane.Series();
   private long epoch; // 0: the claim has no answer yet
   private long nextSequence;
   private long sentBelow;
@@ -83,6 +85,8 @@ final class SimulatedConnection {
             node.lane()
                 .submit(
                     command,
+                    series,
+                    _ -> {},
                     outcome -> {
                       if (outcome instanceof Outcome.Refused) {
                         release();

@@ -1,24 +1,34 @@
 package io.relais.lab.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.cluster.SteppedStore;
 import io.relais.cluster.log.Heartbeats;
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogServer;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.log.ReplicatedLog.Replica;
+import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Receipt;
+import io.relais.cluster.peer.Roster;
 import io.relais.lab.Event.Kind;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /// A model of the shared log that does all that [ReplicatedLog] allows: an entry can get lost, come
 /// late, or come twice. What is in the log stays there, and each node reads it at its own pace.
+/// With Raft, the log has voters, and a node that lacks entries which the leader has deleted must
+/// copy a checkpoint.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedLog {
@@ -28,10 +38,12 @@ final class SimulatedLog {
   }
 
   private static final int HEARTBEAT_MILLIS = 500;
+  private static final int UNAPPLIED_MAX = 32;
+  private static final int CATCH_UP_GAP = 20;
   private static final int LATE_MILLIS_MAX = 15_000;
 
   /// @param entry null: it is only a heartbeat
-  private record Stored(byte @Nullable [] entry, Consumer<Heartbeats> heartbeat) {}
+  private record Stored(long term, byte @Nullable [] entry, Consumer<Heartbeats> heartbeat) {}
 
   final Type type;
   private final SimulatedCluster cluster;
@@ -41,6 +53,9 @@ final class SimulatedLog {
   private final List<Stored> records = new ArrayList<>();
   private final Map<String, Reader> readers = new TreeMap<>();
   private final CRC32 checksum = new CRC32();
+  private final Set<String> voters = new TreeSet<>();
+  private final Set<String> nonVoters = new TreeSet<>();
+  private final Set<String> learners = new TreeSet<>(); // they copy the log before they join
   private boolean isSealed;
 
   SimulatedLog(SimulatedCluster cluster) {
@@ -51,7 +66,56 @@ final class SimulatedLog {
     entriesPerMishap = scheduler.anyOf(List.of(20, 100, 1_000));
   }
 
-  ReplicatedLog open(SimulatedNode node, ReplicatedLog.Replica replica) {
+  /// Null if the nodes keep the log themselves.
+  @Nullable LogServer server() {
+    return type == Type.RAFT ? null : new NamedServer();
+  }
+
+  String typeName() {
+    return type == Type.RAFT ? Presence.OWN_LOG : Links.SERVER;
+  }
+
+  void setFounders(Set<String> founders) {
+    voters.addAll(founders);
+  }
+
+  Set<String> voters() {
+    return type == Type.RAFT ? voters : cluster.roster().voters();
+  }
+
+  Set<String> members() {
+    Set<String> members = new TreeSet<>(voters);
+    members.addAll(nonVoters);
+    return members;
+  }
+
+  /// Whether this process has its log open, and a leader would send it entries.
+  boolean isSentTo(SimulatedNode node) {
+    Reader reader = readers.get(node.name);
+    return reader != null
+        && reader.node == node
+        && (voters.contains(node.name)
+            || nonVoters.contains(node.name)
+            || learners.contains(node.name));
+  }
+
+  /// Lets each node make a checkpoint, and delete the entries before its previous one.
+  void shorten() {
+    for (Reader reader : readers.values()) {
+      reader.node.after(0, reader::requestCheckpoint);
+    }
+  }
+
+  /// All nodes were restored from snapshots, none of which has a later entry.
+  void dropAfter(long index) {
+    records.subList((int) index + 1, records.size()).clear();
+  }
+
+  ReplicatedLog open(SimulatedNode node, ReplicatedLog.Replica replica, boolean createsCluster) {
+    if (createsCluster && voters.isEmpty()) {
+      voters.add(node.name);
+    }
+    election.forget(node.name);
     var reader = new Reader(node, replica);
     readers.put(node.name, reader);
     if (type == Type.EXTERNAL) {
@@ -92,27 +156,66 @@ final class SimulatedLog {
         cluster.history.record("log", Kind.GARBLED, 0, "an entry that older nodes cannot read");
       }
     }
-    records.add(record);
+    records.add(new Stored(election.term(), record.entry, record.heartbeat));
     readers.values().forEach(Reader::readSoon);
+  }
+
+  /// Only tells a node the type of its log. The [Reader] takes the place of its connections.
+  private record NamedServer() implements LogServer {
+    @Override
+    public String type() {
+      return Links.SERVER;
+    }
+
+    @Override
+    public boolean isReplicated() {
+      return true;
+    }
+
+    @Override
+    public Duration timeout() {
+      return Duration.ZERO;
+    }
+
+    @Override
+    public void create() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Connection connect(long from) {
+      throw new UnsupportedOperationException();
+    }
   }
 
   private final class Reader implements ReplicatedLog {
     private final SimulatedNode node;
     private final Replica replica;
     private final Heartbeats heartbeats;
+    private final List<Integer> unapplied = new ArrayList<>();
     private int next;
     private boolean isReading;
 
     Reader(SimulatedNode node, Replica replica) {
       this.node = node;
       this.replica = replica;
-      heartbeats = new Heartbeats(node.name, () -> node.disk.roster().names(), node.clock);
-      next = (int) node.disk.appliedIndex() + 1;
+      heartbeats = new Heartbeats(node.name, () -> roster().names(), node.clock);
+      next = (int) replica.newestCheckpoint().index() + 1;
+    }
+
+    private Roster roster() {
+      return requireNonNull(node.disk.roster());
+    }
+
+    private boolean isOpen() {
+      return readers.get(node.name) == this && !node.isDead();
     }
 
     void beat() {
-      send(Links.SERVER, null, cluster.links.latencyMillis());
-      node.after(HEARTBEAT_MILLIS, this::beat);
+      if (isOpen()) {
+        send(Links.SERVER, null, cluster.links.latencyMillis());
+        node.after(HEARTBEAT_MILLIS, this::beat);
+      }
     }
 
     void readSoon() {
@@ -126,20 +229,49 @@ final class SimulatedLog {
     private void readUpTo(int end) {
       isReading = false;
       String keeper = keeper();
-      if (keeper == null || !cluster.links.carries(keeper, node.name)) {
+      if (keeper == null || !isOpen() || !receivesFrom(keeper)) {
         return;
       }
-      for (; next < end; next++) {
+      node.disk.logEnd = Math.max(node.disk.logEnd, end - 1);
+      for (; next < end && isOpen() && hasRoom(); next++) {
         Stored record = records.get(next);
         if (type == Type.EXTERNAL) {
           record.heartbeat.accept(heartbeats);
         }
         if (record.entry != null) {
-          replica.apply(new Position(0, next), record.entry);
+          unapplied.add(next);
+          replica.apply(new Position(record.term, next), record.entry);
           node.step();
         }
       }
       readSoon();
+    }
+
+    /// A real log blocks its own thread while the node applies nothing, as late in a start.
+    private boolean hasRoom() {
+      unapplied.removeIf(index -> index <= node.disk.appliedIndex() || node.disk.isWitness());
+      return unapplied.size() < UNAPPLIED_MAX;
+    }
+
+    private boolean receivesFrom(String keeper) {
+      if (type == Type.EXTERNAL) {
+        return cluster.links.carries(keeper, node.name);
+      }
+      SimulatedNode leader = cluster.node(keeper);
+      if (!election.follows(node, leader)) {
+        return false;
+      }
+      if (leader == node || node.disk.logEnd + 1 >= leader.disk.logStart) {
+        return true;
+      }
+      try {
+        replica.fetchCheckpoint(keeper);
+      } catch (IOException e) {
+        cluster.history.note(node.name, "cannot fetch a checkpoint: " + e);
+      } catch (Exception e) {
+        throw new IllegalStateException(e);
+      }
+      return false;
     }
 
     @Override
@@ -159,7 +291,7 @@ final class SimulatedLog {
     }
 
     private void send(String to, byte @Nullable [] entry, int delayMillis) {
-      var record = new Stored(entry, heartbeats.next());
+      var record = new Stored(0, entry, heartbeats.next());
       scheduler.after(delayMillis, () -> append(node.name, to, record));
     }
 
@@ -186,22 +318,70 @@ final class SimulatedLog {
     @Override
     public ReplicatedLog.Status status() {
       return new ReplicatedLog.Status(
-          leader(), term(), node.disk.roster().voters(), next - 1, next - 1);
+          leader(),
+          term(),
+          type == Type.RAFT ? new TreeSet<>(voters) : roster().voters(),
+          next - 1,
+          next - 1);
+    }
+
+    @Override
+    public Set<String> nonVoters() {
+      return new TreeSet<>(nonVoters);
     }
 
     @Override
     public void requestCheckpoint() {
-      throw new UnsupportedOperationException("The log keeps all entries");
+      if (isOpen()) {
+        node.disk.logStart = Math.max(node.disk.logStart, replica.makeCheckpoint().index() + 1);
+      }
     }
 
     @Override
     public void setMembers(List<String> members) {
-      throw new UnsupportedOperationException("The members follow the roster");
+      if (type == Type.EXTERNAL) {
+        return;
+      }
+      requireLeading();
+      Set<String> newVoters = new TreeSet<>(members);
+      newVoters.removeIf(member -> !roster().votes(member));
+      members.stream().filter(member -> !members().contains(member)).forEach(this::requireCaughtUp);
+      if (!election.hasMajority(node, newVoters)) {
+        throw new LogFailure("The new voters have no majority", null);
+      }
+      voters.clear();
+      voters.addAll(newVoters);
+      nonVoters.clear();
+      members.stream().filter(member -> !newVoters.contains(member)).forEach(nonVoters::add);
+      learners.removeAll(members);
+      cluster.history.note("log", "has the voters " + voters);
+    }
+
+    private void requireCaughtUp(String member) {
+      learners.add(member);
+      SimulatedNode learner = cluster.node(member);
+      if (!election.follows(learner, node)
+          || learner.disk.logEnd + 1
+              < Math.max(node.disk.logStart, records.size() - CATCH_UP_GAP)) {
+        throw new LogFailure(member + " is still copying the log", null);
+      }
+    }
+
+    private void requireLeading() {
+      if (!isOpen() || !node.name.equals(election.leader())) {
+        throw new LogFailure("This node does not lead", null);
+      }
     }
 
     @Override
     public void transferLeadership(String to) {
-      throw new UnsupportedOperationException("Only faults change the leader");
+      if (type == Type.EXTERNAL) {
+        throw new LogFailure("Only faults change the leader of an external log", null);
+      }
+      requireLeading();
+      if (!election.elect(cluster.node(to))) {
+        throw new LogFailure(to + " has no majority", null);
+      }
     }
 
     @Override

@@ -1,38 +1,59 @@
 package io.relais.lab.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.cluster.Lane;
+import io.relais.cluster.SimulatedDisk;
 import io.relais.cluster.SteppedStore;
 import io.relais.cluster.Store;
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.peer.PeerChecks;
+import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.Roster;
+import io.relais.storage.Effects;
+import io.relais.storage.table.StoreFailure;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/// One run of a node, from its start to its kill. Its applier and its loop are tasks of the
-/// [Scheduler].
+/// One run of a node, from its start to its exit or kill. Its start, its applier, its health checks
+/// and its loop are tasks of the [Scheduler].
 ///
 /// Owner: the simulation's thread.
-final class SimulatedNode {
+final class SimulatedNode implements SteppedStore.Surroundings {
+  private static final int SCRUB_MILLIS = 4_000;
+
   private enum Stage {
     RUNNING,
     PAUSED,
     DEAD
   }
 
+  private interface Task {
+    void run() throws IOException;
+  }
+
   final String name;
   final InetSocketAddress address;
-  final SteppedStore.Disk disk;
+  final SimulatedDisk disk;
   final NodeClock clock;
   final NodeConnections connections;
   final SteppedStore applier;
   private final SimulatedCluster cluster;
   private final Scheduler scheduler;
-  private final Lane lane;
   private final List<Runnable> postponed = new ArrayList<>();
+  private @Nullable SimulatedPeers peers;
+  private @Nullable Lane lane;
   private Stage stage = Stage.RUNNING;
   private long steps;
 
+  /// @throws IOException if the node refuses to start with this disk
   SimulatedNode(
-      SimulatedCluster cluster, String name, InetSocketAddress address, SteppedStore.Disk disk) {
+      SimulatedCluster cluster, String name, InetSocketAddress address, SimulatedDisk disk)
+      throws IOException {
     this.cluster = cluster;
     this.name = name;
     this.address = address;
@@ -40,16 +61,21 @@ final class SimulatedNode {
     scheduler = cluster.scheduler;
     clock = new NodeClock(scheduler);
     connections = new NodeConnections(task -> after(0, task));
+    Map<String, InetSocketAddress> configured = cluster.roster().addresses();
+    configured.put(name, address);
     applier =
         new SteppedStore(
+            name,
             disk,
-            address,
-            replica -> cluster.log.open(this, replica),
-            connections,
+            Roster.ofFounders(configured),
+            cluster.log.server(),
+            this,
             clock,
             scheduler.random);
-    lane = applier.store().lane(task -> after(0, task));
+    configured.forEach(peers().checks::lookAlsoAt);
     after(0, this::step);
+    after(0, this::watch);
+    after(SCRUB_MILLIS, this::scrub);
   }
 
   /// A task of this node. It waits during a pause, and never runs after a kill.
@@ -66,8 +92,26 @@ final class SimulatedNode {
   }
 
   void step() {
-    stepAfter(applier.step());
+    runOrExit(() -> stepAfter(applier.step()));
     cluster.onRoster(disk.roster());
+  }
+
+  private void watch() {
+    runOrExit(() -> after(applier.watch(), this::watch));
+  }
+
+  private void scrub() {
+    applier.scrub();
+    after(SCRUB_MILLIS, this::scrub);
+  }
+
+  private void runOrExit(Task task) {
+    try {
+      task.run();
+    } catch (IOException | StoreFailure e) {
+      kill();
+      cluster.onExit(this, e);
+    }
   }
 
   /// Replaces the step that was planned.
@@ -84,23 +128,38 @@ final class SimulatedNode {
 
   /// What the caller submits is flushed after its task.
   Lane lane() {
+    if (lane == null) {
+      lane = applier.store().lane(task -> after(0, task));
+    }
+    Lane open = lane;
     after(
         0,
         () -> {
-          lane.flush();
+          open.flush();
           stepAfter(0);
         });
-    return lane;
+    return open;
   }
 
   boolean isRunning() {
     return stage == Stage.RUNNING;
   }
 
+  boolean isDead() {
+    return stage == Stage.DEAD;
+  }
+
+  /// Whether it accepts a client.
   boolean isServing() {
     return isRunning()
         && applier.hasJoined()
+        && !applier.store().isDraining()
         && applier.store().silentMillis() < Store.SILENCE_MILLIS_MAX;
+  }
+
+  /// Whether its readiness probe succeeds, and it accepts messages.
+  boolean isReady() {
+    return isServing() && applier.store().takesClients() && !applier.store().isDiskFull();
   }
 
   void pause() {
@@ -112,7 +171,7 @@ final class SimulatedNode {
   void resume() {
     if (stage == Stage.PAUSED) {
       stage = Stage.RUNNING;
-      postponed.forEach(Runnable::run);
+      postponed.forEach(task -> after(0, task));
       postponed.clear();
     }
   }
@@ -120,5 +179,49 @@ final class SimulatedNode {
   void kill() {
     stage = Stage.DEAD;
     connections.all().forEach(SimulatedConnection::close);
+  }
+
+  // ---- the surroundings of its store
+
+  @Override
+  public PeerChecks connect(Peers.Duties duties) {
+    peers = new SimulatedPeers(cluster, this, duties);
+    return peers.checks;
+  }
+
+  @Override
+  public SimulatedPeers peers() {
+    return requireNonNull(peers);
+  }
+
+  @Override
+  public SteppedStore reach(String member) throws IOException {
+    return peers().connect(member).applier;
+  }
+
+  @Override
+  public ReplicatedLog openLog(ReplicatedLog.Replica replica, boolean createsCluster) {
+    cluster.onLogOpened(this);
+    return cluster.log.open(this, replica, createsCluster);
+  }
+
+  @Override
+  public void afterLatency(Runnable task) {
+    after(cluster.links.latencyMillis(), task);
+  }
+
+  @Override
+  public void pause(long millis) {
+    scheduler.runFor(Math.max(1, millis));
+  }
+
+  @Override
+  public Effects effects() {
+    return connections;
+  }
+
+  @Override
+  public void sendClientsAway() {
+    connections.all().forEach(SimulatedConnection::release);
   }
 }

@@ -2,8 +2,11 @@ package io.relais.lab.simulation;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.cluster.SimulatedDisk;
 import io.relais.lab.Event.Kind;
+import io.relais.lab.simulation.Faults.Fault;
 import io.relais.storage.Command;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -14,6 +17,8 @@ import java.util.function.BooleanSupplier;
 final class Simulation {
   private static final String NAME = "simulation";
   private static final int POLL_MILLIS = 500;
+  private static final int SICK_MILLIS = 15_000;
+  private static final int RESTORE_MILLIS = 20_000; // longer than an entry can be in flight
   private static final int WAIT_MILLIS_MAX = 120_000;
 
   private final SimulatedCluster cluster;
@@ -35,25 +40,123 @@ final class Simulation {
   }
 
   private void run() {
+    requireAllReady();
+    if (cluster.log.type == SimulatedLog.Type.RAFT && cluster.scheduler.onceIn(12)) {
+      restoreSnapshotsOfDifferentTimes();
+    } else {
+      runWorkloadWithFaults();
+    }
+    compareReplicas();
+  }
+
+  private void requireAllReady() {
+    require(
+        "all members are ready with good data",
+        () ->
+            cluster.members().stream()
+                .allMatch(
+                    node ->
+                        node.isReady()
+                            && node.disk.hasGoodData()
+                            && (cluster.log.type == SimulatedLog.Type.EXTERNAL
+                                || cluster.log.members().contains(node.name))));
+  }
+
+  private void runWorkloadWithFaults() {
     var workload = new Workload(cluster);
     workload.startSubscribers();
     require("clients subscribe", workload::areSubscribed);
     workload.startOthers();
     history.record(NAME, Kind.ROUND, 1, "");
-    cluster.scheduler.runFor(new Faults(cluster).schedule());
+    if (cluster.scheduler.onceIn(6)) {
+      makeOneNodeSick();
+    } else {
+      cluster.scheduler.runFor(new Faults(cluster, false).schedule());
+    }
     history.record(NAME, Kind.HEALED, 0, "");
-    require(
-        "all members serve", () -> cluster.members().stream().allMatch(SimulatedNode::isServing));
+    requireAllReady();
     history.record(NAME, Kind.DUE, 1, "");
     runUntil(history.checker::isSettled);
     history.record(NAME, Kind.DEADLINE, 1, "");
+    workload.checkAtEnd();
     if (cluster.scheduler.onceIn(4)) {
       cluster.scheduler.runFor(2 * Command.GRACE_MILLIS); // a will may still come twice
     }
-    compareReplicas();
+  }
+
+  /// While the fault lasts, the healthy nodes must be ready, and must name the sick one.
+  private void makeOneNodeSick() {
+    List<Fault> faults = new ArrayList<>(List.of(Fault.DAMAGE, Fault.CLONE, Fault.DNS_OUTAGE));
+    if (cluster.log.type == SimulatedLog.Type.RAFT) {
+      faults.add(Fault.FULL_DISK);
+    }
+    Fault fault = cluster.scheduler.anyOf(faults);
+    String sick = new Faults(cluster, true).begin(fault, SICK_MILLIS + POLL_MILLIS);
+    cluster.scheduler.runFor(SICK_MILLIS);
+    // The log may lose an entry at any time, and its node is then not ready for a moment.
+    expect(
+        "the healthy nodes are ready during " + fault,
+        () -> 2 * readyOthers(sick).size() >= cluster.members().size() - 1);
+    expect(
+        "the healthy nodes name " + sick + " during " + fault,
+        () ->
+            fault == Fault.DNS_OUTAGE
+                || readyOthers(sick).stream().allMatch(node -> names(node, sick)));
+    cluster.scheduler.runFor(POLL_MILLIS);
+  }
+
+  private List<SimulatedNode> readyOthers(String sick) {
+    return cluster.members().stream()
+        .filter(node -> !node.name.equals(sick) && node.isReady())
+        .toList();
+  }
+
+  private static boolean names(SimulatedNode node, String sick) {
+    return node.applier.store().nodeProblems().stream()
+        .anyMatch(problem -> problem.node().equals(sick));
+  }
+
+  /// The node with the newest snapshot starts last. It must stop with its data intact, and the
+  /// others must stay ready.
+  private void restoreSnapshotsOfDifferentTimes() {
+    List<SimulatedNode> older = new ArrayList<>(cluster.members());
+    SimulatedNode newest = older.remove(cluster.scheduler.random.nextInt(older.size()));
+    List<SimulatedDisk> snapshots = older.stream().map(node -> node.disk.snapshot()).toList();
+    long lastKept = snapshots.stream().mapToLong(disk -> disk.logEnd).max().orElseThrow();
+    long lastLost = lastKept + cluster.scheduler.anyOf(List.of(1, 3, 100));
+    while (newest.disk.appliedIndex() < lastLost) {
+      newest.lane().catchUp();
+      cluster.scheduler.runFor(POLL_MILLIS);
+    }
+    cluster.members().forEach(SimulatedNode::kill);
+    cluster.scheduler.runFor(RESTORE_MILLIS);
+    cluster.log.dropAfter(lastKept);
+    cluster.diverged = newest.name;
+    for (SimulatedNode node : older) {
+      node.disk.restore(snapshots.get(older.indexOf(node)));
+      cluster.restart(node, node.address);
+    }
+    require("the older nodes are ready", () -> readyOthers(newest.name).size() == older.size());
+
+    long applied = newest.disk.appliedIndex();
+    cluster.restart(newest, newest.address);
+    cluster.scheduler.runFor(SICK_MILLIS);
+
+    expect("the newest node has stopped", cluster.node(newest.name)::isDead);
+    expect("it has kept its data", () -> newest.disk.appliedIndex() == applied);
+    expect(
+        "the others are ready and name it",
+        () ->
+            readyOthers(newest.name).stream().filter(node -> names(node, newest.name)).count()
+                == older.size());
+    cluster.diverged = null;
+    newest.disk.erase();
+    cluster.restart(cluster.node(newest.name), newest.address);
+    requireAllReady();
   }
 
   private void compareReplicas() {
+    requireAllReady();
     cluster.log.seal();
     require(
         "all members apply the log",
@@ -77,7 +180,14 @@ final class Simulation {
 
   private void require(String what, BooleanSupplier condition) {
     runUntil(condition);
+    expect(what, condition);
+  }
+
+  private void expect(String what, BooleanSupplier condition) {
     if (!condition.getAsBoolean()) {
+      cluster.members().stream()
+          .filter(node -> !node.applier.hasJoined())
+          .forEach(node -> history.note(node.name, "waits: " + node.applier.waitsFor()));
       history.record(NAME, Kind.STUCK, 0, "expected that " + what);
     }
   }

@@ -63,6 +63,28 @@ class DiscoveryTest {
                     .isEqualTo(Map.of("r-0", "ready", "r-1", "ready", "r-2", "ready")));
   }
 
+  @Test
+  void a_cluster_elects_a_leader_and_restarts_a_node_while_dns_fails() throws IOException {
+    cluster.run("certs", "--cluster", "all", "--dir", certs.toString());
+    publish(Map.of("r-0", 10, "r-1", 11, "r-2", 12));
+    List.of("r-0", "r-1", "r-2").forEach(this::launch);
+    cluster.awaitReady("r-0", "r-1");
+    cluster.ctl("r-1", "add", "r-2");
+    cluster.awaitReady("r-2");
+    cluster.ctl("r-1", "transfer", "r-0");
+
+    publish(Map.of());
+    cluster.kill("r-2");
+    launch("r-2");
+    cluster.awaitReady("r-2");
+    cluster.awaitOutput("r-1", "continues with its last known address");
+    cluster.kill("r-0");
+
+    cluster.connect("r-1", "publisher", how -> how).publishRetained("kept", "without DNS", 1);
+    assertThat(text(cluster.connect("r-2", "reader", how -> how).subscribe("kept", 1).receive()))
+        .isEqualTo("without DNS");
+  }
+
   /// @param pods the last number of each address
   private void publish(Map<String, Integer> pods) throws IOException {
     List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));

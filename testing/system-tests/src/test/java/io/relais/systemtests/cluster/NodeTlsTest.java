@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.cluster.peer.Health;
 import io.relais.cluster.peer.NodeTls;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Presence;
@@ -196,7 +197,8 @@ class NodeTlsTest {
           2,
           -1,
           Peers.REQUESTS,
-          null);
+          null,
+          Health.UNKNOWN);
     }
 
     @Override

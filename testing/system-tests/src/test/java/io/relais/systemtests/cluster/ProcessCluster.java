@@ -208,6 +208,26 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     node(name).process().awaitEnd(PATIENCE);
   }
 
+  /// Starts those of the members again whose process has exited, as systemd does.
+  void restartExited(String... members) {
+    for (String name : members) {
+      if (!node(name).process().isAlive()) {
+        launch(name, members);
+      }
+    }
+  }
+
+  /// The status code of the readiness probe of a node that has started.
+  int readiness(String name) {
+    return api(name).get("/health/ready").status();
+  }
+
+  void awaitAlarm(String name, String words) {
+    await(name + " shows the alarm: " + words)
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertThat(alarms(name)).contains(words));
+  }
+
   /// As SIGTERM does.
   public void stop(String name) {
     if (embeds) {

@@ -5,6 +5,9 @@ import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.ReasonCode;
 import io.relais.storage.DataDirectory;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Commands;
@@ -22,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Nodes that run, but have wrong data or are too slow.
+/// Nodes that run, but have wrong data, a full disk, or are too slow.
 @Tag("cluster")
 class SickNodeTest {
   private static final String[] ALL = {"n1", "n2", "n3"};
@@ -74,15 +77,7 @@ class SickNodeTest {
   @Test
   void a_leader_whose_disk_hangs_hands_over_and_publishers_slow_down_for_a_slow_follower()
       throws IOException {
-    var disk = new FaultyDisk(Files.createDirectory(cluster.home().resolve("disk")));
-    cluster.launch("n1", ALL);
-    cluster.launch("n2", ALL);
-    cluster.launch(
-        "n3",
-        disk.environment(),
-        List.of(cluster.members(ALL), "data=" + disk.watched().resolve("data")));
-    cluster.awaitReady(ALL);
-    cluster.ctl("n1", "transfer", "n1");
+    FaultyDisk disk = startWithFaultyDiskOnN3();
     MqttSocket publisher = cluster.connect("n1", "publisher", how -> how);
     String megabyte = "x".repeat(1_000_000);
 
@@ -109,6 +104,75 @@ class SickNodeTest {
     MqttSocket reader = cluster.connect("n3", "reader", how -> how).subscribe("t", 1);
     await().pollInSameThread().atMost(PATIENCE).until(() -> text(reader.receive()).equals("last"));
     assertThat(cluster.node("n3").output()).doesNotContain("so far behind");
+  }
+
+  @Test
+  void a_full_follower_steps_aside_while_the_others_are_a_majority_and_catches_up_later()
+      throws IOException {
+    FaultyDisk disk = startWithFaultyDiskOnN3();
+    MqttSocket publisher = cluster.connect("n1", "publisher", how -> how);
+
+    disk.free(100 << 20);
+
+    cluster.awaitAlarm("n1", "n3 has stepped aside");
+    assertThat(cluster.readiness("n3")).isEqualTo(503);
+    publisher.publishRetained("t", "without n3", 1);
+
+    cluster.kill("n2");
+    await()
+        .pollInSameThread()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              MqttSocket refused = cluster.connect("n3", "refused", how -> how);
+              refused.send(
+                  new Packet.Publish(false, 1, true, "other", 1, Properties.NONE, new byte[1]));
+              assertThat(refused.expect(Packet.Puback.class).reason())
+                  .isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+            });
+
+    disk.heal();
+    cluster.awaitOutput("n3", "Relais accepts all messages");
+    MqttSocket reader = cluster.connect("n3", "reader", how -> how).subscribe("t", 1);
+    assertThat(text(reader.receive())).isEqualTo("without n3");
+  }
+
+  @Test
+  void an_alarm_names_the_follower_that_delays_subscriptions() throws IOException {
+    FaultyDisk disk = startWithFaultyDiskOnN3();
+    MqttSocket publisher = cluster.connect("n3", "publisher", how -> how);
+    MqttSocket subscriber = cluster.connect("n1", "subscriber", how -> how);
+
+    disk.slowSyncs(Duration.ofMillis(400));
+
+    await()
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(1))
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              int packetId = publisher.nextPacketId();
+              publisher.send(
+                  new Packet.Publish(false, 1, true, "t", packetId, Properties.NONE, new byte[1]));
+              subscriber.subscribe("other/" + packetId, 1);
+              publisher.expect(Packet.Puback.class);
+              return cluster.alarms("n1").contains("n3 delays");
+            });
+    assertThat(cluster.alarms("n1")).doesNotContain("n1 delays", "n2 delays");
+  }
+
+  /// Makes n1 the leader.
+  private FaultyDisk startWithFaultyDiskOnN3() throws IOException {
+    var disk = new FaultyDisk(Files.createDirectory(cluster.home().resolve("disk")));
+    cluster.launch("n1", ALL);
+    cluster.launch("n2", ALL);
+    cluster.launch(
+        "n3",
+        disk.environment(),
+        List.of(cluster.members(ALL), "data=" + disk.watched().resolve("data")));
+    cluster.awaitReady(ALL);
+    cluster.ctl("n1", "transfer", "n1");
+    return disk;
   }
 
   private void handsOverWhenItsDiskHangs(FaultyDisk disk, MqttSocket publisher) {

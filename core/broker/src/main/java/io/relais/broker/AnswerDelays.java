@@ -1,0 +1,48 @@
+package io.relais.broker;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Finds the nodes for whose answers the [Barrier] has to wait, although the other nodes have
+/// answered.
+///
+/// Owner: the lock of the barrier.
+final class AnswerDelays {
+  static final Duration DELAY_MIN = Duration.ofMillis(200);
+  static final Duration WINDOW = Duration.ofSeconds(30);
+
+  /// A single pause of the garbage collector does not make a node slow.
+  static final int SECONDS_MIN = 3;
+
+  private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /// When each node was late, at most once per second.
+  private final Map<String, ArrayDeque<Long>> lateNanos = new HashMap<>();
+
+  /// @param waitedNanos how long a request has waited for this node alone
+  void onLastAnswer(String node, long waitedNanos, long nowNanos) {
+    if (waitedNanos < DELAY_MIN.toNanos()) {
+      return;
+    }
+    ArrayDeque<Long> times = lateNanos.computeIfAbsent(node, unused -> new ArrayDeque<>());
+    if (times.isEmpty() || nowNanos - times.getLast() >= SECOND_NANOS) {
+      times.addLast(nowNanos);
+    }
+    if (times.size() > SECONDS_MIN) {
+      times.removeFirst();
+    }
+  }
+
+  /// The nodes that were late in [#SECONDS_MIN] different seconds of the last [#WINDOW].
+  Set<String> slowNodes(long nowNanos) {
+    lateNanos.values().forEach(times -> times.removeIf(time -> nowNanos - time > WINDOW.toNanos()));
+    lateNanos.values().removeIf(ArrayDeque::isEmpty);
+    return lateNanos.keySet().stream()
+        .filter(node -> lateNanos.get(node).size() >= SECONDS_MIN)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+}

@@ -1,0 +1,475 @@
+package io.relais.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.cluster.Membership.Phase;
+import io.relais.cluster.log.Consensus;
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.peer.Health;
+import io.relais.cluster.peer.Milestone;
+import io.relais.cluster.peer.PeerView;
+import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.Peers.Change;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Presence.Standing;
+import io.relais.cluster.peer.Roster;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.storage.ClusterFormats;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One run of a cluster member, without threads, files and sockets. It connects the state machines
+/// ([Startup], [HealthMonitor] and [StepAside]) to the [Machine] and to each other, and answers the
+/// other nodes.
+///
+/// Owner: the thread that starts the node. Afterwards, one thread calls [#watch]. The other nodes
+/// call [Duties] on any thread.
+final class ClusterMember {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterMember.class);
+
+  /// How often [#watch] must be called.
+  static final Duration WATCH_PERIOD = Duration.ofMillis(200);
+
+  /// The parts that exist while both the data and the log are open.
+  record Open(NodeState state, Requests requests, ReplicatedOrder order, ClusterControl control) {}
+
+  private final ClusterSettings settings;
+  private final KnownMembers members;
+  private final Machine machine;
+  private final StoreHealth health;
+  private final Clock clock;
+  private final long process;
+  private final ClusterAddresses addresses;
+  private final Duties duties = new Duties();
+  private final NodeProblems problems;
+  private final HealthMonitor monitor;
+  private final StepAside stepAside;
+  private final Interval watches;
+  private final PeerView peers;
+  private final ClusterSearch search;
+  private final Startup startup;
+  private volatile boolean isRepairing;
+  private volatile @Nullable Long repairedNanos;
+  private volatile @Nullable EntryApplier entries;
+  private volatile @Nullable ReplicatedLog log;
+  private volatile @Nullable Open open;
+  private List<Milestone> storedTerms = List.of();
+
+  ClusterMember(
+      ClusterSettings settings,
+      KnownMembers members,
+      Machine machine,
+      StoreHealth health,
+      Clock clock)
+      throws IOException {
+    this.settings = settings;
+    this.members = members;
+    this.machine = machine;
+    this.health = health;
+    this.clock = clock;
+    this.process = machine.random().nextLong() | 1; // 0 means unknown
+    this.addresses = new ClusterAddresses(settings, members.roster());
+    this.problems = new NodeProblems(clock);
+    this.monitor = new HealthMonitor(settings.data(), members, clock);
+    var consent = new LeaderRequest(() -> askLeader(Change.STEP_ASIDE), clock);
+    this.stepAside = new StepAside(new Leaver(), consent, clock);
+    this.watches = new Interval(clock, WATCH_PERIOD);
+    this.isRepairing = machine.hasDataSetAside();
+    // From here on, other nodes call the duties.
+    this.peers = machine.connect(duties, addresses);
+    this.search = new ClusterSearch(settings, peers, machine.random());
+    this.startup = new Startup(settings, members, peers, new Starter(), clock);
+    members.followBy(addresses::onRoster);
+  }
+
+  /// Takes one step of the start.
+  ///
+  /// @return how long to wait before the next one
+  /// @throws IOException if this node cannot be part of the cluster. The message says why
+  Duration startStep() throws IOException, InterruptedException {
+    if (watches.tryStart()) {
+      watch();
+    }
+    return monitor.isStopping() ? WATCH_PERIOD : startup.step();
+  }
+
+  /// Null until the start has finished.
+  @Nullable Open started() {
+    return startup.currentStep() == Startup.Step.READY ? open : null;
+  }
+
+  /// Checks the health of this node and the others.
+  ///
+  /// @throws IOException why this node must stop
+  void watch() throws IOException {
+    if (members.membership() == null) {
+      return;
+    }
+    Presence own = duties.presence();
+    var cluster = Majority.of(own, peers.present().values());
+    Open running = open;
+    ReplicatedLog openLog = log;
+    Set<String> voters = openLog == null ? own.roster().voters() : Majority.voters(openLog);
+    problems.update(own, cluster.nodes(), peers.claims().clones());
+    String damage = started() == null ? null : health.damage();
+    monitor.step(own, cluster, voters, peers.claims().original(), damage);
+    if (settings.log() == null) {
+      stepAside.step(isDiskFull(), cluster.hasRoomWithout(own.node(), voters));
+      storeTerms();
+    }
+    if (running != null) {
+      running.control.limits().step();
+    }
+  }
+
+  private void storeTerms() {
+    EntryApplier applied = entries;
+    List<Milestone> starts = applied == null ? storedTerms : applied.milestones.termStarts();
+    if (!starts.equals(storedTerms)) {
+      machine.storeTerms(starts);
+      storedTerms = starts;
+    }
+  }
+
+  private boolean isDiskFull() {
+    Open running = open;
+    return running != null && running.order.space().isFull();
+  }
+
+  private boolean wasRepaired() {
+    Long since = repairedNanos;
+    return since != null && clock.nanos() - since < NodeProblems.SHOWN_AFTERWARDS.toNanos();
+  }
+
+  private boolean hasLeader() {
+    ReplicatedLog own = log;
+    return own != null && own.leader() != null;
+  }
+
+  /// Closes the log and the data of a start that has not finished.
+  void abandon() {
+    Open running = open;
+    ReplicatedLog witness = log;
+    EntryApplier data = entries;
+    open = null;
+    log = null;
+    entries = null;
+    if (running != null) {
+      running.order.abandon();
+    } else if (witness != null) {
+      witness.close();
+    }
+    if (data != null) {
+      data.close();
+      data.own.state.close();
+    }
+  }
+
+  /// @param waitsForLog why the node cannot use an external log, or null
+  StartWatch.Situation situation(@Nullable String waitsForLog) {
+    return new StartWatch.Situation(
+        members.membership(),
+        search.waitsFor(),
+        waitsForLog == null ? startup.waitsFor() : waitsForLog,
+        hasLeader(),
+        peers.present(),
+        peers.incompatible(),
+        members.roster().names().size());
+  }
+
+  /// A node without a log does not know the leader, so it tries all nodes.
+  private CompletableFuture<Boolean> askLeader(Change change) {
+    return machine.inBackground(
+        () -> {
+          Open running = open;
+          if (change == Change.STEP_ASIDE
+              && running != null
+              && running.control.onChange(change, settings.node()).isEmpty()) {
+            return true; // this node leads
+          }
+          return peers.present().keySet().stream()
+              .sorted()
+              .anyMatch(other -> grants(other, change));
+        });
+  }
+
+  private boolean grants(String other, Change change) {
+    String refusal;
+    try {
+      refusal = peers.ask(other, change, settings.node());
+    } catch (IOException e) {
+      refusal = e.toString();
+    }
+    LOG.debug("{} answered the request {}: '{}'", other, change, refusal);
+    return refusal.isEmpty();
+  }
+
+  private Standing standing(@Nullable Membership own) {
+    if (own != null) {
+      boolean isEmpty = own.phase() == Phase.JOINING || own.phase() == Phase.DIFFERING;
+      return isEmpty ? Standing.EMPTY : Standing.MEMBER;
+    }
+    return machine.hasTables() && !isRepairing ? Standing.ALONE : Standing.EMPTY;
+  }
+
+  private void warnIfListDiffers() {
+    Roster roster = members.roster();
+    Map<String, InetSocketAddress> listed = settings.configured().addresses();
+    // A node that is down may be on its way to the listed address.
+    boolean differs =
+        !listed.keySet().equals(roster.names())
+            || peers.present().keySet().stream()
+                .anyMatch(other -> !Objects.equals(listed.get(other), addresses.all().get(other)));
+    if (settings.discovery() == null && differs) {
+      LOG.warn(
+          "The members of the cluster are {}. Write them into cluster.members, so that this node finds them if it loses its data",
+          roster);
+    }
+  }
+
+  private final class Leaver implements StepAside.Node {
+    @Override
+    public void handOver() {
+      requireNonNull(open).control.handOver();
+    }
+
+    @Override
+    public void pauseLog(boolean isPaused) {
+      peers.pauseLog(isPaused);
+    }
+  }
+
+  private final class Starter implements Startup.Node {
+    @Override
+    public Presence presence() {
+      return duties.presence();
+    }
+
+    @Override
+    public @Nullable Membership findCluster() throws IOException, InterruptedException {
+      boolean hasData = standing(null) == Standing.ALONE;
+      Membership found = search.find(hasData);
+      if (found != null) {
+        machine.prepare(found, hasData);
+      }
+      return found;
+    }
+
+    @Override
+    public void requireNoOtherCluster(Membership own) throws IOException {
+      search.requireNoOtherCluster(own);
+    }
+
+    @Override
+    public void setDataAside() throws IOException {
+      isRepairing = true; // so that its tables do not count as those of a single node meanwhile
+      machine.setDataAside();
+      isRepairing = machine.hasDataSetAside();
+      storedTerms = List.of();
+      health.onReplaced();
+    }
+
+    @Override
+    public void openData(Membership own) throws IOException, InterruptedException {
+      EntryApplier opened = machine.openData(own);
+      entries = opened;
+      members.learn(opened.own.state.documents());
+    }
+
+    @Override
+    public ReplicatedLog openLog(Membership own) {
+      EntryApplier data = requireNonNull(entries);
+      var requests = new Requests();
+      var keeper =
+          new CheckpointKeeper(
+              machine.checkpoints(),
+              peers::present,
+              data.own.tables,
+              requests::wake,
+              machine.newThread("relais-checkpoints"),
+              clock);
+      var order =
+          new ReplicatedOrder(
+              settings.node(),
+              data,
+              requests,
+              replica -> open(own, replica),
+              keeper,
+              peers,
+              members,
+              settings.diskReserveBytes(),
+              machine.newThread("relais-log"),
+              machine.random());
+      ReplicatedLog opened = requireNonNull(log);
+      var control =
+          new ClusterControl(
+              settings,
+              members,
+              peers,
+              opened,
+              requests,
+              data.own.state,
+              duties,
+              clock,
+              machine::pause);
+      open = new Open(data.own, requests, order, control);
+      return opened;
+    }
+
+    @Override
+    public ReplicatedLog openLogAsWitness(Membership own) {
+      return open(own, new Witness(machine.checkpoints().newest()));
+    }
+
+    private ReplicatedLog open(Membership own, ReplicatedLog.Replica replica) {
+      ReplicatedLog opened = machine.openLog(own, replica);
+      log = opened;
+      return opened;
+    }
+
+    @Override
+    public boolean catchUp() throws InterruptedException {
+      return requireNonNull(open).order.joinStep(machine.entryWait().toNanos());
+    }
+
+    @Override
+    public boolean mustReopen() {
+      return requireNonNull(open).order.mustReopen();
+    }
+
+    @Override
+    public void close() {
+      abandon();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> askLeader(Change change) {
+      return ClusterMember.this.askLeader(change);
+    }
+
+    @Override
+    public void onReady(Membership own) throws IOException {
+      if (isRepairing) {
+        machine.deleteDataSetAside(own.cluster());
+        LOG.info("This node is repaired: it has a verified copy of the data of the others");
+        repairedNanos = clock.nanos();
+        isRepairing = false;
+      }
+      warnIfListDiffers();
+    }
+  }
+
+  /// The replica of a node with damaged data. It applies nothing, and lets the log keep everything.
+  private record Witness(Position newestCheckpoint) implements ReplicatedLog.Replica {
+    @Override
+    public void apply(Position at, byte[] entry) {}
+
+    @Override
+    public Position makeCheckpoint() {
+      return Position.NONE;
+    }
+
+    @Override
+    public void fetchCheckpoint(String from) {}
+  }
+
+  /// Answers requests of other nodes.
+  private final class Duties implements Peers.Duties, ClusterControl.Self {
+    @Override
+    public Presence presence() {
+      Membership own = members.membership();
+      Open running = open;
+      EntryApplier data = entries;
+      return new Presence(
+          settings.node(),
+          standing(own),
+          own == null ? "" : own.cluster().toString(),
+          hasLeader(),
+          isDiskFull() && !stepAside.isAside(),
+          own == null ? settings.configured() : own.roster(),
+          running != null && running.control.isServing(),
+          running == null ? "" : running.control.clientAddress(),
+          0,
+          settings.logType(),
+          ClusterFormats.OWN.newest(),
+          data == null ? Presence.UNKNOWN : data.last().index(),
+          Peers.REQUESTS,
+          running == null ? null : running.control.limits().wanted(),
+          health(own, data));
+    }
+
+    /// An external log can lose entries, so its milestones prove nothing.
+    private Health health(@Nullable Membership own, @Nullable EntryApplier data) {
+      ReplicatedLog openLog = log;
+      return new Health(
+          process,
+          isRepairing || health.damage() != null || own != null && own.phase() == Phase.DIFFERING,
+          wasRepaired(),
+          stepAside.isAside(),
+          openLog == null ? 0 : Math.clamp(openLog.diskWait().toMillis(), 0, Integer.MAX_VALUE),
+          data == null || settings.log() != null ? List.of() : data.milestones.all());
+    }
+
+    @Override
+    public boolean refusesClients() {
+      return stepAside.refusesClients();
+    }
+
+    @Override
+    public List<NodeProblem> problems() {
+      return problems.all();
+    }
+
+    /// What is in the log, all nodes must be able to apply. Otherwise none of them could go on.
+    @Override
+    public boolean onEntry(byte[] entry) {
+      LogEntry.read(entry);
+      return log instanceof Consensus.Log own && own.append(entry);
+    }
+
+    @Override
+    public String onChange(Change change, String member) {
+      Open running = open;
+      return running == null
+          ? "The node '" + settings.node() + "' is still starting"
+          : running.control.onChange(change, member);
+    }
+
+    @Override
+    public void onRoster(Roster roster) {
+      members.learn(roster);
+    }
+
+    @Override
+    public void onMoved(String member) {
+      if (log instanceof Consensus.Log own) {
+        own.reconnect(member);
+      }
+    }
+
+    @Override
+    public void onBack(String member) {
+      if (log instanceof Consensus.Log own) {
+        own.onBack(member);
+      }
+    }
+
+    @Override
+    public void onUnreachable(String member) {
+      if (log instanceof Consensus.Log own) {
+        own.onUnreachable(member);
+      }
+    }
+  }
+}

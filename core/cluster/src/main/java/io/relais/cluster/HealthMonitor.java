@@ -1,0 +1,93 @@
+package io.relais.cluster;
+
+import io.relais.cluster.peer.Presence;
+import io.relais.runtime.Clock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when this node must stop for the good of its cluster: it is a clone, it has applied
+/// another log than the majority, it was removed, or its store is damaged and can be repaired.
+///
+/// Owner: the thread that starts the node, and afterwards the thread `relais-health`.
+final class HealthMonitor {
+  /// The node runs this much longer, so that the others learn why it stops. A removed node may also
+  /// have to answer the request that removed it.
+  static final Duration FAREWELL = Duration.ofMillis(1_200);
+
+  private final Path data;
+  private final KnownMembers members;
+  private final Clock clock;
+  private @Nullable IOException reason;
+  private long reasonNanos;
+
+  HealthMonitor(Path data, KnownMembers members, Clock clock) {
+    this.data = data;
+    this.members = members;
+    this.clock = clock;
+  }
+
+  /// Whether the node will stop shortly, and so must not continue with its start.
+  boolean isStopping() {
+    return reason != null;
+  }
+
+  /// @param voters the members that have a vote in the log now
+  /// @param original see [AddressClaims#original]
+  /// @param damage see [StoreHealth#damage]
+  /// @throws IOException why the node must stop now
+  void step(
+      Presence own,
+      Majority cluster,
+      Set<String> voters,
+      @Nullable String original,
+      @Nullable String damage)
+      throws IOException {
+    IOException found = reason;
+    if (found == null) {
+      reason = findReason(own, cluster, voters, original, damage);
+      reasonNanos = clock.nanos();
+    } else if (clock.nanos() - reasonNanos >= FAREWELL.toNanos()) {
+      throw found;
+    }
+  }
+
+  private @Nullable IOException findReason(
+      Presence own,
+      Majority cluster,
+      Set<String> voters,
+      @Nullable String original,
+      @Nullable String damage)
+      throws IOException {
+    if (members.isRemoved()) {
+      return new NodeRemoved(data);
+    }
+    if (original != null) {
+      // Stored, because a supervisor would start the clone again until the real node is down.
+      members.enter(Membership.Phase.CLONE);
+      return new IOException(
+          "The node '%s' still runs at %s. %s"
+              .formatted(own.node(), original, Membership.cloneAdvice(data)));
+    }
+    List<String> contradicting = cluster.contradicting(own);
+    if (!contradicting.isEmpty()) {
+      return new IOException(
+          "This node has applied entries of the log that %s do not have, as after a restore from snapshots of different times. Its data directory %s is kept. To continue with their data, move that directory away and start this node again. To continue with the data of this node and lose what they have stored since, stop all nodes, run `relais cluster recover` here, and move their data directories away"
+              .formatted(String.join(" and ", contradicting), data.toAbsolutePath().normalize()));
+    }
+    if (damage != null && cluster.canRepair(own.node(), voters)) {
+      members.enter(Membership.Phase.DIFFERING);
+      return new IOException(damaged(damage));
+    }
+    return null;
+  }
+
+  /// Why a node with a damaged store exits.
+  static String damaged(@Nullable String damage) {
+    return "The store is damaged. %s. Check the disk. At its next start, this node copies the data of the others"
+        .formatted(damage);
+  }
+}

@@ -1,0 +1,131 @@
+package io.relais.cluster;
+
+import io.relais.cluster.NodeProblem.Kind;
+import io.relais.cluster.peer.AddressClaims;
+import io.relais.cluster.peer.Presence;
+import io.relais.runtime.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Collects the problems of the members from their [Presence]. A sick node often stops, so its
+/// problem is remembered until the node is seen without it, or is removed.
+///
+/// Owner: the thread of the [HealthMonitor]. Any thread may call [#all].
+final class NodeProblems {
+  /// A repair can be over in seconds, and a clone stops at once. Operators must still notice.
+  static final Duration SHOWN_AFTERWARDS = Duration.ofMinutes(10);
+
+  static final int SLOW_DISK_MILLIS = 200;
+
+  /// Twice as long as a node reports a single slow sync.
+  static final Duration SLOW_DISK_FOR = Duration.ofSeconds(10);
+
+  private final Clock clock;
+  private final Set<String> damaged = new TreeSet<>();
+  private final Set<String> diverged = new TreeSet<>();
+  private final Map<String, Long> slowSinceNanos = new TreeMap<>();
+  private volatile List<NodeProblem> all = List.of();
+
+  NodeProblems(Clock clock) {
+    this.clock = clock;
+  }
+
+  List<NodeProblem> all() {
+    return all;
+  }
+
+  /// @param nodes those that answer, including this one
+  void update(Presence own, List<Presence> nodes, Map<String, AddressClaims.Clone> clones) {
+    long now = clock.nanos();
+    List<NodeProblem> found = new ArrayList<>();
+    for (Presence node : nodes) {
+      observeData(node, own, found);
+      observeDisk(node, own, now, found);
+    }
+    slowSinceNanos.keySet().retainAll(nodes.stream().map(Presence::node).toList());
+    damaged.retainAll(own.roster().names());
+    diverged.retainAll(own.roster().names());
+    for (String node : damaged) {
+      add(
+          found,
+          Kind.DAMAGED,
+          node,
+          "the data of %s is damaged or wrong; the node exits when the others can do without it, and copies their data at its next start; check its disk and memory");
+    }
+    for (String node : diverged) {
+      add(
+          found,
+          Kind.DIVERGED,
+          node,
+          "%s has applied entries that this node does not have, as after a restore from snapshots of different times; it stops and keeps its data, and its log explains the choices");
+    }
+    clones.forEach(
+        (node, clone) -> {
+          if (now - clone.refusedNanos() <= SHOWN_AFTERWARDS.toNanos()) {
+            found.add(
+                new NodeProblem(
+                    Kind.CLONED,
+                    node,
+                    "a copy of %s has started at %s, and was turned away because the real node still runs; delete the data directory of the copy"
+                        .formatted(node, clone.address())));
+          }
+        });
+    all = List.copyOf(found);
+  }
+
+  private void observeData(Presence node, Presence own, List<NodeProblem> found) {
+    String name = node.node();
+    if (node.health().isDamaged()) {
+      damaged.add(name);
+    } else if (node.health().wasRepaired()) {
+      damaged.remove(name);
+      add(
+          found,
+          Kind.DAMAGED,
+          name,
+          "the data of %s was damaged or wrong, and has been replaced by a copy; check its disk and memory");
+    } else if (node.isServing()) {
+      damaged.remove(name);
+    }
+    if (node.health().contradicts(own.health())) {
+      if (own.hasLeader()) {
+        diverged.add(name);
+      }
+    } else if (node.isServing()) {
+      diverged.remove(name);
+    }
+  }
+
+  private void observeDisk(Presence node, Presence own, long now, List<NodeProblem> found) {
+    String name = node.node();
+    if (node.health().hasSteppedAside()) {
+      add(
+          found,
+          Kind.STEPPED_ASIDE,
+          name,
+          "%s has stepped aside because its disk is nearly full, so the cluster has one copy fewer; free space there, and the node catches up by itself");
+    }
+    int waitMillis = node.health().diskWaitMillis();
+    if (waitMillis < SLOW_DISK_MILLIS || waitMillis <= 2 * own.health().diskWaitMillis()) {
+      slowSinceNanos.remove(name);
+    } else if (now - slowSinceNanos.computeIfAbsent(name, unused -> now)
+        >= SLOW_DISK_FOR.toNanos()) {
+      found.add(
+          new NodeProblem(
+              Kind.SLOW,
+              name,
+              "%s delays the other nodes, because a sync of its disk takes at least %d ms; drain it, and check its disk"
+                  .formatted(name, waitMillis)));
+    }
+  }
+
+  /// @param message has `%s` for the name of the node
+  private static void add(List<NodeProblem> found, Kind kind, String node, String message) {
+    found.add(new NodeProblem(kind, node, message.replace("%s", node)));
+  }
+}

@@ -1,0 +1,278 @@
+package io.relais.cluster.peer;
+
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What this node knows about the other members: where they are, whether they answer, and what they
+/// say. It has no threads and no sockets. [Peers] calls [#checkRound] for each member in turn.
+///
+/// Owner: any thread, but only one checks each member in rounds.
+public final class PeerChecks {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerChecks.class);
+  private static final Duration WARNS_EACH = Duration.ofSeconds(30);
+
+  /// The requests that the checks need.
+  public interface Network extends AddressClaims.Probe {
+    void sendRoster(String other, Roster roster) throws IOException;
+
+    /// Makes another node call [PeerChecks#onAddressClaim].
+    ///
+    /// @return its result. An older version has none, which counts as accepted
+    String claimAddress(Presence other, InetSocketAddress own) throws IOException;
+
+    /// Closes the connections that lead to the former address of a member.
+    void onMoved(String other);
+
+    /// Lets the next round for a member begin early.
+    void checkSoon(String other);
+  }
+
+  private final String node;
+  private final Peers.Duties duties;
+  private final Network network;
+  private final HostResolver resolver;
+  private final Clock clock;
+  private final AddressClaims claims;
+  private final Interval warnings;
+  private final Map<String, InetSocketAddress> otherAddresses = new ConcurrentHashMap<>();
+  private final Map<String, InetAddress> ipAddresses = new ConcurrentHashMap<>();
+  private final Map<String, Long> silentSinceNanos = new ConcurrentHashMap<>();
+  private final Map<String, Presence> present = new ConcurrentHashMap<>();
+  private final Map<String, String> incompatible = new ConcurrentHashMap<>();
+  private volatile Map<String, InetSocketAddress> addresses = Map.of();
+  private volatile BiConsumer<String, InetSocketAddress> found = (unused, unused2) -> {};
+  private volatile boolean closed;
+
+  public PeerChecks(
+      String node, Peers.Duties duties, Network network, HostResolver resolver, Clock clock) {
+    this.node = node;
+    this.duties = duties;
+    this.network = network;
+    this.resolver = resolver;
+    this.clock = clock;
+    this.claims = new AddressClaims(network, clock);
+    this.warnings = new Interval(clock, WARNS_EACH);
+  }
+
+  /// @param members including this node
+  public synchronized void setMembers(Map<String, InetSocketAddress> members) {
+    for (String former : addresses.keySet()) {
+      if (!members.containsKey(former)) {
+        present.remove(former);
+        silentSinceNanos.remove(former);
+        otherAddresses.remove(former);
+        ipAddresses.remove(former);
+      }
+    }
+    addresses = Map.copyOf(members);
+  }
+
+  public boolean isMember(String other) {
+    return addresses.containsKey(other);
+  }
+
+  public InetSocketAddress address(String other) throws IOException {
+    InetSocketAddress address = addresses.get(other);
+    if (address == null) {
+      throw new IOException("The node '" + other + "' is not a member of the cluster");
+    }
+    return address;
+  }
+
+  /// See [PeerView#addresses].
+  public Map<String, String> addresses() {
+    Map<String, String> written = new TreeMap<>();
+    addresses.forEach((name, at) -> written.put(name, Roster.written(at)));
+    return written;
+  }
+
+  /// Looks for a member at this address too, whenever it does not answer at the known one.
+  public void lookAlsoAt(String member, InetSocketAddress address) {
+    otherAddresses.put(member, address);
+    network.checkSoon(member);
+  }
+
+  /// @param listener gets each member that answers at another address than the known one
+  public void whenFound(BiConsumer<String, InetSocketAddress> listener) {
+    found = listener;
+  }
+
+  /// See [PeerView#present].
+  public Map<String, Presence> present() {
+    return Map.copyOf(present);
+  }
+
+  /// Null if the member did not answer last time.
+  public @Nullable Presence present(String other) {
+    return present.get(other);
+  }
+
+  /// See [PeerView#incompatible].
+  public Map<String, String> incompatible() {
+    Map<String, String> members = new TreeMap<>(incompatible);
+    members.keySet().retainAll(addresses.keySet());
+    return members;
+  }
+
+  public boolean isSilentFor(String other, Duration time) {
+    Long since = silentSinceNanos.get(other);
+    return since != null && clock.nanos() - since >= time.toNanos();
+  }
+
+  public AddressClaims claims() {
+    return claims;
+  }
+
+  /// Checks a member, looks for it elsewhere if it is silent, and notices a new IP address.
+  ///
+  /// @param probe queries the member at its known address
+  public void checkRound(String other, AddressClaims.Probe probe) {
+    if (check(other, probe).isEmpty()) {
+      lookElsewhere(other);
+    }
+    InetSocketAddress address = addresses.get(other);
+    Future<InetAddress> lookup = address == null ? null : resolver.resolve(address.getHostString());
+    if (lookup != null && lookup.state() == Future.State.SUCCESS) {
+      InetAddress now = lookup.resultNow();
+      InetAddress before = ipAddresses.put(other, now);
+      if (before != null && !now.equals(before)) {
+        LOG.info("{} has moved to {}", other, now.getHostAddress());
+        network.onMoved(other);
+        duties.onMoved(other);
+      }
+    }
+  }
+
+  private void lookElsewhere(String other) {
+    InetSocketAddress at = otherAddresses.get(other);
+    InetSocketAddress known = addresses.get(other);
+    if (at == null || known == null || at.equals(known)) {
+      return;
+    }
+    try {
+      Presence there = network.at(at);
+      if (there.node().equals(other) && isSameCluster(there)) {
+        found.accept(other, at);
+        otherAddresses.put(other, known); // if other nodes refuse the move, the member stays there
+        network.onMoved(other);
+        network.checkSoon(other);
+      }
+    } catch (IOException e) {
+      LOG.trace("{} does not answer at {}: {}", other, at, e.toString());
+    }
+  }
+
+  boolean isSameCluster(Presence other) {
+    return !other.cluster().isEmpty() && other.cluster().equals(duties.presence().cluster());
+  }
+
+  /// Queries a member at its known address.
+  ///
+  /// @return empty if it does not answer
+  public Optional<Presence> check(String other, AddressClaims.Probe probe) {
+    try {
+      Presence presence = probe.at(address(other));
+      incompatible.remove(other);
+      if (!presence.node().equals(other)) {
+        if (warnings.tryStart()) {
+          LOG.warn(
+              "The node at the address of '{}' is named '{}' (node.id)", other, presence.node());
+        }
+        onSilent(other, false);
+        return Optional.empty();
+      }
+      onPresent(presence);
+      if (isSameCluster(presence)) {
+        exchangeRosters(presence);
+        claimOwnAddress(presence);
+      }
+      return Optional.of(presence);
+    } catch (IOException e) {
+      LOG.trace("{} does not answer: {}", other, e.toString());
+      incompatible.compute(
+          other, (unused, unused2) -> e instanceof IncompatibleNode ? e.getMessage() : null);
+      onSilent(other, e instanceof SocketException || e instanceof EOFException);
+      return Optional.empty();
+    }
+  }
+
+  private void onPresent(Presence other) {
+    boolean isBack;
+    synchronized (this) {
+      isBack = addresses.containsKey(other.node()) && present.put(other.node(), other) == null;
+    }
+    silentSinceNanos.remove(other.node());
+    if (isBack) {
+      duties.onBack(other.node());
+    }
+  }
+
+  /// @param isRefused whether its machine has said that nobody listens
+  private void onSilent(String other, boolean isRefused) {
+    boolean wasPresent = present.remove(other) != null;
+    silentSinceNanos.putIfAbsent(other, clock.nanos());
+    if (!closed && (wasPresent && isRefused || isSilentFor(other, Peers.UNREACHABLE))) {
+      duties.onUnreachable(other);
+    }
+  }
+
+  /// The log cannot tell every node about a change. A removed node gets no more entries, and one
+  /// that was away may need a checkpoint from a leader that it does not know.
+  private void exchangeRosters(Presence other) throws IOException {
+    Roster own = duties.presence().roster();
+    if (other.roster().version() > own.version()) {
+      duties.onRoster(other.roster());
+    } else if (other.roster().version() < own.version()) {
+      network.sendRoster(other.node(), own);
+    }
+  }
+
+  /// A node that has moved can store its new address only after the leader has reached it there.
+  private void claimOwnAddress(Presence other) throws IOException {
+    InetSocketAddress own = address(node);
+    if (AddressClaims.isNeededBy(other, node, own)
+        && Peers.Request.ADDRESS.ordinal() < other.requests()) {
+      claims.onAnswer(other.node(), network.claimAddress(other, own));
+    }
+  }
+
+  /// Another node says that it has moved.
+  ///
+  /// @param process see [Health#process]
+  /// @return see [AddressClaims#judge]
+  public String onAddressClaim(String other, InetSocketAddress claimed, long process)
+      throws IOException {
+    var claimant = new AddressClaims.Claimant(duties.presence().cluster(), other, process);
+    InetSocketAddress known = address(other);
+    if (claimed.equals(known)) { // it repeats its claim until the roster has the address
+      return "";
+    }
+    String refusal = claims.judge(claimant, claimed, known);
+    if (refusal.isEmpty()) {
+      lookAlsoAt(other, claimed);
+    } else {
+      otherAddresses.remove(other, claimed);
+    }
+    return refusal;
+  }
+
+  /// From now on, silent members are not reported.
+  public void close() {
+    closed = true;
+  }
+}

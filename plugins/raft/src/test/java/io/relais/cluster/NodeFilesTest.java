@@ -1,0 +1,81 @@
+package io.relais.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.peer.Roster;
+import io.relais.plugins.raft.Raft;
+import io.relais.plugins.rocksdb.RocksEngine;
+import io.relais.storage.DataDirectory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeFilesTest {
+  private static final UUID CLUSTER = new UUID(0, 1);
+
+  private final Path data;
+  private final Path kept;
+
+  NodeFilesTest(@TempDir Path data) throws IOException {
+    this.data = data;
+    kept = data.resolve(DataDirectory.BEFORE_REPAIR);
+    fill(5);
+  }
+
+  private NodeFiles open() throws IOException {
+    return new NodeFiles(data, new Engines(new RocksEngine(), 1 << 20, new Raft()));
+  }
+
+  private void fill(int index) throws IOException {
+    NodeFiles files = open();
+    files.makeFirstCheckpoint(new Position(1, index));
+    var roster = Roster.ofFounders(Map.of("n1", InetSocketAddress.createUnresolved("h", 1)));
+    new Membership(Membership.Phase.JOINING, CLUSTER, "n1", roster, "raft").write(files.logFolder);
+  }
+
+  private void assertEmptyWithFirstDataKept() throws IOException {
+    assertThat(open().hasTables()).isFalse();
+    assertThat(open().checkpoints.newest()).isEqualTo(Position.NONE);
+    assertThat(data.resolve("log")).doesNotExist();
+    assertThat(kept.resolve("state/CURRENT")).exists();
+    assertThat(kept.resolve("checkpoints/%019d-1".formatted(5))).exists();
+    assertThat(kept.resolve("log/cluster")).exists();
+  }
+
+  @Test
+  void a_second_repair_keeps_the_data_from_before_the_first() throws IOException {
+    open().setDataAside();
+    fill(9);
+    open().setDataAside();
+    assertEmptyWithFirstDataKept();
+
+    open().deleteDataSetAside(CLUSTER);
+
+    assertThat(kept).doesNotExist();
+  }
+
+  @Test
+  void a_move_that_a_crash_has_interrupted_is_finished() throws IOException {
+    Files.move(data.resolve("state"), Files.createDirectory(kept).resolve("state"));
+    Files.createDirectory(data.resolve("state"));
+
+    open().setDataAside();
+
+    assertEmptyWithFirstDataKept();
+  }
+
+  @Test
+  void joining_another_cluster_deletes_nothing() throws IOException {
+    open().setDataAside();
+    open().deleteDataSetAside(new UUID(0, 2));
+
+    assertThat(open().hasDataSetAside()).isFalse();
+    assertThat(data.resolve("cluster-" + CLUSTER + "/state/CURRENT")).exists();
+  }
+}

@@ -1,0 +1,138 @@
+package io.relais.lab;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/// The faults after which a node runs, but is not well. Like the [Procedures], each takes several
+/// steps, checks its own effect, and returns what it has done.
+///
+/// Owner: the thread of the [Lab].
+final class Sicknesses {
+  private static final Duration BETWEEN_SNAPSHOTS = Duration.ofSeconds(3);
+  private static final String REPAIRED = "This node is repaired";
+
+  private final Cluster cluster;
+  private final Random random;
+
+  Sicknesses(Cluster cluster, Random random) {
+    this.cluster = cluster;
+    this.random = random;
+  }
+
+  private List<Node> except(Node node) {
+    return cluster.nodes().stream().filter(other -> other != node).toList();
+  }
+
+  /// @param other may lose its disk at the same time, so that it needs a copy of the data
+  String flipBit(Node node, Node other) throws IOException, InterruptedException, Stuck {
+    node.endanger();
+    node.stop();
+    long said = node.outputBytes();
+    String done;
+    if (random.nextInt(3) == 0) {
+      // In the first entry of a file, because damage at the end looks like a power cut.
+      flipBitAt(largestFile(node.data().resolve("log"), "log_.*"), 12);
+      node.disk().adopt();
+      node.start();
+      done = "has flipped a bit in the log of " + node;
+    } else {
+      node.start(); // this writes a table file, and the first scrub follows soon
+      cluster.awaitReady(List.of(node));
+      Path table = largestFile(node.data().resolve("state"), ".*\\.sst");
+      flipBitAt(table, random.nextLong(Files.size(table) / 2));
+      done = "has flipped a bit in a table file of " + node;
+      if (random.nextBoolean()) {
+        Node.kill(List.of(other));
+        other.replaceDisk();
+        other.start();
+        done += ", and given " + other + " an empty disk";
+      }
+    }
+    cluster.awaitOutput(node, said, REPAIRED);
+    return done;
+  }
+
+  private static Path largestFile(Path folder, String namePattern) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files
+          .filter(file -> file.getFileName().toString().matches(namePattern))
+          .max(Comparator.comparingLong(file -> file.toFile().length()))
+          .orElseThrow(() -> new IOException(folder + " has no file like " + namePattern));
+    }
+  }
+
+  private static void flipBitAt(Path file, long position) throws IOException {
+    try (var bytes = new RandomAccessFile(file.toFile(), "rw")) {
+      bytes.seek(position);
+      int original = bytes.read();
+      bytes.seek(position);
+      bytes.write(original ^ 1);
+    }
+  }
+
+  /// Restores one node while the others run, or all nodes as the manual says: the newest first.
+  String restoreSnapshots(Node node) throws IOException, InterruptedException, Stuck {
+    boolean restoresAll = random.nextBoolean();
+    for (Node each : restoresAll ? cluster.nodes() : List.of(node)) {
+      each.takeSnapshot();
+      Thread.sleep(BETWEEN_SNAPSHOTS);
+    }
+    if (!restoresAll) {
+      node.stop();
+      cluster.awaitReady(except(node));
+      node.restoreSnapshot();
+      node.start();
+      return "has restored " + node + " from a snapshot";
+    }
+    Node newest = cluster.leader(); // only its disk has every acknowledged message
+    Node.kill(cluster.nodes());
+    List<Node> majority = new ArrayList<>(List.of(newest));
+    for (Node older : except(newest)) {
+      older.restoreSnapshot();
+      if (cluster.voters().contains(older) && 2 * majority.size() <= cluster.voters().size()) {
+        majority.add(older);
+      }
+    }
+    for (Node first : majority) {
+      first.start();
+    }
+    cluster.awaitReady(majority);
+    for (Node later : cluster.nodes()) {
+      if (!majority.contains(later)) {
+        later.start();
+      }
+    }
+    return "has restored all nodes but " + newest + " from snapshots of different times";
+  }
+
+  /// The others must elect a leader without DNS.
+  String failDns(Node leader) throws IOException, InterruptedException, Stuck {
+    boolean hangs = random.nextBoolean();
+    Node follower = except(leader).getFirst();
+    long said = follower.outputBytes();
+    if (hangs) {
+      cluster.dns().hang();
+    } else {
+      cluster.dns().fail();
+    }
+    try {
+      cluster.awaitOutput(follower, said, "last known address");
+      said = follower.outputBytes();
+      Node.kill(List.of(leader));
+      cluster.awaitOutput(follower, said, "leads the cluster");
+      cluster.awaitReady(except(leader));
+    } finally {
+      cluster.dns().repair();
+    }
+    leader.start();
+    return "has killed " + leader + " while DNS lookups " + (hangs ? "hung" : "failed");
+  }
+}

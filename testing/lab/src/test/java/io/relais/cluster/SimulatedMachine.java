@@ -1,0 +1,293 @@
+package io.relais.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.peer.Milestone;
+import io.relais.cluster.peer.PeerChecks;
+import io.relais.cluster.peer.PeerView;
+import io.relais.cluster.peer.Peers;
+import io.relais.runtime.Clock;
+import io.relais.storage.table.Cursor;
+import io.relais.storage.table.HeapTables;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.Tables;
+import io.relais.storage.table.Writes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// A [Machine] without threads and files. Its checkpoints are copies of tables in the heap.
+///
+/// Owner: the simulation's thread.
+final class SimulatedMachine implements Machine, CheckpointStorage {
+  private static final int READS_PER_DAMAGED_READ = 30;
+
+  private final SimulatedDisk disk;
+  private final SteppedStore.Surroundings surroundings;
+  private final Clock clock;
+  private final RandomGenerator random;
+  private final StoreHealth health;
+  private @Nullable EntryApplier entries;
+  private @Nullable HeapTables begun;
+  private SimulatedDisk.@Nullable Checkpoint downloaded;
+
+  SimulatedMachine(
+      SimulatedDisk disk,
+      SteppedStore.Surroundings surroundings,
+      StoreHealth health,
+      Clock clock,
+      RandomGenerator random) {
+    this.disk = disk;
+    this.surroundings = surroundings;
+    this.health = health;
+    this.clock = clock;
+    this.random = random;
+  }
+
+  /// Call this after each step, because the tables always end with the last entry.
+  void noteApplied() {
+    if (entries != null) {
+      disk.applied = entries.last();
+    }
+  }
+
+  @Override
+  public PeerView connect(Peers.Duties duties, ClusterAddresses addresses) {
+    PeerChecks checks = surroundings.connect(duties);
+    checks.whenFound(addresses::onFound);
+    addresses.followBy(checks::setMembers);
+    return surroundings.peers();
+  }
+
+  @Override
+  public boolean hasTables() {
+    return !disk.applied.equals(Position.NONE);
+  }
+
+  @Override
+  public void prepare(Membership found, boolean hasData) {
+    if (hasData) {
+      throw new IllegalStateException("The data of a member counts as that of a single node");
+    }
+  }
+
+  @Override
+  public void setDataAside() {
+    entries = null;
+    disk.setDataAside();
+  }
+
+  @Override
+  public boolean hasDataSetAside() {
+    return disk.hasDataSetAside;
+  }
+
+  @Override
+  public void deleteDataSetAside(UUID cluster) {
+    disk.hasDataSetAside = false;
+  }
+
+  @Override
+  public EntryApplier openData(Membership own) {
+    if (disk.checkpoint.at().index() > disk.applied.index()) { // it was downloaded
+      disk.tables = SimulatedDisk.copyOf(disk.checkpoint.tables());
+      disk.applied = disk.checkpoint.at();
+    }
+    entries = null;
+    var opened = new EntryApplier(new NodeState(new DiskTables(), clock), disk.applied, null, -1);
+    opened.milestones.add(disk.terms);
+    disk.checkpoint = new SimulatedDisk.Checkpoint(disk.applied, SimulatedDisk.copyOf(disk.tables));
+    entries = opened;
+    return opened;
+  }
+
+  @Override
+  public void storeTerms(List<Milestone> starts) {
+    disk.terms = starts;
+  }
+
+  @Override
+  public CheckpointStorage checkpoints() {
+    return this;
+  }
+
+  @Override
+  public ReplicatedLog openLog(Membership own, ReplicatedLog.Replica replica) {
+    return surroundings.openLog(replica, own.phase() == Membership.Phase.CREATING);
+  }
+
+  @Override
+  public ExecutorService newThread(String name) {
+    return new SameThread();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> inBackground(BooleanSupplier request) {
+    var response = new CompletableFuture<Boolean>();
+    surroundings.afterLatency(() -> response.complete(request.getAsBoolean()));
+    return response;
+  }
+
+  @Override
+  public void pause(long nanos) {
+    surroundings.pause(TimeUnit.NANOSECONDS.toMillis(nanos));
+  }
+
+  @Override
+  public Duration entryWait() {
+    return Duration.ZERO;
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  // ---- checkpoints
+
+  @Override
+  public Position newest() {
+    return disk.checkpoint.at();
+  }
+
+  @Override
+  public void begin(Tables tables) {
+    begun = SimulatedDisk.copyOf(disk.tables);
+  }
+
+  @Override
+  public void finish(Position at) {
+    disk.checkpoint = new SimulatedDisk.Checkpoint(at, requireNonNull(begun));
+  }
+
+  @Override
+  public boolean needsLog() {
+    return false;
+  }
+
+  @Override
+  public void release() {}
+
+  @Override
+  public String download(String from, Position after) throws IOException {
+    SimulatedMachine source = surroundings.reach(from).machine;
+    if (source.newest().index() <= after.index()) {
+      return "";
+    }
+    if (source.disk.isDamaged) {
+      source.health.onDamage(damage());
+      throw new DamagedCopy(from, damage());
+    }
+    downloaded = source.disk.checkpoint;
+    return source.newest().toString();
+  }
+
+  @Override
+  public void accept(String name) {
+    disk.checkpoint = requireNonNull(downloaded);
+    disk.logEnd = newest().index();
+    disk.logStart = disk.logEnd + 1;
+  }
+
+  private static StoreFailure damage() {
+    return StoreFailure.damage("A block has a wrong checksum", null);
+  }
+
+  /// The tables of the disk, with its faults.
+  private final class DiskTables implements Tables {
+    private final HeapTables tables = disk.tables;
+
+    @Override
+    public boolean isDurable() {
+      return false;
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+      if (disk.isDamaged && random.nextInt(READS_PER_DAMAGED_READ) == 0) {
+        throw damage();
+      }
+      return tables.get(key);
+    }
+
+    @Override
+    public Cursor cursor(byte[] from, byte[] below) {
+      return tables.cursor(from, below);
+    }
+
+    @Override
+    public void write(Writes writes, boolean sync) {
+      tables.write(writes, sync);
+    }
+
+    @Override
+    public long usableBytes() {
+      return disk.isFull ? SteppedStore.RESERVE_BYTES * 9 / 10 : Long.MAX_VALUE;
+    }
+
+    @Override
+    public void reclaim() {}
+
+    @Override
+    public void checkpoint(Path into) {
+      throw new UnsupportedOperationException("The simulation has no files");
+    }
+
+    @Override
+    public void scrub(LongPredicate afterFile) {
+      if (disk.isDamaged) {
+        throw damage();
+      }
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private static final class SameThread extends AbstractExecutorService {
+    private boolean isShutdown;
+
+    @Override
+    public void execute(Runnable task) {
+      task.run();
+    }
+
+    @Override
+    public void shutdown() {
+      isShutdown = true;
+    }
+
+    @Override
+    public List<Runnable> shutdownNow() {
+      shutdown();
+      return List.of();
+    }
+
+    @Override
+    public boolean isShutdown() {
+      return isShutdown;
+    }
+
+    @Override
+    public boolean isTerminated() {
+      return isShutdown;
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+      return isShutdown;
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.relais.lab.simulation;
+
+import io.relais.cluster.peer.HostResolver;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// The name server of all nodes. During an outage, its lookups fail, or hang until it ends.
+///
+/// Owner: the simulation's thread.
+final class SimulatedDns implements HostResolver.Dns {
+  private static final InetAddress ADDRESS = InetAddress.ofLiteral("192.0.2.1");
+
+  private final List<CompletableFuture<InetAddress>> hanging = new ArrayList<>();
+  private int outages;
+  private boolean hangs;
+
+  @Override
+  public CompletableFuture<InetAddress> lookUp(String host) {
+    if (outages == 0) {
+      return CompletableFuture.completedFuture(ADDRESS); // the ports tell the nodes apart
+    }
+    if (!hangs) {
+      return CompletableFuture.failedFuture(new UnknownHostException(host));
+    }
+    hanging.add(new CompletableFuture<>());
+    return hanging.getLast();
+  }
+
+  /// @return ends the outage
+  Runnable fail(boolean byHanging) {
+    outages++;
+    hangs = byHanging;
+    return () -> {
+      outages--;
+      hanging.forEach(lookup -> lookup.completeExceptionally(new UnknownHostException()));
+      hanging.clear();
+    };
+  }
+}

@@ -1,0 +1,203 @@
+package io.relais.lab.simulation;
+
+import io.relais.cluster.peer.AddressClaims;
+import io.relais.cluster.peer.HostResolver;
+import io.relais.cluster.peer.PeerChecks;
+import io.relais.cluster.peer.PeerView;
+import io.relais.cluster.peer.Peers;
+import io.relais.cluster.peer.Peers.Change;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Roster;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+
+/// The connections of a node to the others, as direct calls. The real [PeerChecks] decide what to
+/// ask, and the real [HostResolver] where to.
+///
+/// Owner: the simulation's thread.
+final class SimulatedPeers implements PeerView, PeerChecks.Network {
+  private static final int CHECK_MILLIS = 500;
+  private static final int CHECK_SOON_MILLIS = 20;
+
+  final PeerChecks checks;
+  private final SimulatedCluster cluster;
+  private final SimulatedNode node;
+  private final Peers.Duties duties;
+  private final HostResolver resolver;
+  private final Map<String, SimulatedNode> reached = new TreeMap<>();
+  private boolean isLogPaused;
+
+  SimulatedPeers(SimulatedCluster cluster, SimulatedNode node, Peers.Duties duties) {
+    this.cluster = cluster;
+    this.node = node;
+    this.duties = duties;
+    resolver =
+        new HostResolver(
+            cluster.dns, node.disk.addresses, known -> node.disk.addresses = known, node.clock);
+    checks = new PeerChecks(node.name, duties, this, resolver, node.clock);
+    node.after(0, this::checkAll);
+  }
+
+  private void checkAll() {
+    others().forEach(other -> checks.checkRound(other, this));
+    node.after(CHECK_MILLIS, this::checkAll);
+  }
+
+  private List<String> others() {
+    return checks.addresses().keySet().stream().filter(name -> !name.equals(node.name)).toList();
+  }
+
+  /// Whether this very process answered the last check, and both ends take part in the log.
+  boolean carriesLogTo(SimulatedNode other) {
+    return !isLogPaused
+        && (other == node
+            || reached.get(other.name) == other
+                && checks.present(other.name) != null
+                && !other.peers().isLogPaused);
+  }
+
+  private SimulatedNode connect(InetSocketAddress address) throws IOException {
+    if (resolver.resolve(address.getHostString()).state() != Future.State.SUCCESS) {
+      throw new UnknownHostException(address.getHostString());
+    }
+    SimulatedNode other = cluster.listenerAt(address);
+    if (other == null) {
+      throw new ConnectException("Connection refused");
+    }
+    if (!node.isRunning() || !other.isRunning() || !cluster.links.connects(node.name, other.name)) {
+      throw new SocketTimeoutException();
+    }
+    return other;
+  }
+
+  /// As a real node does, the member turns away nodes that it does not know.
+  SimulatedNode connect(String member) throws IOException {
+    SimulatedNode other = connect(checks.address(member));
+    if (!other.name.equals(member) || !other.peers().checks.isMember(node.name)) {
+      throw new IOException("Turned away");
+    }
+    return other;
+  }
+
+  @Override
+  public Presence at(InetSocketAddress address) throws IOException {
+    SimulatedNode other = connect(address);
+    reached.put(other.name, other);
+    Presence said = other.peers().duties.presence();
+    return new Presence(
+        said.node(),
+        said.standing(),
+        said.cluster(),
+        said.hasLeader(),
+        said.isDiskFull(),
+        said.roster(),
+        said.isServing(),
+        said.clientAddress(),
+        other.clock.millis() - node.clock.millis(),
+        said.logType(),
+        said.newestFormat(),
+        said.applied(),
+        said.requests(),
+        said.limits(),
+        said.health());
+  }
+
+  @Override
+  public void sendRoster(String other, Roster roster) throws IOException {
+    connect(checks.address(other)).peers().duties.onRoster(roster);
+  }
+
+  @Override
+  public String claimAddress(Presence other, InetSocketAddress own) throws IOException {
+    long process = duties.presence().health().process();
+    return connect(other.node()).peers().checks.onAddressClaim(node.name, own, process);
+  }
+
+  @Override
+  public void onMoved(String other) {}
+
+  @Override
+  public void checkSoon(String other) {
+    node.after(
+        CHECK_SOON_MILLIS,
+        () -> {
+          if (others().contains(other) && checks.present(other) == null) {
+            checks.checkRound(other, this);
+          }
+        });
+  }
+
+  /// Sorted, because the order of an immutable map differs between JVMs.
+  @Override
+  public Map<String, Presence> present() {
+    return new TreeMap<>(checks.present());
+  }
+
+  @Override
+  public Map<String, Presence> presentNow() {
+    others().forEach(other -> checks.check(other, this));
+    return present();
+  }
+
+  @Override
+  public Map<String, String> incompatible() {
+    return checks.incompatible();
+  }
+
+  @Override
+  public Presence presenceAt(InetSocketAddress address) throws IOException {
+    return at(address);
+  }
+
+  @Override
+  public boolean isSilentFor(String other, Duration time) {
+    return checks.isSilentFor(other, time);
+  }
+
+  @Override
+  public Map<String, String> addresses() {
+    return checks.addresses();
+  }
+
+  @Override
+  public boolean isLinked(String other) {
+    return checks.present(other) != null;
+  }
+
+  @Override
+  public AddressClaims claims() {
+    return checks.claims();
+  }
+
+  @Override
+  public String ask(String other, Change change, String member) throws IOException {
+    return connect(other).peers().duties.onChange(change, member);
+  }
+
+  @Override
+  public boolean offerEntry(String leader, byte[] entry) {
+    return false;
+  }
+
+  @Override
+  public void cancelEntry(String formerLeader) {}
+
+  @Override
+  public void pauseLog(boolean isPaused) {
+    isLogPaused = isPaused;
+    cluster.history.note(node.name, isPaused ? "steps aside" : "resumes voting");
+  }
+
+  @Override
+  public void close() {
+    checks.close();
+  }
+}
