@@ -61,13 +61,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} log-ins a second"
       - alert: RelaisAlarm
-        expr: relais_alarm_active{name=~"acme-failing|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-gone|node-stalls|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing"} > 0
+        expr: relais_alarm_active{name=~"acme-failing|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-diverged|node-gone|node-stalls|node-stepped-aside|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing|store-damaged"} > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} raises {{ $labels.name }}"
           description: relais ctl alarms tells what it is about.
       - alert: RelaisAlarm
-        expr: relais_alarm_active{name!~"acme-failing|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-gone|node-stalls|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing"} > 0
+        expr: relais_alarm_active{name!~"acme-failing|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-diverged|node-gone|node-stalls|node-stepped-aside|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing|store-damaged"} > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} raises {{ $labels.name }}"

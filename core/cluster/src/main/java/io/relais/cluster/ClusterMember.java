@@ -177,8 +177,8 @@ final class ClusterMember {
   }
 
   /// @param waitsForLog why the node cannot use an external log, or null
-  StartWatch.Situation situation(@Nullable String waitsForLog) {
-    return new StartWatch.Situation(
+  StartDiagnosis.Situation situation(@Nullable String waitsForLog) {
+    return new StartDiagnosis.Situation(
         members.membership(),
         search.waitsFor(),
         waitsForLog == null ? startup.waitsFor() : waitsForLog,

@@ -75,7 +75,7 @@ public final class ClusterNode {
     while (true) {
       try {
         return new ClusterNode(settings, engines, failed).open();
-      } catch (StartWatch.NewCluster e) {
+      } catch (StartDiagnosis.NewCluster e) {
         LOG.info(e.getMessage());
         var unused = Thread.interrupted(); // that was the watch
       }

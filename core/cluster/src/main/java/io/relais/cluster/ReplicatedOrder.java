@@ -808,7 +808,7 @@ final class ReplicatedOrder implements Order {
               && members != null
               && !isExternal
               && members.roster().isLostWith(Presence.empty(peers.present().values()));
-      return isLost ? "a majority. " + StartWatch.ONLY_COPY : null;
+      return isLost ? "a majority. " + StartDiagnosis.ONLY_COPY : null;
     }
     if (peers != null && !isExternal && peers.isSilentFor(leading, LEADER_SILENCE_MAX)) {
       return "the leader %s at %s; check the network and its firewall"

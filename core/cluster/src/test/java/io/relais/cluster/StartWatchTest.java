@@ -27,7 +27,7 @@ class StartWatchTest {
     var watch =
         new StartWatch(
             new ClusterSettings("a", own, own, roster, null, null, data, Duration.ZERO, 0, null),
-            () -> new StartWatch.Situation(removed, "", null, true, Map.of(), Map.of(), 1),
+            () -> new StartDiagnosis.Situation(removed, "", null, true, Map.of(), Map.of(), 1),
             clock);
 
     try {

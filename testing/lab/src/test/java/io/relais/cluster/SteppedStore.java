@@ -10,6 +10,7 @@ import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Roster;
 import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import io.relais.storage.Command;
 import io.relais.storage.CommandCodec;
 import io.relais.storage.Effects;
@@ -69,6 +70,8 @@ public final class SteppedStore {
   private final Surroundings surroundings;
   private final StoreHealth health = new StoreHealth();
   private final ClusterMember member;
+  private final StartDiagnosis diagnosis;
+  private final Interval diagnoses;
   private final Clock clock;
   private final String node;
   private @Nullable Store store;
@@ -105,6 +108,8 @@ public final class SteppedStore {
     var members =
         new KnownMembers(
             settings, disk.membership, next -> disk.membership = next, SteppedStore::fail);
+    diagnosis = new StartDiagnosis(settings, clock);
+    diagnoses = new Interval(clock, Duration.ofMillis(300));
     machine = new SimulatedMachine(disk, surroundings, health, clock, random);
     member = new ClusterMember(settings, members, machine, health, clock);
   }
@@ -130,6 +135,10 @@ public final class SteppedStore {
   }
 
   private long startStep() throws IOException {
+    IOException refusal = diagnoses.tryStart() ? diagnosis.examine(member.situation(null)) : null;
+    if (refusal != null) {
+      throw refusal;
+    }
     Duration pause;
     try {
       pause = member.startStep();
@@ -191,9 +200,9 @@ public final class SteppedStore {
     return open().control();
   }
 
-  /// What a node that has not joined would write to its log.
+  /// What a node that has not joined waits for.
   public String waitsFor() {
-    StartWatch.Situation situation = member.situation(null);
+    StartDiagnosis.Situation situation = member.situation(null);
     return situation.own() == null
         ? situation.search()
         : situation.own().phase() + " " + Objects.toString(situation.log(), "");

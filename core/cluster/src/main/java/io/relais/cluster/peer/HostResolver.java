@@ -143,15 +143,29 @@ public final class HostResolver {
     return host(name).address;
   }
 
-  private synchronized CompletableFuture<InetAddress> refresh(String name) {
+  /// @return the newest lookup, which this call starts if it is due
+  private CompletableFuture<InetAddress> refresh(String name) {
+    var next = new CompletableFuture<InetAddress>();
+    CompletableFuture<InetAddress> newest = replaceIfDue(name, next);
+    if (newest.equals(next)) { // outside of the monitor, because the result may be there at once
+      var unused =
+          dns.lookUp(name)
+              .whenComplete((address, failure) -> onResult(name, address, failure, next));
+    }
+    return newest;
+  }
+
+  private synchronized CompletableFuture<InetAddress> replaceIfDue(
+      String name, CompletableFuture<InetAddress> next) {
     Host host = host(name);
     long ageNanos = clock.nanos() - host.lookupNanos;
     CompletableFuture<InetAddress> lookup = host.lookup;
     if (lookup == null || lookup.isDone() && ageNanos >= REFRESH_NANOS) {
       host.lookupNanos = clock.nanos();
-      lookup = dns.lookUp(name).whenComplete((address, unused) -> onResult(name, address));
-      host.lookup = lookup;
-    } else if (!lookup.isDone() && ageNanos > HANGING_NANOS) {
+      host.lookup = next;
+      return next;
+    }
+    if (!lookup.isDone() && ageNanos > HANGING_NANOS) {
       warn(name, host);
     }
     return lookup;
@@ -165,8 +179,18 @@ public final class HostResolver {
     return host;
   }
 
-  private void onResult(String name, @Nullable InetAddress address) {
-    if (update(name, address)) {
+  private void onResult(
+      String name,
+      @Nullable InetAddress address,
+      @Nullable Throwable failure,
+      CompletableFuture<InetAddress> lookup) {
+    boolean hasChanged = update(name, address);
+    if (address == null) {
+      lookup.completeExceptionally(failure);
+    } else {
+      lookup.complete(address);
+    }
+    if (hasChanged) {
       synchronized (storage) { // not the monitor, because a disk can hang too
         storage.accept(addresses());
       }

@@ -7,6 +7,7 @@ import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Peers.Change;
 import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.PresenceOnWire;
 import io.relais.cluster.peer.Roster;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -92,6 +93,9 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
     SimulatedNode other = connect(address);
     reached.put(other.name, other);
     Presence said = other.peers().duties.presence();
+    if (cluster.scheduler.onceIn(20)) { // not always, because that is slow
+      said = PresenceOnWire.received(said);
+    }
     return new Presence(
         said.node(),
         said.standing(),
