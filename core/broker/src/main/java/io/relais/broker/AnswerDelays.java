@@ -41,8 +41,9 @@ final class AnswerDelays {
   Set<String> slowNodes(long nowNanos) {
     lateNanos.values().forEach(times -> times.removeIf(time -> nowNanos - time > WINDOW.toNanos()));
     lateNanos.values().removeIf(ArrayDeque::isEmpty);
-    return lateNanos.keySet().stream()
-        .filter(node -> lateNanos.get(node).size() >= SECONDS_MIN)
+    return lateNanos.entrySet().stream()
+        .filter(node -> node.getValue().size() >= SECONDS_MIN)
+        .map(Map.Entry::getKey)
         .collect(Collectors.toUnmodifiableSet());
   }
 }

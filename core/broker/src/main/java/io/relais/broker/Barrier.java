@@ -46,6 +46,8 @@ final class Barrier {
   /// node answers.
   private static final long TAKE_OVER_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+  private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   /// What this node does before it answers another one. Any thread calls these methods, and any
   /// thread may run `then`.
   interface Duties {
@@ -70,6 +72,7 @@ final class Barrier {
 
   /// What is valid only as long as one link is open.
   private static final class Link {
+    long openedNanos;
     long leaseEndNanos;
     @Nullable Answer early; // becomes a lease when this node has applied its position
     List<Long> catchingUp = new ArrayList<>(); // requests that wait for the next flush
@@ -235,9 +238,13 @@ final class Barrier {
     }
   }
 
-  /// A takeover waits for a client, which says nothing about its node.
+  /// A takeover waits for a client, which says nothing about its node. And every node is slow while
+  /// it starts.
   private void noteDelay(Request request, Other last) {
-    if (request.kind != Frame.TAKE_OVER) {
+    Link link = last.link;
+    if (request.kind != Frame.TAKE_OVER
+        && link != null
+        && now() - link.openedNanos > WARM_UP_NANOS) {
       delays.onLastAnswer(last.name, now() - request.progressNanos, now());
     }
   }
@@ -345,6 +352,7 @@ final class Barrier {
   synchronized void opened(String node) {
     Other other = other(node);
     other.link = new Link();
+    other.link.openedNanos = now();
     other.answeredNanos = now();
     send(other, announcement(stamp()));
     for (Request request : requests.values()) {

@@ -413,7 +413,7 @@ final class ReplicatedOrder implements Order {
         LOG.info("{} leads the cluster", now.equals(node) ? "This node" : now);
       } else if (isExternal) {
         LOG.warn("The cluster's log does not answer: nothing is acknowledged until it does");
-      } else {
+      } else if (peers == null || !peers.isLogPaused()) {
         LOG.warn(
             "No node leads the cluster: nothing is acknowledged until a majority agrees on one");
       }

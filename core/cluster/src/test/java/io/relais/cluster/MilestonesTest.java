@@ -48,7 +48,7 @@ class MilestonesTest {
   void the_newest_terms_survive_a_restart(@TempDir Path data) throws IOException {
     var before = new Milestones(Position.NONE, 0);
     for (int term = 1; term <= 100; term++) {
-      before.onApplied(new Position(term, 2 * term), term);
+      before.onApplied(new Position(term, 2L * term), term);
     }
     Files.createDirectory(data.resolve("log"));
     new Hints(data).writeTerms(before.termStarts());

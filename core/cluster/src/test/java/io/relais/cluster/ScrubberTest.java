@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,7 @@ class ScrubberTest {
         throw StoreFailure.damage("9.sst has a wrong checksum", null);
       }
       var afterFile = (LongPredicate) arguments[0];
-      assertThat(afterFile.test(64 << 20) && afterFile.test(64 << 20)).isTrue();
+      assertThat(LongStream.of(64 << 20, 64 << 20).allMatch(afterFile)).isTrue();
       return null;
     }
   }

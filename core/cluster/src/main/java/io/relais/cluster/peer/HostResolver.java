@@ -146,16 +146,17 @@ public final class HostResolver {
   /// @return the newest lookup, which this call starts if it is due
   private CompletableFuture<InetAddress> refresh(String name) {
     var next = new CompletableFuture<InetAddress>();
-    CompletableFuture<InetAddress> newest = replaceIfDue(name, next);
-    if (newest.equals(next)) { // outside of the monitor, because the result may be there at once
+    CompletableFuture<InetAddress> recent = recentOrReplace(name, next);
+    if (recent == null) { // outside of the monitor, because the result may be there at once
       var unused =
           dns.lookUp(name)
               .whenComplete((address, failure) -> onResult(name, address, failure, next));
     }
-    return newest;
+    return recent == null ? next : recent;
   }
 
-  private synchronized CompletableFuture<InetAddress> replaceIfDue(
+  /// @return the lookup that is running or has just ended; null: `next` has replaced it
+  private synchronized @Nullable CompletableFuture<InetAddress> recentOrReplace(
       String name, CompletableFuture<InetAddress> next) {
     Host host = host(name);
     long ageNanos = clock.nanos() - host.lookupNanos;
@@ -163,7 +164,7 @@ public final class HostResolver {
     if (lookup == null || lookup.isDone() && ageNanos >= REFRESH_NANOS) {
       host.lookupNanos = clock.nanos();
       host.lookup = next;
-      return next;
+      return null;
     }
     if (!lookup.isDone() && ageNanos > HANGING_NANOS) {
       warn(name, host);

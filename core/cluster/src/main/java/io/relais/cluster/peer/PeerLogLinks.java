@@ -74,6 +74,10 @@ final class PeerLogLinks implements LogLinks {
     return peers.lacking(Peers.Request.LOG);
   }
 
+  boolean isPaused() {
+    return isPaused;
+  }
+
   void answer(String member, Link link) throws IOException {
     LogLinks.Server own = server;
     requireActive();

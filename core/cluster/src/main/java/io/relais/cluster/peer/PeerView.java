@@ -50,5 +50,7 @@ public interface PeerView {
   /// receives entries nor votes.
   void pauseLog(boolean isPaused);
 
+  boolean isLogPaused();
+
   void close();
 }

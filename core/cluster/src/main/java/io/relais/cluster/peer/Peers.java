@@ -245,6 +245,11 @@ public final class Peers implements PeerView, AutoCloseable {
   }
 
   @Override
+  public boolean isLogPaused() {
+    return logLinks.isPaused();
+  }
+
+  @Override
   public AddressClaims claims() {
     return checks.claims();
   }

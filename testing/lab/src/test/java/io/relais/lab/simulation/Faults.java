@@ -40,7 +40,6 @@ final class Faults {
   }
 
   private static final int AFTERMATH_MILLIS = 15_000;
-  private static final Runnable NOTHING = () -> {};
 
   private interface Operation {
     void run(ClusterControl control) throws ClusterControl.Refused;
@@ -154,7 +153,7 @@ final class Faults {
 
   private Runnable loseData(SimulatedNode victim) {
     if (!canSpare(victim)) {
-      return NOTHING;
+      return Faults::nothing;
     }
     Runnable restart = kill(List.of(victim));
     victim.disk.erase();
@@ -163,7 +162,7 @@ final class Faults {
 
   private Runnable move(SimulatedNode victim) {
     if (cluster.hasClone()) { // nobody could tell which of the two is the member
-      return NOTHING;
+      return Faults::nothing;
     }
     victim.kill();
     return () -> cluster.restart(victim, cluster.newAddress());
@@ -172,22 +171,22 @@ final class Faults {
   private Runnable shortenLog() {
     cluster.log.shorten();
     scheduler.after(500, cluster.log::shorten);
-    return NOTHING;
+    return Faults::nothing;
   }
 
   /// In half of the cases, another node needs a copy of the data at that moment.
   private Runnable damage(SimulatedNode victim, SimulatedNode other) {
     if (!canSpare(victim) || !victim.disk.hasGoodData()) {
-      return NOTHING;
+      return Faults::nothing;
     }
     shortenLog();
     victim.disk.isDamaged = true;
-    return !isAlone && scheduler.onceIn(2) ? loseData(other) : NOTHING;
+    return !isAlone && scheduler.onceIn(2) ? loseData(other) : Faults::nothing;
   }
 
   private Runnable restoreLater(SimulatedNode victim) {
     if (!victim.disk.hasGoodData()) {
-      return NOTHING;
+      return Faults::nothing;
     }
     SimulatedDisk snapshot = victim.disk.snapshot();
     return () -> {
@@ -202,7 +201,7 @@ final class Faults {
     if (victim.isServing() && !cluster.hasClone()) {
       cluster.startClone(victim);
     }
-    return NOTHING;
+    return Faults::nothing;
   }
 
   private Runnable fill(List<SimulatedNode> victims) {
@@ -212,10 +211,10 @@ final class Faults {
 
   private Runnable remove(SimulatedNode victim) {
     if (cluster.roster().voters().size() <= 2 || !canSpare(victim)) {
-      return NOTHING;
+      return Faults::nothing;
     }
     isRemoving = true;
-    operate(control -> control.remove(victim.name, NOTHING));
+    operate(control -> control.remove(victim.name, Faults::nothing));
     return () -> resume(victim.name); // if the removal has failed
   }
 
@@ -234,6 +233,8 @@ final class Faults {
           }
         });
   }
+
+  private static void nothing() {}
 
   private static List<String> names(List<SimulatedNode> nodes) {
     return nodes.stream().map(node -> node.name).toList();
@@ -275,7 +276,7 @@ final class Faults {
     if (asked.isServing()) {
       asked.after(0, () -> request(asked, operation));
     }
-    return NOTHING;
+    return Faults::nothing;
   }
 
   private void request(SimulatedNode asked, Operation operation) {

@@ -201,6 +201,11 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
   }
 
   @Override
+  public boolean isLogPaused() {
+    return isLogPaused;
+  }
+
+  @Override
   public void close() {
     checks.close();
   }
