@@ -1,27 +1,30 @@
 package io.relais.broker;
 
 import io.relais.cluster.Store;
+import java.util.function.BooleanSupplier;
 
 /// Finishes what the clients of this node have begun, before a client on another node continues.
 /// See [Barrier].
 ///
 /// Owner: none, immutable. Any thread.
-record LocalClients(Loop loop, Directory directory, Store store) implements Barrier.Duties {
+///
+/// @param isDrained whether the node drains, and no message waits for its store
+record LocalClients(Loop loop, Directory directory, BooleanSupplier isDrained)
+    implements Barrier.Duties {
+  LocalClients(Loop loop, Directory directory, Store store) {
+    this(loop, directory, () -> store.isDraining() && !store.hasWaitingMessages());
+  }
+
   @Override
   public void flush(Runnable then) {
     loop.afterAllTurns(
         () -> {
-          if (isIdle()) {
-            then.run();
+          if (directory.size() == 0 && isDrained.getAsBoolean()) {
+            then.run(); // there is nothing to flush, so a slow disk need not delay the other nodes
           } else { // the store answers a question after it has applied all earlier commands
             loop.lane().look(unused -> true, unused -> then.run());
           }
         });
-  }
-
-  /// A drained node has nothing to flush, so its slow disk need not delay the other nodes.
-  private boolean isIdle() {
-    return store.isDraining() && directory.size() == 0 && !store.hasWaitingMessages();
   }
 
   @Override

@@ -21,6 +21,7 @@ final class FakeLane implements Lane {
   private record Read(long from, Consumer<List<QueueEntry>> page) {}
 
   private final ArrayDeque<Submitted> submitted = new ArrayDeque<>();
+  int looks;
   private final ArrayDeque<Read> reads = new ArrayDeque<>();
 
   /// The commands that have no answer yet, oldest first.
@@ -110,7 +111,7 @@ final class FakeLane implements Lane {
 
   @Override
   public <T> void look(Function<KeptState, T> question, Consumer<T> answer) {
-    throw new UnsupportedOperationException();
+    looks++; // like a store whose disk hangs, it never answers
   }
 
   @Override

@@ -287,6 +287,11 @@ final class OneLoop implements AutoCloseable {
     tasks.runPendingTasks();
   }
 
+  /// The duties of a node without clients.
+  LocalClients localClients(boolean isDrained) {
+    return new LocalClients(loop, new Directory(store), () -> isDrained);
+  }
+
   /// Ends a batch of the cluster's log, as the applier does.
   void flushApplied() {
     applied.flush();

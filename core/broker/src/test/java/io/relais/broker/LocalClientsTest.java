@@ -1,0 +1,30 @@
+package io.relais.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class LocalClientsTest {
+  private final OneLoop loop = new OneLoop();
+
+  private boolean flushesAtOnce(boolean isDrained) {
+    var isFlushed = new AtomicBoolean();
+    loop.localClients(isDrained).flush(() -> isFlushed.set(true));
+    loop.runTasks();
+    loop.runTasks(); // the tasks that the scheduled ones have added
+    return isFlushed.get();
+  }
+
+  @Test
+  void a_drained_node_answers_a_catch_up_without_its_store() {
+    assertThat(flushesAtOnce(true)).isTrue();
+    assertThat(loop.lane.looks).isZero();
+  }
+
+  @Test
+  void any_other_node_waits_for_its_store() {
+    assertThat(flushesAtOnce(false)).isFalse();
+    assertThat(loop.lane.looks).isOne();
+  }
+}
