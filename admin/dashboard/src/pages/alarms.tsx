@@ -80,6 +80,9 @@ function measured(name: string, of: number): string {
 
 /** Some alarms say that something is so; there is nothing to measure. */
 function isMeasured(of: Alarm): boolean {
+  if (of.name === "disk-nearly-full" && of.subject != null) {
+    return false; // the disk of another node
+  }
   return ![
     "listener-down",
     "configuration-differs",

@@ -66,6 +66,12 @@ final class AppliedMark implements AutoCloseable {
     return from.getLong() == checksum(from) ? left : Left.NOTHING;
   }
 
+  static void delete(Path logFolder) throws IOException {
+    if (Files.deleteIfExists(logFolder.resolve(FILE))) {
+      PrivateFiles.sync(logFolder);
+    }
+  }
+
   private static Point point(ByteBuffer from) {
     return new Point(new Position(from.getLong(), from.getLong()), from.getLong());
   }

@@ -60,6 +60,8 @@ final class ClusterMember {
   private final ClusterSearch search;
   private final Startup startup;
   private volatile boolean isRepairing;
+  private volatile boolean isSpared; // see Majority.hasRoomWithout
+  private volatile boolean hasStarted;
   private volatile @Nullable Long repairedNanos;
   private volatile @Nullable EntryApplier entries;
   private volatile @Nullable ReplicatedLog log;
@@ -125,7 +127,13 @@ final class ClusterMember {
     String damage = started() == null ? null : health.damage();
     monitor.step(own, cluster, voters, peers.claims().original(), damage);
     if (settings.log() == null) {
-      stepAside.step(isDiskFull(), cluster.hasRoomWithout(own.node(), voters));
+      isSpared = cluster.hasRoomWithout(own.node(), voters);
+      String leader = openLog == null ? null : openLog.leader();
+      long newest =
+          leader == null
+              ? Presence.UNKNOWN
+              : Math.max(0, Majority.newestApplied(peers.present(), voters, leader));
+      stepAside.step(isDiskFull(), isSpared, own.applied(), newest);
       storeTerms();
     }
     if (running != null) {
@@ -145,6 +153,12 @@ final class ClusterMember {
   private boolean isDiskFull() {
     Open running = open;
     return running != null && running.order.space().isFull();
+  }
+
+  /// Whether all nodes must refuse messages. A node that starts with a full disk steps aside as
+  /// soon as its log is open, so its restart need not disturb the publishers again.
+  private boolean needsRefusals() {
+    return isDiskFull() && !stepAside.isAside() && (hasStarted || !isSpared);
   }
 
   private boolean wasRepaired() {
@@ -282,7 +296,7 @@ final class ClusterMember {
 
     @Override
     public void openData(Membership own) throws IOException, InterruptedException {
-      EntryApplier opened = machine.openData(own);
+      EntryApplier opened = machine.openData(own, () -> repairedNanos = clock.nanos());
       entries = opened;
       members.learn(opened.own.state.documents());
     }
@@ -366,6 +380,7 @@ final class ClusterMember {
         repairedNanos = clock.nanos();
         isRepairing = false;
       }
+      hasStarted = true;
       warnIfListDiffers();
     }
   }
@@ -396,7 +411,7 @@ final class ClusterMember {
           standing(own),
           own == null ? "" : own.cluster().toString(),
           hasLeader(),
-          isDiskFull() && !stepAside.isAside(),
+          needsRefusals(),
           own == null ? settings.configured() : own.roster(),
           running != null && running.control.isServing(),
           running == null ? "" : running.control.clientAddress(),

@@ -220,13 +220,14 @@ public final class ClusterNode {
     }
 
     @Override
-    public EntryApplier openData(Membership own) throws IOException, InterruptedException {
+    public EntryApplier openData(Membership own, Runnable onRepair)
+        throws IOException, InterruptedException {
       ExternalStart external = connections().external;
       if (external != null && !hasFoundCheckpoint) {
         external.findCheckpoint(own.cluster());
         hasFoundCheckpoint = true;
       }
-      EntryApplier entries = data.open(own, clock);
+      EntryApplier entries = data.open(own, clock, onRepair);
       entries.milestones.add(hints.readTerms());
       return entries;
     }

@@ -38,7 +38,9 @@ interface Machine {
   void deleteDataSetAside(UUID cluster) throws IOException;
 
   /// Opens the state, as far as this node has it without the others.
-  EntryApplier openData(Membership own) throws IOException, InterruptedException;
+  ///
+  /// @param onRepair runs if damaged tables are replaced by the checkpoint of this node
+  EntryApplier openData(Membership own, Runnable onRepair) throws IOException, InterruptedException;
 
   /// Stores [Milestones#termStarts] for the next [#openData]. Any one thread.
   void storeTerms(List<Milestone> starts);

@@ -53,7 +53,7 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster, String 
   }
 
   static String cloneAdvice(Path data) {
-    return "The data directory %s is a copy of that of a running member, so it cannot join the cluster. To add a node, give it an empty data directory and another node.id. To move the member, stop it, and copy its data directory again. To use the copy on its own, run `relais cluster recover` with a configuration that has no cluster"
+    return "The data directory %s is a copy: another process was already running as this member, so this node cannot join the cluster. To add a node, give it an empty data directory and another node.id. To move the member here, stop the other process, and replace this directory with the data directory of that process. To use the copy on its own, run `relais cluster recover` with a configuration that has no cluster"
         .formatted(data.toAbsolutePath().normalize());
   }
 

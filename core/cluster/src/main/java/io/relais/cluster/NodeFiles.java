@@ -49,7 +49,9 @@ final class NodeFiles {
   }
 
   /// Opens the state. It ends with the newest checkpoint, after which the log continues.
-  EntryApplier open(Membership own, Clock clock) throws IOException {
+  ///
+  /// @param onDamage runs if the tables are damaged, and are replaced by the checkpoint
+  EntryApplier open(Membership own, Clock clock, Runnable onDamage) throws IOException {
     if (checkpoints.isNewestDownloaded()) {
       engines.consensus().empty(logFolder);
       checkpoints.useDownloaded();
@@ -57,8 +59,10 @@ final class NodeFiles {
     // An external log can lose entries, so only a checkpoint that it has confirmed counts.
     boolean hasLog = own.logType().equals(Presence.OWN_LOG);
     AppliedMark.Left left = AppliedMark.read(logFolder);
-    Opened opened = hasLog ? openIfCurrent(tables, left) : null;
+    Opened opened = hasLog ? openIfCurrent(tables, left, onDamage) : null;
     if (opened == null) {
+      // Otherwise, a crash during the replacement would look like damage at the next start.
+      AppliedMark.delete(logFolder);
       opened = openCheckpoint(tables);
     }
     var mark = new AppliedMark(logFolder);
@@ -82,8 +86,14 @@ final class NodeFiles {
 
   /// @param folder has the tables of this node, or a copy of them
   /// @return null unless it is known where they end, and that is not before the newest checkpoint
-  @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left left) {
-    if (!hasTables() || left.equals(AppliedMark.Left.NOTHING)) {
+  @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left left, Runnable onDamage) {
+    if (left.equals(AppliedMark.Left.NOTHING)) {
+      return null;
+    }
+    if (!hasTables()) {
+      LOG.warn(
+          "This node continues from its last checkpoint, because files in {} are missing", tables);
+      onDamage.run();
       return null;
     }
     Tables found = null;
@@ -95,6 +105,9 @@ final class NodeFiles {
       }
     } catch (StoreFailure e) {
       LOG.warn("This node continues from its last checkpoint: {}", e.getMessage());
+      if (e.isDamage()) {
+        onDamage.run();
+      }
     }
     if (found != null) {
       found.close();

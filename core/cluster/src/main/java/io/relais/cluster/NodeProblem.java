@@ -9,6 +9,8 @@ public record NodeProblem(Kind kind, String node, String message) {
     DAMAGED,
     DIVERGED,
     CLONED,
+    /// Its disk makes this node refuse messages.
+    FULL,
     STEPPED_ASIDE,
     SLOW
   }

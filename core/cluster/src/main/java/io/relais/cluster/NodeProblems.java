@@ -3,6 +3,7 @@ package io.relais.cluster;
 import io.relais.cluster.NodeProblem.Kind;
 import io.relais.cluster.peer.AddressClaims;
 import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Roster;
 import io.relais.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,9 @@ final class NodeProblems {
   /// A repair can be over in seconds, and a clone stops at once. Operators must still notice.
   static final Duration SHOWN_AFTERWARDS = Duration.ofMinutes(10);
 
+  /// Longer than a node needs to step aside.
+  static final Duration FULL_FOR = Duration.ofSeconds(4);
+
   static final int SLOW_DISK_MILLIS = 200;
 
   /// Twice as long as a node reports a single slow sync.
@@ -29,6 +33,7 @@ final class NodeProblems {
   private final Set<String> damaged = new TreeSet<>();
   private final Set<String> diverged = new TreeSet<>();
   private final Map<String, Long> slowSinceNanos = new TreeMap<>();
+  private final Map<String, Long> fullSinceNanos = new TreeMap<>();
   private volatile List<NodeProblem> all = List.of();
 
   NodeProblems(Clock clock) {
@@ -47,7 +52,9 @@ final class NodeProblems {
       observeData(node, own, found);
       observeDisk(node, own, now, found);
     }
-    slowSinceNanos.keySet().retainAll(nodes.stream().map(Presence::node).toList());
+    List<String> names = nodes.stream().map(Presence::node).toList();
+    slowSinceNanos.keySet().retainAll(names);
+    fullSinceNanos.keySet().retainAll(names);
     damaged.retainAll(own.roster().names());
     diverged.retainAll(own.roster().names());
     for (String node : damaged) {
@@ -55,7 +62,7 @@ final class NodeProblems {
           found,
           Kind.DAMAGED,
           node,
-          "the data of %s is damaged or wrong; the node exits when the others can do without it, and copies their data at its next start; check its disk and memory");
+          "the data of %s is damaged; the node exits when the other nodes can form a majority, and copies their data at its next start; check its disk and memory");
     }
     for (String node : diverged) {
       add(
@@ -66,7 +73,10 @@ final class NodeProblems {
     }
     clones.forEach(
         (node, clone) -> {
-          if (now - clone.refusedNanos() <= SHOWN_AFTERWARDS.toNanos()) {
+          Roster.Seat seat = own.roster().seats().get(node);
+          boolean isMemberNow =
+              seat != null && Roster.written(seat.address()).equals(clone.address());
+          if (!isMemberNow && now - clone.refusedNanos() <= SHOWN_AFTERWARDS.toNanos()) {
             found.add(
                 new NodeProblem(
                     Kind.CLONED,
@@ -88,7 +98,7 @@ final class NodeProblems {
           found,
           Kind.DAMAGED,
           name,
-          "the data of %s was damaged or wrong, and has been replaced by a copy; check its disk and memory");
+          "the data of %s was damaged, and has been replaced by an intact copy; check its disk and memory");
     } else if (node.isServing()) {
       damaged.remove(name);
     }
@@ -109,6 +119,15 @@ final class NodeProblems {
           Kind.STEPPED_ASIDE,
           name,
           "%s has stepped aside because its disk is nearly full, so the cluster has one copy fewer; free space there, and the node catches up by itself");
+    }
+    if (!node.isDiskFull() || name.equals(own.node())) {
+      fullSinceNanos.remove(name);
+    } else if (now - fullSinceNanos.computeIfAbsent(name, unused -> now) >= FULL_FOR.toNanos()) {
+      add(
+          found,
+          Kind.FULL,
+          name,
+          "the disk of another node is nearly full, so Relais refuses messages that it has to store; free space on %s");
     }
     int waitMillis = node.health().diskWaitMillis();
     if (waitMillis < SLOW_DISK_MILLIS || waitMillis <= 2 * own.health().diskWaitMillis()) {

@@ -111,7 +111,11 @@ public final class Recovery {
           "The node '%s' has no data of its cluster. Run this on a node that still has its disk"
               .formatted(own.node()));
     }
-    if (own.phase() != Membership.Phase.MEMBER && own.phase() != Membership.Phase.CREATING) {
+    if (own.phase() == Membership.Phase.CLONE) {
+      notes.add(
+          "This is a copy of a running member. Create an empty file named '%s' in its data directory, or its bridges, sources and sinks will compete with those of the cluster"
+              .formatted(DataDirectory.ISOLATED));
+    } else if (own.phase() != Membership.Phase.MEMBER && own.phase() != Membership.Phase.CREATING) {
       notes.add("This node was not a full member of its cluster, so another one may have more");
     }
     if (target.members != null && !target.node.equals(own.node())) {
@@ -146,7 +150,7 @@ public final class Recovery {
     DataDirectory.delete(work);
     PrivateFiles.createFolder(work);
     copyOldTables(tables);
-    NodeFiles.Opened opened = old.openIfCurrent(tables, AppliedMark.read(old.logFolder));
+    NodeFiles.Opened opened = old.openIfCurrent(tables, AppliedMark.read(old.logFolder), () -> {});
     if (opened == null) {
       opened = old.openCheckpoint(tables);
     }

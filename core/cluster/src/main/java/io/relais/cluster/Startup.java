@@ -212,7 +212,8 @@ final class Startup {
       return Step.SEARCH;
     }
     if (own.phase() == Phase.JOINING) {
-      LOG.info("The data of this node is incomplete or wrong. It joins the cluster again");
+      LOG.info(
+          "The data of this node is incomplete or damaged, so the node joins the cluster again");
       members.forget();
       node.setDataAside();
       return Step.SEARCH;
@@ -294,7 +295,7 @@ final class Startup {
   // ---- giving up the vote
 
   private Step becomeWitness() {
-    LOG.info("The data of this node is wrong. It is kept until the others can do without it");
+    LOG.info("This node keeps its damaged data until the other nodes can form a majority");
     resignation.reset();
     try {
       log = hasVotes && !isLogDamaged ? node.openLogAsWitness(own()) : null;
@@ -440,8 +441,12 @@ final class Startup {
       Set<String> silent = new TreeSet<>(own.roster().names());
       silent.remove(settings.node());
       silent.removeAll(present.keySet());
-      return "The data of this node is wrong. Its repair waits for a majority of other nodes, one of them with good data. If no node has good data, restore a backup. Not running: "
-          + silent;
+      if (!silent.isEmpty()) {
+        return "The repair of this node needs a majority of other nodes. Not running: " + silent;
+      }
+      return present.values().stream().allMatch(other -> other.health().isDamaged())
+          ? "No node has intact data. Restore a backup, or see `relais cluster recover --help`"
+          : null;
     }
     List<String> contradicting =
         present.values().stream()

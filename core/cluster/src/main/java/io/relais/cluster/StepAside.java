@@ -35,7 +35,9 @@ final class StepAside {
   private enum Phase {
     VOTING,
     LEAVING,
-    ASIDE
+    ASIDE,
+    /// It votes, but takes no clients until it has caught up. So it does not slow publishers down.
+    RETURNING
   }
 
   private final Node node;
@@ -43,6 +45,7 @@ final class StepAside {
   private final Clock clock;
   private volatile Phase phase = Phase.VOTING;
   private long leftNanos;
+  private long target; // the entry that a returning node must apply; negative: not known yet
   private long sparedNanos; // when the others last had a majority with room
 
   StepAside(Node node, LeaderRequest consent, Clock clock) {
@@ -60,12 +63,17 @@ final class StepAside {
   }
 
   /// @param isSpared see [Majority#hasRoomWithout]
-  void step(boolean isDiskFull, boolean isSpared) {
+  /// @param applied the index of the last entry that this node has applied
+  /// @param newest that of the cluster; negative while this node knows no leader
+  void step(boolean isDiskFull, boolean isSpared, long applied, long newest) {
     long now = clock.nanos();
     if (isSpared) {
       sparedNanos = now;
     }
-    if (phase == Phase.VOTING) {
+    if (phase == Phase.RETURNING) {
+      catchUp(applied, newest);
+    }
+    if (phase == Phase.VOTING || phase == Phase.RETURNING) {
       if (!isDiskFull || !isSpared) {
         consent.reset();
       } else if (consent.isGranted()) {
@@ -83,6 +91,16 @@ final class StepAside {
     }
   }
 
+  /// The target stays fixed, because a busy cluster is always a little ahead.
+  private void catchUp(long applied, long newest) {
+    if (target < 0) {
+      target = newest;
+    }
+    if (target >= 0 && applied >= target) {
+      phase = Phase.VOTING;
+    }
+  }
+
   private void leave() {
     LOG.warn("The disk is nearly full, so this node steps aside until it has room again");
     phase = Phase.LEAVING;
@@ -92,7 +110,8 @@ final class StepAside {
   }
 
   private void resume() {
-    phase = Phase.VOTING;
+    phase = Phase.RETURNING;
+    target = -1;
     consent.reset();
     node.pauseLog(false);
   }

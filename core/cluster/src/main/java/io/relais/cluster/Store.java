@@ -397,11 +397,20 @@ public final class Store implements AutoCloseable {
   public void checkpoint(Path into) {
     try {
       own.tables.checkpoint(into);
-      own.tables.verifyCheckpoint(into);
+      verifyCheckpoint(into);
     } catch (StoreFailure e) {
       if (e.isDamage()) {
         health.onDamage(e);
       }
+      throw e;
+    }
+  }
+
+  private void verifyCheckpoint(Path copy) {
+    try {
+      own.tables.verifyCheckpoint(copy);
+    } catch (StoreFailure e) {
+      own.tables.verify(); // its error names the original file, which the operator can find
       throw e;
     }
   }

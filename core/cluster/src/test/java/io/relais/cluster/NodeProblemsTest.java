@@ -45,6 +45,16 @@ class NodeProblemsTest {
   }
 
   @Test
+  void a_full_disk_of_another_node_is_shown_only_if_that_node_does_not_step_aside() {
+    Presence full = TestPresence.of("n2").full().build();
+    see(Duration.ZERO, full);
+    assertThat(see(Duration.ofSeconds(2), full)).isEmpty();
+    assertThat(see(Duration.ofSeconds(2), full)).containsExactly("FULL n2");
+    assertThat(see(Duration.ZERO, TestPresence.of("n2").aside().build()))
+        .containsExactly("STEPPED_ASIDE n2");
+  }
+
+  @Test
   void a_disk_is_slow_if_it_stays_much_slower_than_that_of_this_node() {
     Presence slow = TestPresence.of("n2").diskWait(400).build();
     see(Duration.ZERO, slow);

@@ -13,6 +13,7 @@ class StepAsideTest implements StepAside.Node {
   private final ManualClock clock = new ManualClock();
   private final List<String> events = new ArrayList<>();
   private boolean consents = true;
+  private long applied;
   private final StepAside stepAside =
       new StepAside(
           this, new LeaderRequest(() -> CompletableFuture.completedFuture(consents), clock), clock);
@@ -30,7 +31,7 @@ class StepAsideTest implements StepAside.Node {
   private void pass(int seconds, boolean isDiskFull, boolean isSpared) {
     for (int i = 0; i < 5 * seconds; i++) {
       clock.advance(Duration.ofMillis(200));
-      stepAside.step(isDiskFull, isSpared);
+      stepAside.step(isDiskFull, isSpared, applied, 1_000);
     }
   }
 
@@ -45,6 +46,9 @@ class StepAsideTest implements StepAside.Node {
     pass(1, false, true);
 
     assertThat(events).containsExactly("hand over", "pause", "resume");
+    assertThat(stepAside.refusesClients()).isTrue();
+    applied = 1_000;
+    pass(1, false, true);
     assertThat(stepAside.refusesClients()).isFalse();
   }
 

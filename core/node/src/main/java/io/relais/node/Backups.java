@@ -73,8 +73,12 @@ public final class Backups {
         throw e;
       }
       throw ApiException.conflict(
-          "The store is damaged, so a backup could not be restored. %s. Keep your earlier backups"
-              .formatted(e.getMessage()));
+          "The store is damaged, so this node cannot make a backup. %s. %s"
+              .formatted(
+                  e.getMessage(),
+                  store.isShared()
+                      ? "Take the backup from another node"
+                      : "Keep your earlier backups"));
     }
   }
 

@@ -6,13 +6,16 @@ import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.Roster;
 import io.relais.plugins.raft.Raft;
 import io.relais.plugins.rocksdb.RocksEngine;
+import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +71,31 @@ class NodeFilesTest {
     open().setDataAside();
 
     assertEmptyWithFirstDataKept();
+  }
+
+  @Test
+  void tables_with_a_missing_file_are_replaced_by_the_checkpoint_and_reported_once()
+      throws IOException {
+    try (var mark = new AppliedMark(data.resolve("log"))) {
+      var point = new AppliedMark.Point(new Position(1, 5), 0);
+      mark.write(point, point);
+    }
+    assertThat(repairsAtStart()).isZero();
+
+    Files.delete(data.resolve("state/CURRENT"));
+
+    assertThat(repairsAtStart()).isOne();
+    assertThat(repairsAtStart()).isZero();
+  }
+
+  private int repairsAtStart() throws IOException {
+    var repairs = new AtomicInteger();
+    Membership own = Objects.requireNonNull(Membership.read(data.resolve("log")));
+    try (EntryApplier entries = open().open(own, Clock.SYSTEM, repairs::incrementAndGet)) {
+      assertThat(entries.last()).isEqualTo(new Position(1, 5));
+      entries.own.state.close();
+    }
+    return repairs.get();
   }
 
   @Test

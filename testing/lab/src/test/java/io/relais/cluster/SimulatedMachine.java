@@ -100,7 +100,7 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
   }
 
   @Override
-  public EntryApplier openData(Membership own) {
+  public EntryApplier openData(Membership own, Runnable onRepair) {
     if (disk.checkpoint.at().index() > disk.applied.index()) { // it was downloaded
       disk.tables = SimulatedDisk.copyOf(disk.checkpoint.tables());
       disk.applied = disk.checkpoint.at();

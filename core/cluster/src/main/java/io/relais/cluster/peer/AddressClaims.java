@@ -56,7 +56,8 @@ public final class AddressClaims {
       return "";
     }
     var clone = new Clone(Roster.written(claimed), clock.nanos());
-    if (clones.put(claimant.node(), clone) == null) {
+    Clone before = clones.put(claimant.node(), clone);
+    if (before == null || !before.address.equals(clone.address)) {
       LOG.warn(
           "A copy of {} at {} is turned away, because {} still runs at {}",
           claimant.node(),

@@ -106,6 +106,7 @@ final class AlarmWatch {
     if (data != null && seconds % DISK_EACH_SECONDS == 0) {
       disk(data);
     }
+    thresholds.onFullNodes(broker.store().nodeProblems());
     sync();
     thresholds.onConnections(measured.connections(), measured.connectionsMax());
     store();
@@ -129,8 +130,7 @@ final class AlarmWatch {
       thresholds.onDisk(
           folder,
           Files.getFileStore(folder).getUsableSpace(),
-          broker.store().isDiskFull(),
-          broker.store().isDiskFullElsewhere());
+          broker.store().isDiskFull() && !broker.store().isDiskFullElsewhere());
     } catch (IOException e) {
       thresholds.onDiskUnreadable(folder, e);
     }

@@ -97,7 +97,7 @@ final class ClusterWatch {
     if (ownDamage != null) {
       String advice =
           hasOtherNodes
-              ? "the node exits when the others can do without it, and copies their data at its next start; check its disk"
+              ? "the node exits when the other nodes can form a majority, and copies their data at its next start; check its disk"
               : "the node stops when it reads this file, and backups fail; check the disk, and restore a backup";
       damaged.put(
           ownNode, "the data of %s is damaged (%s); %s".formatted(ownNode, ownDamage, advice));

@@ -3,6 +3,7 @@ package io.relais.features.alarms;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.broker.view.ControlCharacterUse;
+import io.relais.cluster.NodeProblem;
 import io.relais.node.feature.AlarmKind;
 import io.relais.protocol.Topics;
 import io.relais.runtime.Clock;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -106,17 +108,28 @@ final class Thresholds {
     }
   }
 
-  /// @param refuses whether the store refuses messages because a disk is nearly full
-  /// @param isElsewhere whether that is the disk of another node
-  void onDisk(Path folder, long freeBytes, boolean refuses, boolean isElsewhere) {
+  /// @param refuses whether the store refuses messages because this disk is nearly full
+  void onDisk(Path folder, long freeBytes, boolean refuses) {
     long threshold = limits.diskFreeBytes();
-    String cause = isElsewhere ? "the disk of another node is nearly full, so " : "";
-    String effect = refuses ? "; " + cause + "Relais refuses messages that it has to store" : "";
+    String effect = refuses ? "; Relais refuses messages that it has to store" : "";
     disk(
         refuses || freeBytes < threshold,
         !refuses && freeBytes > threshold / CLEAR,
         (double) freeBytes,
         () -> "%d MiB free on the disk of %s%s".formatted(freeBytes >> 20, folder, effect));
+  }
+
+  /// The other nodes whose disks make this node refuse messages. Each is the subject of an alarm.
+  void onFullNodes(List<NodeProblem> problems) {
+    List<@Nullable String> subjects = new ArrayList<>();
+    subjects.add(null); // the disk of this node
+    for (NodeProblem problem : problems) {
+      if (problem.kind() == NodeProblem.Kind.FULL && limits.diskFreeBytes() > 0) {
+        subjects.add(problem.node());
+        alarms.see(NodeAlarm.DISK_NEARLY_FULL.kind, problem.node(), problem.message());
+      }
+    }
+    alarms.keepOnly(NodeAlarm.DISK_NEARLY_FULL.kind, subjects);
   }
 
   void onDiskUnreadable(Path folder, IOException why) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.api.Alarm;
 import io.relais.broker.control.TimeIds;
 import io.relais.broker.view.ControlCharacterUse;
+import io.relais.cluster.NodeProblem;
 import io.relais.features.alarms.Thresholds.Cause;
 import io.relais.runtime.ManualClock;
 import io.relais.server.config.Configured;
@@ -99,7 +100,7 @@ class ThresholdsTest implements Alarms.Listener {
     thresholds.onHeap(100, 100);
     thresholds.onCpu(100);
     thresholds.onConnections(100, 100);
-    thresholds.onDisk(DATA, 0, true, false);
+    thresholds.onDisk(DATA, 0, true);
     thresholds.onSyncs(total, total * SECOND, 0);
     thresholds.onStored(100, 100, "sessions", "limits.sessions");
     thresholds.onCertificate("tls", "CN=a", Instant.EPOCH, Instant.EPOCH, "renew it");
@@ -120,11 +121,22 @@ class ThresholdsTest implements Alarms.Listener {
     thresholds.onDiskUnreadable(DATA, new IOException("gone"));
     assertThat(messages()).singleElement().asString().contains("cannot read the free space");
 
-    repeat(20, () -> thresholds.onDisk(DATA, 1L << 40, true, true));
-    assertThat(messages()).singleElement().asString().contains("another node is nearly full");
+    repeat(20, () -> thresholds.onDisk(DATA, 1L << 40, true));
+    assertThat(messages()).singleElement().asString().contains("Relais refuses messages");
 
-    repeat(10, () -> thresholds.onDisk(DATA, 1L << 40, false, false));
+    repeat(10, () -> thresholds.onDisk(DATA, 1L << 40, false));
     assertThat(events).containsExactly("+disk-nearly-full", "-disk-nearly-full");
+  }
+
+  @Test
+  void the_full_disk_of_another_node_is_a_separate_alarm_that_ends_at_once() {
+    thresholds.onDisk(DATA, 0, true);
+    thresholds.onFullNodes(List.of(new NodeProblem(NodeProblem.Kind.FULL, "n2", "n2 is full")));
+    assertThat(messages()).hasSize(2).contains("n2 is full");
+
+    thresholds.onFullNodes(List.of());
+
+    assertThat(messages()).singleElement().asString().contains("0 MiB free");
   }
 
   @Test
