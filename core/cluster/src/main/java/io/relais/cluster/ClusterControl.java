@@ -4,7 +4,6 @@ import io.relais.cluster.log.LogFailure;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.peer.NodeTls;
 import io.relais.cluster.peer.PeerView;
-import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Peers.Change;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Roster;
@@ -565,7 +564,7 @@ public final class ClusterControl {
     }
   }
 
-  /// See [Peers.Duties#onChange].
+  /// See [io.relais.cluster.peer.Peers.Duties#onChange].
   String onChange(Change change, String member) {
     try {
       switch (change) {

@@ -7,6 +7,7 @@ import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
 import io.relais.storage.State;
 import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,7 +87,8 @@ final class NodeFiles {
 
   /// @param folder has the tables of this node, or a copy of them
   /// @return null unless it is known where they end, and that is not before the newest checkpoint
-  @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left left, Runnable onDamage) {
+  @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left left, Runnable onDamage)
+      throws IOException {
     if (left.equals(AppliedMark.Left.NOTHING)) {
       return null;
     }
@@ -120,6 +122,7 @@ final class NodeFiles {
     DataDirectory.delete(folder);
     PrivateFiles.createFolder(folder);
     checkpoints.copyNewest(folder);
+    TableEngine.requireNone(engines.tables().checkCompleteLog(folder));
     return new Opened(engines.openTables(folder), checkpoints.newest());
   }
 

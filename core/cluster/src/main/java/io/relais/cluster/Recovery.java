@@ -95,6 +95,7 @@ public final class Recovery {
 
   private Result run(Target target) throws IOException {
     Path tables = work.resolve(NodeFiles.TABLES);
+    var unused = engines.tables().checkAndCutLog(old.tables); // RocksDB can hang at a torn end
     long lastEntry = replayInto(tables);
     if (!toSkip.isEmpty()) {
       throw new IOException(

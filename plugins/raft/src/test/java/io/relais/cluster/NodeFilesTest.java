@@ -1,6 +1,7 @@
 package io.relais.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.Roster;
@@ -8,15 +9,23 @@ import io.relais.plugins.raft.Raft;
 import io.relais.plugins.rocksdb.RocksEngine;
 import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.Tables;
+import io.relais.storage.table.Writes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeFilesTest {
@@ -76,16 +85,53 @@ class NodeFilesTest {
   @Test
   void tables_with_a_missing_file_are_replaced_by_the_checkpoint_and_reported_once()
       throws IOException {
-    try (var mark = new AppliedMark(data.resolve("log"))) {
-      var point = new AppliedMark.Point(new Position(1, 5), 0);
-      mark.write(point, point);
-    }
+    markTablesAsCurrent();
     assertThat(repairsAtStart()).isZero();
 
     Files.delete(data.resolve("state/CURRENT"));
 
     assertThat(repairsAtStart()).isOne();
     assertThat(repairsAtStart()).isZero();
+  }
+
+  /// RocksDB never finishes reading some of what a power cut leaves, like this record of an old
+  /// log.
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void garbage_at_the_end_of_the_write_ahead_log_is_cut_off() throws IOException {
+    markTablesAsCurrent();
+    try (Tables tables = new RocksEngine().open(data.resolve("state"), 1 << 20)) {
+      var writes = new Writes();
+      writes.delete(new ByteWriter(8).sized("none"));
+      tables.write(writes, false);
+    }
+    byte[] garbage = Arrays.copyOf(new byte[] {1, 2, 3, 4, 20, 0, 5, 9, 9, 9, 9}, 100);
+    Files.write(writeAheadLogIn("state"), garbage, StandardOpenOption.APPEND);
+
+    assertThat(repairsAtStart()).isZero();
+  }
+
+  @Test
+  void a_checkpoint_with_an_incomplete_write_ahead_log_is_damaged() throws IOException {
+    String checkpoint = "checkpoints/%019d-1".formatted(5);
+    Files.write(writeAheadLogIn(checkpoint), new byte[] {1, 2, 3, 4, 1, 0, 1, 9});
+
+    assertThatThrownBy(this::repairsAtStart)
+        .isInstanceOfSatisfying(
+            StoreFailure.class, failure -> assertThat(failure.isDamage()).isTrue());
+  }
+
+  private Path writeAheadLogIn(String folder) throws IOException {
+    try (Stream<Path> files = Files.list(data.resolve(folder))) {
+      return files.filter(file -> file.toString().endsWith(".log")).findAny().orElseThrow();
+    }
+  }
+
+  private void markTablesAsCurrent() throws IOException {
+    try (var mark = new AppliedMark(data.resolve("log"))) {
+      var point = new AppliedMark.Point(new Position(1, 5), 0);
+      mark.write(point, point);
+    }
   }
 
   private int repairsAtStart() throws IOException {

@@ -29,18 +29,28 @@ public interface TableEngine {
   /// Copies tables that nobody has open into an empty folder.
   void copy(Path from, Path to) throws IOException;
 
-  /// Reads all of tables that nobody has open, and compares the checksums. Changes no file.
+  /// Reads a checkpoint that was made between two writes, and compares the checksums. Changes no
+  /// file.
   ///
   /// @throws StoreFailure with the name of a damaged file
   default void verify(Path folder) throws IOException {
-    List<Damage> damage = checkLog(folder);
-    if (!damage.isEmpty()) {
-      throw StoreFailure.damage(damage.getFirst().toString(), null);
-    }
+    requireNone(checkCompleteLog(folder));
     try (Tables tables = openToRead(folder, 1 << 20)) {
       tables.verify();
     }
   }
+
+  /// @throws StoreFailure for the first one
+  static void requireNone(List<Damage> damages) {
+    if (!damages.isEmpty()) {
+      Damage first = damages.getFirst();
+      throw StoreFailure.damage(
+          "The record at byte %d of %s is damaged".formatted(first.offset(), first.file()), null);
+    }
+  }
+
+  /// Like [#checkLog], for a checkpoint. Its log was synced, so an incomplete end is damage too.
+  List<Damage> checkCompleteLog(Path folder) throws IOException;
 
   /// Checks the logs of tables that nobody has open.
   ///

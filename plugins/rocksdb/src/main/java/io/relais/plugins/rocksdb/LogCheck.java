@@ -53,22 +53,35 @@ public final class LogCheck {
     return check(folder, true);
   }
 
-  private static List<Damage> check(Path folder, boolean cuts) throws IOException {
+  /// Like [#check], but an incomplete end counts as damage.
+  static List<Damage> checkComplete(Path folder) throws IOException {
+    Damage damage = read(logsIn(folder)).damage;
+    return damage == null ? List.of() : List.of(damage);
+  }
+
+  private static List<Path> logsIn(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    List<Path> logs;
     try (Stream<Path> files = Files.list(folder)) {
-      logs =
-          files
-              .filter(file -> file.getFileName().toString().matches("\\d+\\.log"))
-              .sorted()
-              .toList();
+      return files
+          .filter(file -> file.getFileName().toString().matches("\\d+\\.log"))
+          .sorted()
+          .toList();
     }
+  }
+
+  private static LogCheck read(List<Path> logs) throws IOException {
     var check = new LogCheck();
     for (Path log : logs) {
       check.read(log);
     }
+    return check;
+  }
+
+  private static List<Damage> check(Path folder, boolean cuts) throws IOException {
+    List<Path> logs = logsIn(folder);
+    LogCheck check = read(logs);
     Damage damage = check.damage;
     if (damage != null && !check.wasSynced && cuts) {
       // If a newer log has batches, it stays, because RocksDB may no longer need the older one.

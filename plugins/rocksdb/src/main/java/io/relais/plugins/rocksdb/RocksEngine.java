@@ -32,6 +32,11 @@ public record RocksEngine() implements TableEngine {
   }
 
   @Override
+  public List<Damage> checkCompleteLog(Path folder) throws IOException {
+    return LogCheck.checkComplete(folder);
+  }
+
+  @Override
   public List<Damage> checkAndCutLog(Path folder) throws IOException {
     return LogCheck.checkAndCut(folder);
   }

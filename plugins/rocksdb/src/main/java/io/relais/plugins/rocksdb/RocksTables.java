@@ -2,6 +2,7 @@ package io.relais.plugins.rocksdb;
 
 import io.relais.storage.table.Cursor;
 import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
 import java.io.IOException;
@@ -375,7 +376,11 @@ public final class RocksTables implements Tables {
   @Override
   public void verifyCheckpoint(Path checkpoint) {
     try {
-      new RocksEngine().verify(checkpoint);
+      // A write may have been under way, so the end of the log can be incomplete.
+      TableEngine.requireNone(LogCheck.check(checkpoint));
+      try (Tables copy = openToRead(checkpoint, 1 << 20)) {
+        copy.verify();
+      }
     } catch (IOException e) {
       throw new StoreFailure("Cannot read " + checkpoint + ": " + e.getMessage(), e);
     }
