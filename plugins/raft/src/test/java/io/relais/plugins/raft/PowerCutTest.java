@@ -166,10 +166,11 @@ class PowerCutTest {
     byte[] damaged = harm(harm, middleOf('d'));
 
     assertThatThrownBy(() -> open("n1"))
-        .isInstanceOf(LogFailure.class)
+        .isInstanceOfSatisfying(
+            LogFailure.class, failure -> assertThat(failure.isDamage()).isTrue())
         .hasMessageContaining("entry " + index('d') + " at byte")
         .hasMessageContaining(newestFile().toString())
-        .hasMessageContaining("move the data directory away");
+        .hasMessageContaining("relais cluster recover");
     assertThat(newestFile()).hasBinaryContent(damaged);
   }
 
