@@ -43,7 +43,7 @@ public final class ClusterNode {
   private final Consumer<Throwable> failed;
   private final KnownMembers members;
   private final NodeFiles data;
-  private final Hints hints;
+  private final ClusterHints hints;
   private final StoreHealth health = new StoreHealth();
   private @Nullable Connections connections; // null until the member is created
 
@@ -62,7 +62,7 @@ public final class ClusterNode {
     this.members =
         new KnownMembers(settings, settings.data().resolve(NodeFiles.LOG_FOLDER), failed);
     this.data = new NodeFiles(settings.data(), engines);
-    this.hints = new Hints(settings.data());
+    this.hints = new ClusterHints(settings.data());
   }
 
   /// Opens the store. Returns when this node has caught up with the others, which needs a majority.

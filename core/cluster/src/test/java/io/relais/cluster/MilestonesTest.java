@@ -51,10 +51,10 @@ class MilestonesTest {
       before.onApplied(new Position(term, 2L * term), term);
     }
     Files.createDirectory(data.resolve("log"));
-    new Hints(data).writeTerms(before.termStarts());
+    new ClusterHints(data).writeTerms(before.termStarts());
 
     var after = new Milestones(new Position(100, 200), 100);
-    after.add(new Hints(data).readTerms());
+    after.add(new ClusterHints(data).readTerms());
 
     assertThat(after.all()).isEqualTo(before.all()).hasSize(Milestones.TERMS_MAX + 1);
   }
@@ -62,9 +62,9 @@ class MilestonesTest {
   @Test
   void a_damaged_file_of_terms_is_ignored(@TempDir Path data) throws IOException {
     Path file = Files.createDirectory(data.resolve("log")).resolve("terms");
-    new Hints(data).writeTerms(List.of(new Milestone(7, 601, 9_000)));
+    new ClusterHints(data).writeTerms(List.of(new Milestone(7, 601, 9_000)));
     Files.writeString(file, Files.readString(file).replace("601", "600"));
 
-    assertThat(new Hints(data).readTerms()).isEmpty();
+    assertThat(new ClusterHints(data).readTerms()).isEmpty();
   }
 }

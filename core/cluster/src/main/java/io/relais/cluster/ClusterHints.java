@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /// therefore only logged.
 ///
 /// Owner: any thread, but one at a time for each file.
-final class Hints {
-  private static final Logger LOG = LoggerFactory.getLogger(Hints.class);
+final class ClusterHints {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterHints.class);
 
   private interface Parser<T> {
     T parse(String[] words) throws IOException;
@@ -32,7 +32,7 @@ final class Hints {
   private final Path terms;
   private final Path addresses;
 
-  Hints(Path data) {
+  ClusterHints(Path data) {
     terms = data.resolve(NodeFiles.LOG_FOLDER).resolve("terms"); // they end with the log
     addresses = data.resolve(DataDirectory.ADDRESSES);
   }
