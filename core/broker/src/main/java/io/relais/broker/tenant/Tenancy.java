@@ -84,6 +84,22 @@ public final class Tenancy {
     return clientId.startsWith(Mount.RESERVED) ? Mount.find(byPrefix, clientId) : null;
   }
 
+  /// Splits a topic or filter of the broker.
+  public LocalName splitTopic(String topic) {
+    Tenant tenant = Mount.find(byPrefix, topic);
+    return tenant == null || !tenant.settings().mount().contains(topic)
+        ? new LocalName(null, topic)
+        : new LocalName(tenant.settings(), tenant.settings().mount().unmounted(topic));
+  }
+
+  /// Splits a client ID of the broker.
+  public LocalName splitClientId(String clientId) {
+    Tenant tenant = of(clientId);
+    return tenant == null
+        ? new LocalName(null, clientId)
+        : new LocalName(tenant.settings(), tenant.settings().mount().unmountedId(clientId));
+  }
+
   /// Only for explanations, where an operator may give the client ID with its prefix.
   public Result assume(Client client, @Nullable String givenName) {
     Tenant named = of(client.clientId());
