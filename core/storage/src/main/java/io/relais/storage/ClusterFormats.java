@@ -23,7 +23,7 @@ public record ClusterFormats(int written, int oldest, int newest) {
   public static final int FOURTH = 4;
 
   /// The format that brought corrections of the history in streams, the history's present
-  /// summaries, and store format 8.
+  /// summaries, [Command.Evict] and store format 8.
   public static final int FIFTH = 5;
 
   public ClusterFormats writing(int format) {

@@ -357,6 +357,13 @@ public sealed interface Command {
   /// Adds a message to the queue of one persistent session, if a subscription gives it QoS 1 or 2.
   record QueueFor(String clientId, Message message) implements Command {}
 
+  /// Drops the oldest unsent messages of a tenant's offline sessions, starting with the largest
+  /// queue. The outcome is [Outcome.QueueDropped].
+  ///
+  /// @param mountPoint that of the tenant
+  /// @param bytes how much to free
+  record Evict(String mountPoint, long bytes) implements Command {}
+
   /// Deletes entries of ended queues, up to [#SWEPT_MAX].
   record Sweep() implements Command {}
 

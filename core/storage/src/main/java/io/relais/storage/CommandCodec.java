@@ -65,6 +65,7 @@ public final class CommandCodec {
   private static final int REPLACE_DOCUMENT = 44;
   private static final int QUEUE_FOR = 45;
   private static final int TOGETHER = 46;
+  private static final int EVICT = 47;
 
   // The flags of an APPEND. Most messages have a publisher and nothing else.
   private static final int BY_PUBLISHER = 1; // its client is the publisher of the message
@@ -216,6 +217,7 @@ public final class CommandCodec {
               c.cutoffs(),
               (out, one) -> out.u8(one.stream()).variable(one.oldestMillis()));
       case Command.Together c -> list(to.u1(TOGETHER), c.changes(), CommandCodec::write);
+      case Command.Evict c -> to.u1(EVICT).sized(c.mountPoint()).variable(c.bytes());
       case Command.QueueFor c ->
           Records.writeMessage(to.u1(QUEUE_FOR).sized(c.clientId()), c.message());
       case Command.AdvanceReplay c -> {
@@ -307,6 +309,7 @@ public final class CommandCodec {
               list(from, one -> new Command.Replayed(one.variable(), Records.readMessage(one))),
               new ReplayPosition(from.u8(), from.variable(), from.variable()));
       case TOGETHER -> new Command.Together(list(from, CommandCodec::read));
+      case EVICT -> new Command.Evict(from.string(), from.variable());
       case QUEUE_FOR -> new Command.QueueFor(from.string(), Records.readMessage(from));
       case DROP_DELAYED -> new Command.DropDelayed(from.variable());
       case PUBREL_RECEIVED ->
@@ -481,7 +484,9 @@ public final class CommandCodec {
   /// @param first the first byte of the written command
   public static int formatOf(byte first) {
     int kind = Byte.toUnsignedInt(first);
-    return kind < OPEN_QUEUE ? 1 : kind < REPUBLISH ? 2 : kind < RENUMBER ? 3 : 4;
+    return kind < OPEN_QUEUE
+        ? 1
+        : kind < REPUBLISH ? 2 : kind < RENUMBER ? 3 : kind < EVICT ? 4 : 5;
   }
 
   private static SubscriptionFilter filterOf(Kind kind, ByteReader from) {

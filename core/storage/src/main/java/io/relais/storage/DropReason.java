@@ -13,7 +13,8 @@ public enum DropReason {
   NODE_BEHIND("node-behind"),
   NOT_RECORDED("not-recorded"),
   SESSION_ENDED("session-ended"),
-  WILL_OUTDATED("will-outdated");
+  WILL_OUTDATED("will-outdated"),
+  TENANT_FULL("tenant-full");
 
   private final String label;
 

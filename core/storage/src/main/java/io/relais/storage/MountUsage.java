@@ -10,7 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// Owner: the applier. Any thread may call the public methods.
 public final class MountUsage {
+  final Set<String> namedQueues = ConcurrentHashMap.newKeySet(); // their filters
   private final AtomicLong bytes = new AtomicLong();
+  private final AtomicLong offlineBytes = new AtomicLong();
   private final Set<String> persistent = ConcurrentHashMap.newKeySet();
   private final Map<String, String> nodeByClient = new ConcurrentHashMap<>();
   private final Map<String, Integer> clientsByNode = new ConcurrentHashMap<>();
@@ -18,6 +20,20 @@ public final class MountUsage {
   /// Retained and delayed messages, and a message once for each queue that has it.
   public long bytes() {
     return bytes.get();
+  }
+
+  /// The part of [#bytes] that is in the queues of offline sessions.
+  public long offlineBytes() {
+    return offlineBytes.get();
+  }
+
+  public int queues() {
+    return namedQueues.size();
+  }
+
+  /// @param filter like `$queue/jobs/acme/#`
+  public boolean hasQueue(String filter) {
+    return namedQueues.contains(filter);
   }
 
   public int sessions() {
@@ -39,8 +55,11 @@ public final class MountUsage {
         .sum();
   }
 
-  void add(long more) {
+  void add(long more, boolean isOfOfflineSession) {
     bytes.addAndGet(more);
+    if (isOfOfflineSession) {
+      offlineBytes.addAndGet(more);
+    }
   }
 
   void see(StoredSession session, boolean exists) {
@@ -60,6 +79,6 @@ public final class MountUsage {
     if (before != null) {
       clientsByNode.merge(before, -1, Integer::sum);
     }
-    session.queue.countFor(exists && !session.queue.gone ? this : null);
+    session.queue.countFor(exists && !session.queue.gone ? this : null, node == null);
   }
 }

@@ -21,7 +21,17 @@ final class MountUsages {
   void onQueue(SharedQueue group) {
     MountUsage usage = Mount.find(byPrefix, group.filter.filter());
     if (usage != null) {
-      group.queue.countFor(usage);
+      group.queue.countFor(usage, false);
+      if (group.isNamed()) {
+        usage.namedQueues.add(group.filter.text());
+      }
+    }
+  }
+
+  void onQueueDeleted(SharedQueue group) {
+    MountUsage usage = Mount.find(byPrefix, group.filter.filter());
+    if (usage != null) {
+      usage.namedQueues.remove(group.filter.text());
     }
   }
 
@@ -29,7 +39,7 @@ final class MountUsages {
   void onBytes(String topic, long more) {
     MountUsage usage = Mount.find(byPrefix, topic);
     if (usage != null) {
-      usage.add(more);
+      usage.add(more, false);
     }
   }
 }

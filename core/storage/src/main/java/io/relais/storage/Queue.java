@@ -26,6 +26,7 @@ public final class Queue {
   private int count;
   private long bytes;
   private @Nullable MountUsage tenant;
+  private boolean isOfOfflineSession;
   private @Nullable TreeMap<Long, Long> holes; // removed behind the head: first, and behind last
   private @Nullable Set<Long> released;
   private @Nullable Map<Long, Integer> otherPacketIds; // by sequence
@@ -286,16 +287,17 @@ public final class Queue {
   private void addBytes(long more) {
     bytes += more;
     if (tenant != null) {
-      tenant.add(more);
+      tenant.add(more, isOfOfflineSession);
     }
   }
 
   /// @param next null: its bytes count for no tenant
-  void countFor(@Nullable MountUsage next) {
-    if (tenant != next) {
+  void countFor(@Nullable MountUsage next, boolean isOffline) {
+    if (tenant != next || isOfOfflineSession != isOffline) {
       long all = bytes;
       addBytes(-all);
       tenant = next;
+      isOfOfflineSession = isOffline;
       addBytes(all);
     }
   }

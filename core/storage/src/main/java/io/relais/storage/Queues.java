@@ -385,7 +385,7 @@ public final class Queues {
       batch.delete();
     }
     queue.gone = true;
-    queue.countFor(null);
+    queue.countFor(null, false);
     if (queue.count() > 0) {
       garbage.add(queue.id);
       Keys.number(batch.key, Keys.GARBAGE, queue.id);

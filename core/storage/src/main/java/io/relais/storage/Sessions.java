@@ -1,5 +1,6 @@
 package io.relais.storage;
 
+import io.relais.protocol.Mount;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
@@ -9,7 +10,9 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,7 @@ final class Sessions {
   private final Batch batch;
   private final Usage usage;
   private final Map<String, StoredSession> byClient = new ConcurrentHashMap<>();
+  private final NavigableMap<String, StoredSession> ofTenants = new TreeMap<>(); // by client ID
 
   Sessions(Batch batch, Usage usage) {
     this.batch = batch;
@@ -141,11 +145,25 @@ final class Sessions {
 
   void add(StoredSession session) {
     byClient.put(session.clientId, session);
+    if (session.clientId.startsWith(Mount.RESERVED)) {
+      ofTenants.put(session.clientId, session);
+    }
     usage.addSession(session);
+  }
+
+  /// The sessions of a tenant, sorted by client ID.
+  List<StoredSession> ofTenant(String mountPoint) {
+    String prefix = new Mount(mountPoint).mountedId("");
+    return ofTenants.tailMap(prefix).values().stream()
+        .takeWhile(session -> session.clientId.startsWith(prefix))
+        .toList();
   }
 
   void remove(StoredSession session) {
     byClient.remove(session.clientId);
+    if (session.clientId.startsWith(Mount.RESERVED)) {
+      ofTenants.remove(session.clientId);
+    }
     usage.removeSession(session);
     usage.mounts.onSession(session, false);
     Keys.text(batch.key, Keys.SESSION, session.clientId);

@@ -114,6 +114,7 @@ final class SharedQueues {
   /// Deletes a named queue that has no members left.
   Outcome drop(SharedQueue group) {
     named.remove(group.filter.text());
+    usage.mounts.onQueueDeleted(group);
     usage.removeSubscription(group.filter);
     sessions.forgetOrigins(group.filter); // a new queue can have the same filter
     end(group);

@@ -236,6 +236,7 @@ public final class State implements KeptState, AutoCloseable {
       case Command.TrimReplayStreams c -> replayStreams.trim(c);
       case Command.AdvanceReplay c -> subscriptions.advanceReplay(c);
       case Command.Together c -> new JointChange(users, documents).apply(c.changes());
+      case Command.Evict c -> new Eviction(sessions, queues, effects, this::relieve).apply(c);
       case Command.QueueFor c -> messages.queueFor(c);
       case Command.Fire c -> new Outcome.Found(fire(c.due()));
       case Command.Sweep c -> {

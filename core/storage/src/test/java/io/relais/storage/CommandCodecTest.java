@@ -91,7 +91,8 @@ class CommandCodecTest {
         new Command.Claim("c", "n1", 3, false, true, 0, 1, null, true),
         new Command.Together(
             List.of(new Command.DropUser("u"), new Command.DropDocument("a", "b"))),
-        new Command.QueueFor("c", MESSAGE));
+        new Command.QueueFor("c", MESSAGE),
+        new Command.Evict("acme/", 300));
   }
 
   @Test

@@ -58,7 +58,8 @@ public enum Counter {
   DROPPED_QUEUE_DELETED,
   DROPPED_REPLAY_BEHIND,
   DROPPED_EVENTS,
-  DROPPED_WILL_OUTDATED;
+  DROPPED_WILL_OUTDATED,
+  DROPPED_TENANT_FULL;
 
   public static final Counter[] ALL = values();
 
@@ -91,6 +92,7 @@ public enum Counter {
       case NOT_RECORDED -> DROPPED_NOT_RECORDED;
       case NODE_BEHIND -> DROPPED_NODE_BEHIND;
       case SESSION_ENDED -> DROPPED_SESSION_ENDED;
+      case TENANT_FULL -> DROPPED_TENANT_FULL;
       case WILL_OUTDATED -> DROPPED_WILL_OUTDATED;
     };
   }
