@@ -45,7 +45,7 @@ record StartupConfiguration(
           "This setting of the API is ignored: {} {}", key, given.schema().problemWithSharing(key));
     }
     try {
-      Loaded loaded = stored == Stored.NONE ? given : given.again(stored);
+      Loaded loaded = stored == Stored.NONE ? given : given.withStored(stored);
       StartupConfiguration startup = open(loaded, stored, null, first, opener, features);
       if (stored != Stored.NONE) {
         tell(given, loaded, stored, options);

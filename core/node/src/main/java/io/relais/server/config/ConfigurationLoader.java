@@ -104,6 +104,7 @@ public final class ConfigurationLoader {
   public static Loaded loadWithoutFiles(Sources sources) {
     return load(
         sources,
+        null,
         Stored.NONE,
         false,
         written -> {
@@ -155,20 +156,23 @@ public final class ConfigurationLoader {
 
   static Loaded load(
       Sources sources, Stored stored, Function<Value.Table, ConfigurationSchema> schemaFor) {
-    return load(sources, stored, true, schemaFor);
+    return load(sources, null, stored, true, schemaFor);
   }
 
-  private static Loaded load(
+  /// @param known null: reads the files, each only once, because a file can be a pipe
+  static Loaded load(
       Sources sources,
+      @Nullable SourceFiles known,
       Stored stored,
       boolean needsFiles,
       Function<Value.Table, ConfigurationSchema> schemaFor) {
     List<Problem> problems = new ArrayList<>();
-    Value.Table written = written(sources, problems); // only once, because the file can be a pipe
+    SourceFiles files = known == null ? new SourceFiles(written(sources, problems)) : known;
+    Value.Table written = files.yaml();
     ConfigurationSchema schema = schemaFor.apply(written);
     List<String> warnings = new ArrayList<>();
     Value.Table table = defaultListeners(sources.isEmbedded());
-    Overlay overlay = new Overlay(schema, table, problems);
+    Overlay overlay = new Overlay(schema, table, files, problems);
     if (sources.lan()) {
       LAN.forEach(overlay::setDefault);
     }
@@ -177,12 +181,13 @@ public final class ConfigurationLoader {
     }
     overlay.stored(stored, warnings);
     overlay.merge(written);
+    overlay.storedEntries(stored, Overlay::isTenant, warnings);
     overlay.environment(sources.environment(), warnings);
     if (!sources.listen().isEmpty()) {
       overlay.listen(sources.listen());
     }
     sources.set().forEach(overlay::set);
-    overlay.storedEntries(stored, warnings);
+    overlay.storedEntries(stored, key -> !Overlay.isTenant(key), warnings);
     if (sources.isEmbedded()
         && Stream.of("store", "data", "cluster").noneMatch(table.entries()::containsKey)) {
       overlay.setDefault("store", "memory");
@@ -202,7 +207,7 @@ public final class ConfigurationLoader {
     Optional.ofNullable(whole.authentication().jwt())
         .flatMap(JwtConfiguration::warning)
         .ifPresent(warnings::add);
-    return new Loaded(whole, settings, warnings, sources, schema);
+    return new Loaded(whole, settings, warnings, sources, schema, files);
   }
 
   /// Reads one telemetry rule of the API. Does not check that its sinks exist.

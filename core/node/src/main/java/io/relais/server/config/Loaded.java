@@ -2,20 +2,33 @@ package io.relais.server.config;
 
 import io.relais.node.extension.Plugins;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A configuration, what each key is and why, and what looks wrong about it but does no harm.
 ///
 /// @param sources that it was read from, which can be read again
 /// @param schema the keys that there are, and the plugins that bring some of them
+/// @param files what the files of the sources contained; null if a program has created this record
 public record Loaded(
     Configuration configuration,
     List<Setting> settings,
     List<String> warnings,
     ConfigurationLoader.Sources sources,
-    ConfigurationSchema schema) {
+    ConfigurationSchema schema,
+    @Nullable SourceFiles files) {
   public Loaded {
     settings = List.copyOf(settings);
     warnings = List.copyOf(warnings);
+  }
+
+  /// As in release 1.1.0.
+  public Loaded(
+      Configuration configuration,
+      List<Setting> settings,
+      List<String> warnings,
+      ConfigurationLoader.Sources sources,
+      ConfigurationSchema schema) {
+    this(configuration, settings, warnings, sources, schema, null);
   }
 
   /// With the plugins on the class path.
@@ -33,5 +46,12 @@ public record Loaded(
   /// @throws InvalidConfiguration with everything that is wrong
   public Loaded again(Stored stored) {
     return ConfigurationLoader.load(sources, stored, unused -> schema);
+  }
+
+  /// The same sources with other values from the API. Does not read the configuration file.
+  ///
+  /// @throws InvalidConfiguration with everything that is wrong
+  public Loaded withStored(Stored stored) {
+    return ConfigurationLoader.load(sources, files, stored, true, unused -> schema);
   }
 }

@@ -1,6 +1,5 @@
 package io.relais.server.config;
 
-import io.relais.formats.SavedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -41,9 +41,11 @@ final class Overlay {
   private final ConfigurationSchema keys;
   private final Schema.Section root;
   private final Value.Table table;
+  private final SourceFiles files;
   private final List<Problem> problems;
 
-  Overlay(ConfigurationSchema keys, Value.Table table, List<Problem> problems) {
+  Overlay(ConfigurationSchema keys, Value.Table table, SourceFiles files, List<Problem> problems) {
+    this.files = files;
     this.keys = keys;
     this.root = keys.root;
     this.table = table;
@@ -89,13 +91,21 @@ final class Overlay {
             });
   }
 
-  /// Adds the API's named entries, after all other sources, where the name is still free. Entries
-  /// are never merged: the API could otherwise choose where a secret of the file goes.
-  void storedEntries(Stored stored, List<String> warnings) {
+  /// Variables and options change single settings of a tenant that the API has set. They replace
+  /// any other named entry as a whole, because they must give all its required settings anyway, and
+  /// the API must not choose where their secrets go.
+  static boolean isTenant(String key) {
+    return key.startsWith("tenants.");
+  }
+
+  /// Adds named entries of the API where the name is still free.
+  void storedEntries(Stored stored, Predicate<String> selected, List<String> warnings) {
     new TreeMap<>(stored.values())
         .forEach(
             (key, json) -> {
-              if (!keys.isNamedEntry(key) || keys.problemWithSetting(key, json) != null) {
+              if (!selected.test(key)
+                  || !keys.isNamedEntry(key)
+                  || keys.problemWithSetting(key, json) != null) {
                 return;
               }
               Value present = table;
@@ -450,7 +460,7 @@ final class Overlay {
       return;
     }
     try {
-      put(path, SavedText.secretIn(Path.of(environment.getOrDefault(variable, ""))), origin);
+      put(path, files.secretIn(Path.of(environment.getOrDefault(variable, ""))), origin);
     } catch (IOException e) {
       problems.add(new Problem(origin, "cannot be read: " + e.getMessage()));
     }

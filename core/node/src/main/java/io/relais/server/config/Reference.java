@@ -46,7 +46,7 @@ public final class Reference {
         - Lists of values are YAML lists, or `a, b`.
         - Entries of other lists have a number that begins at 0: `--set listeners.0.bind=127.0.0.1:2883`.
         - `NAME` in a key is a name that you choose: 1 to 64 letters, digits, `_` and `-`. The API sets such an entry as a whole.
-          If the file, the environment or an option defines the same name, Relais ignores the API's entry.
+          If the file, the environment or an option defines the same name, Relais ignores the API's entry. For a tenant, a variable or option overrides only its own setting.
         - In an environment variable, `PLANT_DB` means the file's entry `plant-db` or `plant_db`. If there is none, it
           creates `plant-db`.
         - Relative paths begin at the working directory.

@@ -1,5 +1,6 @@
 package io.relais.server.config;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,24 @@ public sealed interface Value {
   record Table(Map<String, Named> entries, Origin origin) implements Value {
     static Table empty(Origin origin) {
       return new Table(new LinkedHashMap<>(), origin);
+    }
+
+    Table copy() {
+      Table copy = empty(origin);
+      entries.forEach(
+          (name, named) -> copy.entries.put(name, new Named(named.keyOrigin, copyOf(named.value))));
+      return copy;
+    }
+
+    private static Value copyOf(Value value) {
+      return switch (value) {
+        case Table table -> table.copy();
+        case Items items ->
+            new Items(
+                new ArrayList<>(items.values.stream().map(Table::copyOf).toList()), items.origin);
+        case Text unused -> value;
+        case Nothing unused -> value;
+      };
     }
   }
 
