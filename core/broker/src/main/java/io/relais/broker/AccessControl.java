@@ -28,6 +28,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Access rules, users, bans and rewrite rules, for operators. Changes apply at once, also to
@@ -165,7 +166,7 @@ public final class AccessControl {
         wanted.tenants().stream()
             .collect(Collectors.toMap(TenantSettings::mount, TenantSettings::rates)));
     rules.tenants().set(next);
-    eachConnection(one -> one.admission().onTenancy());
+    recheckTenants();
     Map<String, MountUsage> usages =
         next.all().stream()
             .collect(Collectors.toMap(one -> one.settings().mount().prefix(), Tenant::stored));
@@ -174,6 +175,12 @@ public final class AccessControl {
           state.countFor(usages);
           return true;
         });
+  }
+
+  /// Disconnects the clients that now belong elsewhere, also because another node has recorded them
+  /// as members of a tenant.
+  public void recheckTenants() {
+    eachConnection(one -> one.admission().onTenancy());
   }
 
   public Tenancy tenancy() {
@@ -190,7 +197,13 @@ public final class AccessControl {
   public void setBans(BanList bans, BanList added) {
     rules.bans().set(bans);
     if (added.isOfClientIds()) {
+      List<Tenant> tenants = tenancy().all(); // a ban that misses their clients raises an alarm
       added.clientIds().stream()
+          .flatMap(
+              id ->
+                  Stream.concat(
+                      Stream.of(id),
+                      tenants.stream().map(tenant -> tenant.settings().mount().mountedId(id))))
           .map(directory::get)
           .filter(Objects::nonNull)
           .forEach(
@@ -202,6 +215,11 @@ public final class AccessControl {
       return;
     }
     eachConnection(one -> one.admission().onBans(added));
+  }
+
+  /// The bans that would apply to a client if it had no tenant, each with such a client.
+  public Map<Ban, Client> bansThatMissTenants() {
+    return tenancy().admitted().missedBy(rules.bans().now(), store.logTimeMillis());
   }
 
   /// The ban that applies to a client, or null.

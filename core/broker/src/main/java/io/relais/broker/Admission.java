@@ -174,6 +174,7 @@ final class Admission {
   /// Called before CONNACK is sent.
   void onOpen() {
     limitRates();
+    reportToTenancy();
     if (!isExchange()) {
       login = null;
     }
@@ -216,9 +217,17 @@ final class Admission {
         && client != null
         && !life().isOver()
         && !leavesTenant(client)
-        && tenant != null
         && life().isOpen()) {
-      limitRates();
+      reportToTenancy();
+      if (tenant != null) {
+        limitRates();
+      }
+    }
+  }
+
+  private void reportToTenancy() {
+    if (client != null && !connection.isOfBridge()) {
+      rules.tenancy().onAdmitted(client, rules.bans().now(), loop.nowMillis());
     }
   }
 
@@ -280,6 +289,8 @@ final class Admission {
     } else if (ban != null) {
       LOG.debug("{} is disconnected: it is banned now ({})", connection, ban.kind());
       life().disconnect(ReasonCode.BANNED, BANNED);
+    } else if (life().isOpen()) {
+      reportToTenancy();
     }
   }
 

@@ -523,17 +523,21 @@ final class Inbound {
   /// The store would accept the message, so this answers in its place.
   private boolean refuseIfTenantIsFull(Message message, Route route, Owed owed) {
     Tenant tenant = session.tenant();
-    String full =
-        tenant == null || !owed.survives()
-            ? null
-            : tenant.submit(message.bytes(), isDeletion(message, route, tenant));
+    if (tenant == null || !owed.survives()) {
+      return false;
+    }
+    boolean isDeletion = isDeletion(message, route, tenant);
+    if (!isDeletion) {
+      evictFor(message, tenant);
+    }
+    String full = tenant.submit(message.bytes(), isDeletion);
     if (full == null) {
       return false;
     }
     if (owed.isAhead()) {
       acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
     }
-    var refused = new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.STORE_FULL, full);
+    var refused = new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.TENANT_FULL, full);
     if (v5 || owed.qos() == 0 || owed.isAhead()) {
       answer(refused, message, false, owed);
     } else { // its connection ends, after the acknowledgements of what came before
@@ -541,6 +545,18 @@ final class Inbound {
       acks.whenNext(() -> answer(refused, message, false, owed));
     }
     return true;
+  }
+
+  private void evictFor(Message message, Tenant tenant) {
+    long bytes = tenant.planEviction(message.bytes());
+    if (bytes > 0) {
+      loop.lane()
+          .submit(
+              new Command.Evict(tenant.settings().mount().prefix(), bytes),
+              outcome ->
+                  tenant.onEvicted(
+                      bytes, outcome instanceof Outcome.QueueDropped(int count) ? count : 0));
+    }
   }
 
   /// A full tenant can still delete its retained messages, but not fill its queues that way.

@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
+import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
+import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.ReplayPosition;
@@ -280,7 +282,21 @@ final class SessionSubscriptions {
   }
 
   private void openQueue(SubscriptionFilter filter, Consumer<Outcome> done) {
-    loop.lane().submit(new Command.OpenQueue(filter, settings.limits().queues()), done);
+    Tenant tenant = session.tenant();
+    String full = tenant == null ? null : tenant.openQueue(filter.text());
+    if (full != null) {
+      done.accept(new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.TENANT_FULL, full));
+      return;
+    }
+    loop.lane()
+        .submit(
+            new Command.OpenQueue(filter, settings.limits().queues()),
+            outcome -> {
+              if (tenant != null) {
+                tenant.onQueueOpened(filter.text());
+              }
+              done.accept(outcome);
+            });
   }
 
   /// Only the store knows whether an exclusive filter is free, and whether there is room for a

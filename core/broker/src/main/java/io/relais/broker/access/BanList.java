@@ -64,10 +64,7 @@ public final class BanList {
   ///
   /// @param nowMillis in log time
   public @Nullable Ban of(Client client, long nowMillis) {
-    Ban ban = holding(clients.get(client.clientId()), nowMillis);
-    if (ban == null) {
-      ban = matching(clientPatterns, client.clientId(), nowMillis);
-    }
+    Ban ban = ofClientId(client.clientId(), nowMillis);
     String username = client.username();
     if (ban == null && username != null) {
       ban = holding(users.get(username), nowMillis);
@@ -76,6 +73,12 @@ public final class BanList {
       }
     }
     return ban == null ? ofAddress(client.address(), nowMillis) : ban;
+  }
+
+  /// The ban that applies to a client ID, or null.
+  public @Nullable Ban ofClientId(String clientId, long nowMillis) {
+    Ban ban = holding(clients.get(clientId), nowMillis);
+    return ban == null ? matching(clientPatterns, clientId, nowMillis) : ban;
   }
 
   /// The ban that applies to an address, or null.

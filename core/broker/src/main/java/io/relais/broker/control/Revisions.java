@@ -1,8 +1,11 @@
 package io.relais.broker.control;
 
+import io.relais.api.ConfigurationChange;
 import io.relais.api.ConfigurationRevision;
 import io.relais.api.Json;
 import io.relais.storage.Command;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -19,7 +22,8 @@ public final class Revisions {
   public static final String COLLECTION = "configuration";
 
   public static final int KEPT_MAX = 200;
-  public static final int VALUES_BYTES_MAX = 64 * 1024;
+  public static final int VALUES_BYTES_MAX = 1 << 20;
+  private static final int CHANGES_MAX = 500;
 
   private final DocumentCollection<ConfigurationRevision> shelf;
 
@@ -71,9 +75,29 @@ public final class Revisions {
     return values == null ? Map.of() : values;
   }
 
-  /// @throws Failure if another node has just added a revision with this number
-  public void add(ConfigurationRevision revision) {
-    if (!shelf.create(id(revision.number()), revision)) {
+  /// The changes to store in a revision. A thousand new tenants have ten times as many settings.
+  public static List<ConfigurationChange> shortened(List<ConfigurationChange> changes) {
+    if (changes.size() <= CHANGES_MAX) {
+      return changes;
+    }
+    List<ConfigurationChange> first = new ArrayList<>(changes.subList(0, CHANGES_MAX));
+    String rest = "(" + (changes.size() - CHANGES_MAX) + " more settings)";
+    first.add(new ConfigurationChange(rest, null, null, first.getLast().effect()));
+    return first;
+  }
+
+  /// @param alongside changes of documents that are stored if, and only if, the revision is
+  /// @throws ApiException if another node has just added a revision with this number
+  public void add(ConfigurationRevision revision, List<Command> alongside, DocumentStore store) {
+    boolean isAdded;
+    if (alongside.isEmpty()) {
+      isAdded = shelf.create(id(revision.number()), revision);
+    } else {
+      List<Command> all = new ArrayList<>(alongside);
+      all.add(creation(revision));
+      isAdded = BrokerAnswers.found(store.submit(new Command.Together(all)));
+    }
+    if (!isAdded) {
       throw ApiException.conflict(
           "The configuration was changed on another node at the same moment; try again");
     }

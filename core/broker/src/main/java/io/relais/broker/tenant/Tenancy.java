@@ -1,8 +1,10 @@
 package io.relais.broker.tenant;
 
+import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
 import io.relais.protocol.Mount;
 import io.relais.protocol.ReasonCode;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +18,30 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides under which client ID, and in which tenant, a client is known after its login.
 ///
-/// Owner: immutable.
+/// Owner: any thread. A change of the settings replaces it.
 public final class Tenancy {
   /// @param forTenantsOnly names of listeners
   /// @param withUsernameAsId names of listeners
+  /// @param recorded is asked about the members that no tenant of these settings has
   public record Settings(
-      List<TenantSettings> tenants, Set<String> forTenantsOnly, Set<String> withUsernameAsId) {}
+      List<TenantSettings> tenants,
+      Set<String> forTenantsOnly,
+      Set<String> withUsernameAsId,
+      RecordedMembers recorded) {
+    /// As in release 1.1.0.
+    public Settings(
+        List<TenantSettings> tenants, Set<String> forTenantsOnly, Set<String> withUsernameAsId) {
+      this(tenants, forTenantsOnly, withUsernameAsId, RecordedMembers.NONE);
+    }
+  }
+
+  /// The members that have had a tenant on any node, and that no operator has released since.
+  public interface RecordedMembers {
+    RecordedMembers NONE = unused -> null;
+
+    /// The name of the member's last tenant, or null. Called on loops, so it must not block.
+    @Nullable String tenantOf(TenantMember member);
+  }
 
   public static final Tenancy NONE =
       new Tenancy(new Settings(List.of(), Set.of(), Set.of()), Map.of(), "");
@@ -38,6 +58,7 @@ public final class Tenancy {
   private final Map<String, Tenant> byListener = new HashMap<>();
   private final Map<String, Tenant> byUser = new HashMap<>();
   private final Map<String, Tenant> byGroup = new HashMap<>();
+  private final AdmittedClients admitted = new AdmittedClients();
 
   private Tenancy(Settings settings, Map<String, Tenant> before, String node) {
     this.settings = settings;
@@ -64,6 +85,18 @@ public final class Tenancy {
 
   public List<Tenant> all() {
     return List.copyOf(byPrefix.values());
+  }
+
+  /// The clients that [#onAdmitted] has seen since the settings changed.
+  public AdmittedClients admitted() {
+    return admitted;
+  }
+
+  /// @param nowMillis in log time
+  public void onAdmitted(Client client, BanList bans, long nowMillis) {
+    if (!byPrefix.isEmpty()) {
+      admitted.add(client, bans, nowMillis);
+    }
   }
 
   /// @param givenName the user name in CONNECT, which counts as an ID where names are not checked
@@ -118,8 +151,12 @@ public final class Tenancy {
           ReasonCode.NOT_AUTHORIZED,
           "its listener, user and groups belong to more than one tenant");
     }
-    if (!found.isEmpty()) {
-      Tenant tenant = found.iterator().next();
+    Tenant tenant = found.isEmpty() ? null : found.iterator().next();
+    Refused former = refusalOfFormerMember(client, tenant);
+    if (former != null) {
+      return former;
+    }
+    if (tenant != null) {
       return new Placed(client.named(client.ownId(), tenant.settings().mount()), tenant);
     }
     if (settings.forTenantsOnly.contains(client.listener())) {
@@ -130,6 +167,34 @@ public final class Tenancy {
             ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
             "client IDs that begin with " + Mount.RESERVED + " belong to tenants")
         : new Placed(client, null);
+  }
+
+  /// A client that has lost its tenant must get neither all topics, nor those of the tenant whose
+  /// listener it uses.
+  private @Nullable Refused refusalOfFormerMember(Client client, @Nullable Tenant tenant) {
+    Set<String> groups = client.groups();
+    String username = client.username();
+    if (tenant != null
+        && (byUser.containsKey(username) || groups.stream().anyMatch(byGroup::containsKey))) {
+      return null;
+    }
+    List<TenantMember> members = new ArrayList<>();
+    if (username != null) {
+      members.add(TenantMember.user(username));
+    }
+    groups.forEach(group -> members.add(TenantMember.group(group)));
+    if (tenant == null) {
+      members.add(TenantMember.listener(client.listener()));
+    }
+    for (TenantMember member : members) {
+      String last = settings.recorded.tenantOf(member);
+      if (last != null && (tenant == null || !last.equals(tenant.settings().name()))) {
+        return new Refused(
+            ReasonCode.NOT_AUTHORIZED,
+            member + " has lost its tenant (see 'relais ctl tenants former')");
+      }
+    }
+    return null;
   }
 
   private Set<Tenant> tenantsOf(Client client) {

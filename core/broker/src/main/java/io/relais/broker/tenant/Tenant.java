@@ -26,15 +26,22 @@ public final class Tenant {
     SENT_BYTES,
     REFUSED_CONNECTIONS,
     REFUSED_SESSIONS,
-    REFUSED_MESSAGES
+    REFUSED_MESSAGES,
+    REFUSED_QUEUES,
+    EVICTED_MESSAGES
   }
+
+  /// An eviction frees this fraction of the limit in addition, so that few messages need one.
+  private static final int SPARE_FRACTION = 100;
 
   private final String node;
   private final MountUsage stored = new MountUsage();
   private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
   private final Map<String, Integer> connectionsById = new HashMap<>(); // two during a takeover
   private final Set<String> newSessions = new HashSet<>();
+  private final Set<String> newQueues = new HashSet<>();
   private final AtomicLong submittedBytes = new AtomicLong();
+  private final AtomicLong evictingBytes = new AtomicLong();
   private volatile TenantSettings settings;
 
   Tenant(TenantSettings settings, String node) {
@@ -106,7 +113,7 @@ public final class Tenant {
 
   public boolean isFull() {
     long limit = settings.storedBytes();
-    return limit > 0 && stored.bytes() >= limit;
+    return limit > 0 && stored.bytes() - (settings.evicts() ? stored.offlineBytes() : 0) >= limit;
   }
 
   public synchronized void leave(String clientId) {
@@ -116,12 +123,61 @@ public final class Tenant {
     }
   }
 
+  /// Counts a named queue until [#onQueueOpened].
+  ///
+  /// @return why there is no room for it, or null
+  public synchronized @Nullable String openQueue(String filter) {
+    int limit = settings.queues();
+    if (limit == 0 || newQueues.contains(filter) || stored.hasQueue(filter)) {
+      return null;
+    }
+    newQueues.removeIf(stored::hasQueue);
+    if (stored.queues() + newQueues.size() >= limit) {
+      return refusal(Count.REFUSED_QUEUES, limit, "queues");
+    }
+    newQueues.add(filter);
+    return null;
+  }
+
+  /// The store has created the queue, or has refused it.
+  public synchronized void onQueueOpened(String filter) {
+    newQueues.remove(filter);
+  }
+
+  /// Plans the eviction that a message needs. Its bytes count as free until [#onEvicted].
+  ///
+  /// @return how many bytes to evict; 0 if the message fits, or if an eviction would not help
+  public long planEviction(int messageBytes) {
+    long limit = settings.storedBytes();
+    if (!settings.evicts() || limit == 0) {
+      return 0;
+    }
+    long excess = usedBytes() + messageBytes - limit;
+    long available = stored.offlineBytes() - evictingBytes.get();
+    if (excess <= 0 || excess > available) {
+      return 0;
+    }
+    long planned = Math.min(available, excess + limit / SPARE_FRACTION);
+    evictingBytes.addAndGet(planned);
+    return planned;
+  }
+
+  public void onEvicted(long plannedBytes, int messages) {
+    evictingBytes.addAndGet(-plannedBytes);
+    add(Count.EVICTED_MESSAGES, messages);
+  }
+
+  private long usedBytes() {
+    return submittedBytes.get() + stored.bytes() - evictingBytes.get();
+  }
+
   /// Counts a message for the store until [#onStored].
   ///
   /// @return why there is no room for it, or null
   public @Nullable String submit(int bytes, boolean isExempt) {
     long limit = settings.storedBytes();
-    if (submittedBytes.addAndGet(bytes) + stored.bytes() > limit && limit > 0 && !isExempt) {
+    submittedBytes.addAndGet(bytes);
+    if (limit > 0 && !isExempt && usedBytes() > limit) {
       onStored(bytes);
       return refusal(Count.REFUSED_MESSAGES, limit, "stored-bytes");
     }

@@ -2,6 +2,8 @@ package io.relais.broker.tenant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.access.Ban;
+import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Grant;
 import io.relais.broker.rate.RateLimits;
@@ -68,12 +70,65 @@ class TenancyTest {
   })
   void a_client_has_at_most_one_tenant(
       String listener, String user, String group, String id, String expected) {
-    String result =
-        switch (tenancy.admit(client(listener, user, group, id), null)) {
-          case Tenancy.Placed placed -> placed.client().clientId();
-          case Tenancy.Refused refused -> refused.reason().name();
-        };
-    assertThat(result).isEqualTo(expected);
+    assertThat(outcome(tenancy.admit(client(listener, user, group, id), null))).isEqualTo(expected);
+  }
+
+  private static String outcome(Tenancy.Result result) {
+    return switch (result) {
+      case Tenancy.Placed placed -> placed.client().clientId();
+      case Tenancy.Refused refused -> refused.reason().name();
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "inner, gone,, NOT_AUTHORIZED",
+    "inner, u, gone, NOT_AUTHORIZED",
+    "gone, u,, NOT_AUTHORIZED",
+    "b, gone,, NOT_AUTHORIZED",
+    "a, gone,, $tenant/a/x",
+    "inner, gone, b, $tenant/b/x",
+    "gone, b,, $tenant/b/x",
+    "inner, u,, x"
+  })
+  void a_former_member_gets_only_a_tenant_that_is_meant_for_it(
+      String listener, String user, String group, String expected) {
+    var settings =
+        new Tenancy.Settings(
+            tenancy.settings().tenants(),
+            Set.of(),
+            Set.of(),
+            member -> member.name().equals("gone") ? "a" : null);
+
+    assertThat(outcome(tenancy.changed(settings, "n1").place(client(listener, user, group, "x"))))
+        .isEqualTo(expected);
+  }
+
+  @Test
+  void only_a_listener_with_both_kinds_of_clients_is_reported() {
+    Client stray = client("mixed", "u", "g", "x");
+    tenancy.onAdmitted(stray, BanList.EMPTY, 0);
+    tenancy.onAdmitted(client("backend", "u", "g", "x"), BanList.EMPTY, 0);
+    assertThat(tenancy.admitted().withoutTenantOnMixedListeners()).isEmpty();
+
+    tenancy.onAdmitted(stray.named("x", new Mount("a/")), BanList.EMPTY, 0);
+
+    assertThat(tenancy.admitted().withoutTenantOnMixedListeners()).containsExactly(stray);
+  }
+
+  @Test
+  void a_ban_that_misses_a_tenant_is_reported_until_it_ends_or_the_client_is_banned() {
+    var ban = new Ban(Ban.Kind.CLIENT_PATTERN, "pump-*", 100);
+    var bans = new BanList(List.of(ban));
+    Client pump = client("a", "a", "g", "x").named("pump-1", new Mount("a/"));
+    tenancy.onAdmitted(pump, bans, 0);
+    assertThat(tenancy.admitted().missedBy(bans, 99)).isEqualTo(Map.of(ban, pump));
+    assertThat(tenancy.admitted().missedBy(bans, 100)).isEmpty();
+
+    tenancy.onAdmitted(pump, bans, 0);
+    var both = new BanList(List.of(ban, new Ban(Ban.Kind.CLIENT, pump.clientId(), 100)));
+
+    assertThat(tenancy.admitted().missedBy(both, 0)).isEmpty();
   }
 
   @Test

@@ -1,0 +1,35 @@
+package io.relais.broker.tenant;
+
+import java.util.Locale;
+
+/// A user, group or listener whose clients belong to a tenant.
+public record TenantMember(Kind kind, String name) {
+  /// The setting of a tenant that names the member.
+  public enum Kind {
+    USER,
+    GROUP,
+    LISTENER;
+
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public static TenantMember user(String name) {
+    return new TenantMember(Kind.USER, name);
+  }
+
+  public static TenantMember group(String name) {
+    return new TenantMember(Kind.GROUP, name);
+  }
+
+  public static TenantMember listener(String name) {
+    return new TenantMember(Kind.LISTENER, name);
+  }
+
+  /// For messages, like `the group 'acme'`.
+  @Override
+  public String toString() {
+    return "the " + kind.label() + " '" + name + "'";
+  }
+}
