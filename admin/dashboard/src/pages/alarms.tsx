@@ -105,6 +105,8 @@ function isMeasured(of: Alarm): boolean {
     "webhook-failing",
     "permissions-failing",
     "reload-failed",
+    "client-without-tenant",
+    "denial-misses-tenants",
     "isolated",
     "channel-failing",
     "acme-failing",

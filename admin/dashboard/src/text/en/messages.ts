@@ -85,6 +85,10 @@ export const messages = {
       "Replay too slow",
       "A stream deleted these messages before a replay reached them. Increase its retention or limits.stream-bytes.",
     ],
+    "tenant-full": [
+      "Tenant full",
+      "A tenant has reached its stored-bytes. Relais dropped the oldest messages of an offline session, or refused the new message.",
+    ],
     "will-outdated": [
       "Outdated will",
       "A retained will had waited for its client after a node stopped. Meanwhile, a client published a newer retained message to its topic.",

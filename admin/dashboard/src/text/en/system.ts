@@ -213,6 +213,8 @@ export const system = {
     "channel-failing": "A channel for alarms is failing",
     "webhook-failing": "A webhook is failing",
     "permissions-failing": "A source of permissions is failing",
+    "client-without-tenant": "A client without a tenant can read all tenants",
+    "denial-misses-tenants": "A deny rule or ban does not apply to tenants",
     "reload-failed": "The configuration file was not applied",
     isolated: "This node is an isolated copy",
     "source-failing": "A source is failing",

@@ -85,6 +85,10 @@ export const messages: typeof English = {
       "Relectura demasiado lenta",
       "Un flujo eliminó estos mensajes antes de que una relectura los alcanzara. Aumente su retención o limits.stream-bytes.",
     ],
+    "tenant-full": [
+      "Inquilino lleno",
+      "Un inquilino alcanzó su stored-bytes. Relais descartó los mensajes más antiguos de una sesión desconectada o rechazó el mensaje nuevo.",
+    ],
     "will-outdated": [
       "Testamento obsoleto",
       "Un testamento retenido esperaba a su cliente tras la parada de un nodo. Mientras tanto, un cliente publicó un mensaje retenido más reciente en su topic.",

@@ -220,6 +220,8 @@ export const system: typeof English = {
     "channel-failing": "Un canal de alarmas está fallando",
     "webhook-failing": "Un webhook está fallando",
     "permissions-failing": "Una fuente de permisos está fallando",
+    "client-without-tenant": "Un cliente sin inquilino puede leer todos los inquilinos",
+    "denial-misses-tenants": "Una regla de denegación o un bloqueo no se aplica a los inquilinos",
     "reload-failed": "El archivo de configuración no se aplicó",
     isolated: "Este nodo es una copia aislada",
     "source-failing": "Una fuente está fallando",

@@ -85,6 +85,10 @@ export const messages: typeof English = {
       "Relecture trop lente",
       "Un flux a supprimé ces messages avant qu’une relecture les atteigne. Augmentez sa rétention ou limits.stream-bytes.",
     ],
+    "tenant-full": [
+      "Locataire plein",
+      "Un locataire a atteint son stored-bytes. Relais a supprimé les plus anciens messages d’une session hors ligne, ou a refusé le nouveau message.",
+    ],
     "will-outdated": [
       "Testament périmé",
       "Un testament retenu attendait son client après l’arrêt d’un nœud. Entre-temps, un client a publié un message retenu plus récent sur son topic.",

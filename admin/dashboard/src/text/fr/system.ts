@@ -220,6 +220,8 @@ export const system: typeof English = {
     "channel-failing": "Un canal d’alarmes est en échec",
     "webhook-failing": "Un webhook est en échec",
     "permissions-failing": "Une source de permissions est en échec",
+    "client-without-tenant": "Un client sans locataire peut lire tous les locataires",
+    "denial-misses-tenants": "Une règle de refus ou un bannissement ne s’applique pas aux locataires",
     "reload-failed": "Le fichier de configuration est refusé",
     isolated: "Ce nœud est une copie isolée",
     "source-failing": "Une source est en échec",

@@ -201,7 +201,8 @@ public final class AdminServer implements AdminListener {
     new AccessCalls(
             broker, accounts, tokens, new Scopes(operations.all()), node.controls().rules(), audit)
         .addTo(operations);
-    new UserCalls(broker, node.users(), audit).addTo(operations);
+    new UserCalls(broker, node.users(), audit, node.tenantMembers(), node.running())
+        .addTo(operations);
     new DeclarationCalls(node, tokens, new Scopes(operations.all()), signIns).addTo(operations);
     new StoreCalls(node).addTo(operations);
     new BanCalls(broker, node.controls().bans(), audit).addTo(operations);

@@ -11,4 +11,29 @@ public record TenantStatus(
     int sessions,
     int sessionsMax,
     long storedBytes,
-    long storedBytesMax) {}
+    long storedBytesMax,
+    int queues,
+    int queuesMax) {
+  /// As in release 1.1.0.
+  public TenantStatus(
+      String name,
+      String mountPoint,
+      int connections,
+      int connectionsMax,
+      int sessions,
+      int sessionsMax,
+      long storedBytes,
+      long storedBytesMax) {
+    this(
+        name,
+        mountPoint,
+        connections,
+        connectionsMax,
+        sessions,
+        sessionsMax,
+        storedBytes,
+        storedBytesMax,
+        0,
+        0);
+  }
+}

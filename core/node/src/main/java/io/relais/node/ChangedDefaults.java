@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class ChangedDefaults {
   private static final Logger LOG = LoggerFactory.getLogger(ChangedDefaults.class);
   private static final List<ChangedDefault<?>> ALL =
-      List.of(MaintenanceReasonCodes.DEFAULT, Store.SYNC_INTERVAL);
+      List.of(MaintenanceReasonCodes.DEFAULT, Store.SYNC_INTERVAL, TenantsFeature.EVICTION);
 
   private ChangedDefaults() {}
 

@@ -1,5 +1,7 @@
 package io.relais.node;
 
+import static io.relais.node.tenant.TenantMembers.ALLOW_ORPHANS;
+
 import io.relais.api.ConfigurationChange;
 import io.relais.api.ConfigurationKey;
 import io.relais.api.ConfigurationPatch;
@@ -17,6 +19,7 @@ import io.relais.broker.control.FieldCheck;
 import io.relais.broker.control.Revisions;
 import io.relais.broker.control.SecretFields;
 import io.relais.node.declared.Declarable;
+import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.Caller;
@@ -52,6 +55,7 @@ public final class ConfigurationCalls {
   private final SettingSecrets secrets;
   private final AuditLog audit;
   private final Supplier<Reloads> reloads;
+  private final ChangeReview review;
 
   ConfigurationCalls(Node node, AuditLog audit) {
     this.running = node.running();
@@ -64,6 +68,8 @@ public final class ConfigurationCalls {
                 .collection(
                     Revisions.COLLECTION, ConfigurationRevision.class, this::replaceSecrets));
     this.audit = audit;
+    this.review =
+        new ChangeReview(running, node.tenantMembers(), node.controls().rules(), node.features());
     broker.documentChanges().follow(Revisions.COLLECTION, this::refresh);
   }
 
@@ -109,13 +115,14 @@ public final class ConfigurationCalls {
             "List what looks wrong about the configuration")
         .gives(ConfigurationWarnings.class)
         .of(NodeScope.CHOSEN)
-        .by(unused -> new ConfigurationWarnings(running.warnings()));
+        .by(unused -> new ConfigurationWarnings(review.currentWarnings()));
     operations
         .patch(
             "/api/v1/configuration",
             Role.ADMINISTRATOR,
             "Change one or more keys; if one value is wrong, nothing changes")
         .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(ConfigurationPatch.class)
         .gives(ConfigurationResult.class)
         .by(this::change);
@@ -125,6 +132,7 @@ public final class ConfigurationCalls {
             Role.ADMINISTRATOR,
             "Read the configuration file again and apply the changes")
         .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .gives(ConfigurationResult.class)
         .of(NodeScope.merged(ConfigurationResult.class, ConfigurationCalls::merged))
         .changes(Operation.Change.NONE)
@@ -149,6 +157,7 @@ public final class ConfigurationCalls {
             Role.ADMINISTRATOR,
             "Restore the values of a revision; 0 resets all changes")
         .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .gives(ConfigurationResult.class)
         .by(this::revert);
   }
@@ -307,19 +316,27 @@ public final class ConfigurationCalls {
                 !one.getValue().equals(inForce.get(one.getKey()))
                     && running.problemWithSetting(one.getKey(), one.getValue()) != null);
     Prepared next = prepare(values, call.caller(), call.address(), reverted);
+    TenantMembers.Plan reviewed =
+        review.review(next.plan.configuration(), call.flag(ALLOW_ORPHANS));
     ConfigurationRevision made = next.revision;
-    List<ConfigurationChange> changes = made.changes();
+    List<ConfigurationChange> changes = next.changes;
     long last = made.number() - 1;
     if (call.flag(DRY_RUN) || values.equals(inForce)) {
-      return told(values.equals(inForce) && last > 0 ? (Long) last : null, changes);
+      return told(
+          values.equals(inForce) && last > 0 ? (Long) last : null, changes, reviewed.warnings());
     }
-    applyAndStore(next, () -> revisions.add(made));
+    applyAndStore(next, () -> revisions.add(made, reviewed.records(), DocumentStore.of(broker)));
     audit.note(call, side(changes, true), side(changes, false));
-    return told(made.number(), changes);
+    return told(made.number(), changes, reviewed.warnings());
   }
 
   /// A valid change that is neither applied nor stored.
-  record Prepared(RunningConfiguration.Plan plan, ConfigurationRevision revision) {}
+  ///
+  /// @param changes all of them; the revision may have fewer
+  record Prepared(
+      RunningConfiguration.Plan plan,
+      List<ConfigurationChange> changes,
+      ConfigurationRevision revision) {}
 
   Prepared prepare(
       Map<String, JsonNode> values, Caller by, String address, @Nullable Long reverted) {
@@ -338,13 +355,14 @@ public final class ConfigurationCalls {
             .toList();
     return new Prepared(
         plan,
+        changes,
         new ConfigurationRevision(
             number,
             broker.store().calendar().now(),
             by.name(),
             address,
             reverted,
-            changes,
+            Revisions.shortened(changes),
             values));
   }
 
@@ -364,27 +382,39 @@ public final class ConfigurationCalls {
     }
   }
 
+  ChangeReview review() {
+    return review;
+  }
+
   public Declarable declarable() {
     return new DeclaredConfiguration(this, running, revisions, secrets, DocumentStore.of(broker));
   }
 
   private synchronized ConfigurationResult reload(Call call) {
     if (call.flag(DRY_RUN)) {
-      return told(null, fit(running::reload).changes());
+      RunningConfiguration.Plan plan = fit(running::reload);
+      return told(
+          null,
+          plan.changes(),
+          review.review(plan.configuration(), call.flag(ALLOW_ORPHANS)).warnings());
     }
     RunningConfiguration.Plan plan;
+    List<String> warnings;
     try {
       plan = fit(running::reload);
+      warnings = review.review(plan.configuration(), call.flag(ALLOW_ORPHANS)).warnings();
       apply(plan);
     } catch (ApiException e) {
       reloads.get().onFailed(String.valueOf(e.getMessage()));
       throw e;
     }
+    reloads.get().onApplied(warnings);
     audit.note(call, side(plan.changes(), true), side(plan.changes(), false));
-    return told(null, plan.changes());
+    return told(null, plan.changes(), warnings);
   }
 
-  static ConfigurationResult told(@Nullable Long revision, List<ConfigurationChange> changes) {
+  static ConfigurationResult told(
+      @Nullable Long revision, List<ConfigurationChange> changes, List<String> warnings) {
     return new ConfigurationResult(
         revision,
         changes,
@@ -392,7 +422,8 @@ public final class ConfigurationCalls {
             .filter(change -> change.effect().equals("restart"))
             .map(ConfigurationChange::key)
             .toList(),
-        null);
+        null,
+        warnings);
   }
 
   private static Map<String, @Nullable String> side(
@@ -428,6 +459,7 @@ public final class ConfigurationCalls {
         null,
         parts.answers().stream().flatMap(part -> part.changes().stream()).distinct().toList(),
         parts.answers().stream().flatMap(part -> part.restart().stream()).distinct().toList(),
-        parts.missing());
+        parts.missing(),
+        parts.answers().stream().flatMap(part -> part.warnings().stream()).distinct().toList());
   }
 }

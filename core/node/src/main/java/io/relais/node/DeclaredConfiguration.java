@@ -7,6 +7,8 @@ import io.relais.broker.control.FieldCheck;
 import io.relais.broker.control.Revisions;
 import io.relais.node.declared.ChangeSet;
 import io.relais.node.declared.Declarable;
+import io.relais.node.tenant.TenantMembers;
+import io.relais.server.config.Configuration;
 import io.relais.server.config.SettingSecrets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -135,11 +137,14 @@ record DeclaredConfiguration(
           values,
           JsonNode.class,
           (key, value) -> checkChannels(value, !value.equals(before.get(key)), changes));
-      if (!values.equals(before)) {
+      if (values.equals(before)) {
+        review(running.configuration(), changes);
+      } else {
         ConfigurationCalls.Prepared next =
             calls.prepare(values, changes.caller(), changes.address(), null);
+        review(next.plan().configuration(), changes);
         describe(before, values, changes);
-        changes.needsRestart(ConfigurationCalls.told(null, next.revision().changes()).restart());
+        changes.needsRestart(ConfigurationCalls.told(null, next.changes(), List.of()).restart());
         changes.add(() -> revisions.creation(next.revision()));
         changes.around(
             commit -> {
@@ -148,6 +153,23 @@ record DeclaredConfiguration(
             });
       }
     }
+  }
+
+  /// The other sections can take a user out of its tenant too, so this waits for them.
+  private void review(Configuration next, ChangeSet changes) {
+    changes.afterAllSections(
+        () -> {
+          TenantMembers.Plan plan =
+              calls
+                  .review()
+                  .review(
+                      next,
+                      changes.changedUsers(),
+                      changes.changedRules(),
+                      changes.allowsOrphans());
+          changes.addFirst(plan.records());
+          changes.warn(plan.warnings());
+        });
   }
 
   private Map<String, JsonNode> checked(String key, JsonNode value, Map<String, JsonNode> before) {

@@ -2,6 +2,7 @@ package io.relais.node;
 
 import io.relais.server.config.Configuration;
 import java.io.IOException;
+import java.util.List;
 
 /// A running service that the kernel does not know by name. It can also implement the interfaces of
 /// [io.relais.node.feature] through which the kernel asks for something. New keys are
@@ -13,6 +14,11 @@ public interface Feature extends AutoCloseable {
   /// @throws IOException with the reason to refuse it
   default Runnable reconfigure(Configuration next) throws IOException {
     return () -> {};
+  }
+
+  /// Says which of its data a change of the configuration would delete or strand.
+  default List<String> dataWarnings(Configuration from, Configuration to) {
+    return List.of();
   }
 
   /// Called while the broker and its store still run.

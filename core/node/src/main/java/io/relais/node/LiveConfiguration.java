@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,10 @@ final class LiveConfiguration implements RunningConfiguration {
   private static final String RULES = "authorization.rules";
   private static final String REWRITE = "rewrite";
   private static final String NONE = "(none)";
+
+  /// A variable may override these, and the API can still set the rest of the tenant.
+  private static final Pattern TENANT_LIMIT =
+      Pattern.compile("tenants\\.[^.]+\\.(connections|sessions|queues|stored-bytes|rates\\..+)");
 
   static final String UNFIT =
       "Revision {} of the configuration, which holds on all nodes, does not fit this one and has no"
@@ -244,12 +249,21 @@ final class LiveConfiguration implements RunningConfiguration {
         .orElse(null);
   }
 
+  @Override
+  public synchronized boolean isSet(String key) {
+    return origin(wanted, key).isPresent();
+  }
+
   /// Where a key or one of its subkeys was set, or empty.
   private static Optional<Origin> origin(Loaded loaded, String key) {
+    String prefix = key + ".";
     return loaded.settings().stream()
-        .filter(one -> one.key().equals(key) || one.key().startsWith(key + "."))
+        .filter(one -> !(one.origin() instanceof Origin.Standard))
+        .filter(one -> one.key().equals(key) || one.key().startsWith(prefix))
+        .filter(
+            one ->
+                one.origin() instanceof Origin.InFile || !TENANT_LIMIT.matcher(one.key()).matches())
         .map(Setting::origin)
-        .filter(origin -> !(origin instanceof Origin.Standard))
         .findFirst();
   }
 
@@ -268,7 +282,7 @@ final class LiveConfiguration implements RunningConfiguration {
 
   @Override
   public synchronized Plan plan(long revision, Map<String, JsonNode> values) throws Unfit {
-    Plan plan = plan(stored(schema, isShared(), revision, values));
+    Plan plan = plan(wanted, stored(schema, isShared(), revision, values), () -> {});
     Store store = broker.administration().store();
     if (store.isShared()) {
       // Not the plan's changes: a value that equals the default changes nothing, but is stored.
@@ -321,7 +335,17 @@ final class LiveConfiguration implements RunningConfiguration {
 
   @Override
   public synchronized Plan reload() throws Unfit {
-    return plan(stored(schema, broker.administration().store(), keyring));
+    Loaded fromFile;
+    try {
+      // At its next start, the node checks the file before it can read the API's values.
+      fromFile = start.again(Stored.NONE);
+    } catch (InvalidConfiguration e) {
+      throw new Unfit(e);
+    }
+    return plan(
+        fromFile,
+        stored(schema, broker.administration().store(), keyring),
+        () -> node.tenantMembers().record(configuration()));
   }
 
   /// Does not set the limits of the store: the node that made the change has done that for all.
@@ -333,25 +357,30 @@ final class LiveConfiguration implements RunningConfiguration {
     }
     try {
       LOG.info("Revision {} of the configuration was made on another node", next.revision());
-      change(wanted, start.again(next), next);
+      change(wanted, wanted.withStored(next), next);
+      node.tenantMembers().record(wanted.configuration()); // a node of 1.1.0 records none
     } catch (IOException | InvalidConfiguration e) {
       LOG.warn(UNFIT, next.revision(), e.getMessage());
       unfit = e.getMessage();
     }
   }
 
-  private Plan plan(Stored next) throws Unfit {
+  /// @param sources has the contents of the file
+  private Plan plan(Loaded sources, Stored next, Runnable afterChange) throws Unfit {
     Loaded loaded;
     try {
-      loaded = start.again(next);
-      // At its next start, the node checks the file before it can read the API's values.
-      var unused = start.again(Stored.NONE);
+      loaded = sources.withStored(next);
     } catch (InvalidConfiguration e) {
       throw new Unfit(e);
     }
     Loaded base = wanted;
     List<ConfigurationChange> changes = changes(base, loaded);
     return new Plan() {
+      @Override
+      public Configuration configuration() {
+        return loaded.configuration();
+      }
+
       @Override
       public List<ConfigurationChange> changes() {
         return changes;
@@ -361,6 +390,7 @@ final class LiveConfiguration implements RunningConfiguration {
       public void apply() throws IOException {
         change(base, loaded, next);
         changeLimits(base.configuration().limits(), loaded.configuration().limits());
+        afterChange.run();
       }
     };
   }
@@ -393,8 +423,7 @@ final class LiveConfiguration implements RunningConfiguration {
     // A new listener must not accept clients before it has its tenant.
     boolean holds =
         !broker.holdsClients()
-            && !TenantsFeature.settings(next.configuration())
-                .equals(TenantsFeature.settings(base.configuration()));
+            && !TenantsFeature.areSame(next.configuration(), base.configuration());
     if (holds) {
       broker.holdClients(true);
     }

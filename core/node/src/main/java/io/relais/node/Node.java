@@ -24,6 +24,7 @@ import io.relais.node.secrets.KeyExchange;
 import io.relais.node.secrets.Keyring;
 import io.relais.node.secrets.PeerKeyExchange;
 import io.relais.node.secrets.Secrets;
+import io.relais.node.tenant.TenantMembers;
 import io.relais.runtime.Clock;
 import io.relais.runtime.WebService;
 import io.relais.server.config.ClusterConfiguration;
@@ -41,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +60,7 @@ public final class Node implements AutoCloseable {
   private final List<AutoCloseable> closedAfter;
   private final Broker broker;
   private final Listeners listeners;
+  private final TenantMembers tenantMembers;
   private final Features features = new Features();
   private final Backups backups = new Backups(this);
   private final Clock clock = Clock.SYSTEM;
@@ -175,6 +178,14 @@ public final class Node implements AutoCloseable {
     sources.acceptScram(new MadeUpSalts(store.documents(), administration::submit));
     sources.onRemoved(administration.access()::onUsersChanged);
     listeners = new Listeners(broker, clock, options.extensions().tls());
+    tenantMembers =
+        new TenantMembers(
+            DocumentStore.of(administration),
+            new TenantMembers.KnownUsers(
+                () ->
+                    Stream.concat(store.users().names().stream(), users().namesInFile().stream())
+                        .toList(),
+                name -> store.users().groups(name)));
   }
 
   private void open(
@@ -380,6 +391,10 @@ public final class Node implements AutoCloseable {
 
   public BuiltInUsers users() {
     return startup.sources().users();
+  }
+
+  public TenantMembers tenantMembers() {
+    return tenantMembers;
   }
 
   public RunningConfiguration running() {

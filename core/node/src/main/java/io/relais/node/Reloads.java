@@ -1,9 +1,9 @@
 package io.relais.node;
 
+import io.relais.broker.control.ApiException;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Trouble;
 import io.relais.runtime.Worker;
-import io.relais.server.config.Configuration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +24,7 @@ public final class Reloads implements Feature {
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
   private final RunningConfiguration running;
+  private final ChangeReview review;
   private @Nullable Worker watch;
   private byte[] seen = {}; // by the watch
   private byte[] applied = {};
@@ -31,6 +32,7 @@ public final class Reloads implements Feature {
 
   Reloads(FeatureContext context) {
     running = context.node().running();
+    review = context.node().api().configuration().review();
     context.alarms(
         List.of(FAILED),
         () ->
@@ -73,16 +75,23 @@ public final class Reloads implements Feature {
     List<String> errors;
     try {
       RunningConfiguration.Plan plan = running.reload();
+      List<String> warnings = review.review(plan.configuration(), false).warnings();
       plan.apply();
+      onApplied(warnings);
       LOG.info("Read the configuration again: {} keys changed", plan.changes().size());
       return;
     } catch (RunningConfiguration.Unfit e) {
       errors = e.errors().stream().map(one -> one.field() + ": " + one.message()).toList();
-    } catch (IOException e) {
+    } catch (IOException | ApiException e) {
       errors = List.of(String.valueOf(e.getMessage()));
     }
     errors.forEach(error -> LOG.error("The configuration did not change: {}", error));
     onFailed(errors.getFirst());
+  }
+
+  void onApplied(List<String> warnings) {
+    warnings.forEach(LOG::warn);
+    problem = null;
   }
 
   void onFailed(String why) {
@@ -92,12 +101,6 @@ public final class Reloads implements Feature {
   /// Why the last reload has failed, or null.
   public @Nullable String problem() {
     return problem;
-  }
-
-  /// Each change reads the file too.
-  @Override
-  public Runnable reconfigure(Configuration next) {
-    return () -> problem = null;
   }
 
   @Override

@@ -50,13 +50,16 @@ public interface RunningConfiguration {
   /// @return null: nowhere
   @Nullable String setElsewhere(String key);
 
-  /// Checks values that the API wants to set. Also reads the file again.
+  /// Whether any source sets a key, even to its default.
+  boolean isSet(String key);
+
+  /// Checks values that the API wants to set, together with the file of the last start or reload.
   ///
   /// @param revision the number of the new revision
   /// @throws Unfit with all errors
   Plan plan(long revision, Map<String, JsonNode> values) throws Unfit;
 
-  /// Checks the current file together with the values that the API has set.
+  /// Reads the file again, and checks it together with the values that the API has set.
   ///
   /// @throws Unfit with all errors
   Plan reload() throws Unfit;
@@ -67,6 +70,8 @@ public interface RunningConfiguration {
 
   /// A valid configuration that is not applied yet.
   interface Plan {
+    Configuration configuration();
+
     List<ConfigurationChange> changes();
 
     /// Applies all changes that need no restart, or none.

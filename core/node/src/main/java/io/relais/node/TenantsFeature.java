@@ -7,58 +7,80 @@ import io.relais.broker.AccessControl;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.tenant.TenantSettings;
+import io.relais.cluster.ChangedDefault;
+import io.relais.cluster.Generation;
+import io.relais.cluster.Store;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Meters;
+import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.Call;
 import io.relais.rest.Pages;
 import io.relais.server.config.Configuration;
+import io.relais.server.config.LimitsConfiguration;
 import io.relais.server.config.ListenerConfiguration;
+import io.relais.server.config.QueueFull;
+import io.relais.storage.ClusterFormats;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Puts the section `tenants` in force, and shows what each tenant uses.
 final class TenantsFeature implements Feature {
-  private static final Logger LOG = LoggerFactory.getLogger(TenantsFeature.class);
-  private static final Map<Tenant.Count, String> LIMITS =
-      Map.of(
-          Tenant.Count.REFUSED_CONNECTIONS,
-          "connections",
-          Tenant.Count.REFUSED_SESSIONS,
-          "sessions",
-          Tenant.Count.REFUSED_MESSAGES,
-          "stored-bytes");
+  static final ChangedDefault<Boolean> EVICTION =
+      new ChangedDefault<>("limits.tenant-eviction", Generation.AFTER_1_1, false, true);
+
+  private static final String REFUSES = "the tenant is at this limit, and gets refusals";
 
   private final AccessControl access;
+  private final Store store;
+  private final TenantMembers members;
 
   TenantsFeature(FeatureContext context) {
+    Node node = context.node();
     access = context.broker().access();
+    store = context.broker().store();
+    members = node.tenantMembers();
+    members.record(context.configuration());
     follow(context.configuration()).join();
+    context.broker().documentChanges().follow(TenantMembers.COLLECTION, access::recheckTenants);
     context.routes(
         operations ->
             operations
                 .get("/api/v1/tenants", Role.VIEWER, "List the tenants, with what they use")
                 .givesPageOf(TenantStatus.class)
                 .by(this::list));
+    context.routes(new FormerMemberCalls(members, node.running(), node.api().audit())::addTo);
+    context.alarms(
+        TenantAlarms.KINDS,
+        new TenantAlarms(access, node.controls().rules(), node.running())::troubles);
     context.metrics(meters -> access.tenancy().all().forEach(one -> measure(one, meters)));
     context.limits(this::limits);
   }
 
-  static Tenancy.Settings settings(Configuration configuration) {
+  /// Whether clients get the same tenants in both configurations.
+  static boolean areSame(Configuration one, Configuration other) {
+    return settings(one, false, Tenancy.RecordedMembers.NONE)
+        .equals(settings(other, false, Tenancy.RecordedMembers.NONE));
+  }
+
+  private static Tenancy.Settings settings(
+      Configuration configuration, boolean evicts, Tenancy.RecordedMembers recorded) {
     return new Tenancy.Settings(
-        configuration.tenants().entrySet().stream()
-            .map(one -> one.getValue().settings(one.getKey()))
-            .toList(),
+        tenants(configuration, evicts),
         listeners(configuration, ListenerConfiguration::tenantsOnly),
-        listeners(configuration, ListenerConfiguration::useUsernameAsClientId));
+        listeners(configuration, ListenerConfiguration::useUsernameAsClientId),
+        recorded);
+  }
+
+  static List<TenantSettings> tenants(Configuration configuration, boolean evicts) {
+    return configuration.tenants().entrySet().stream()
+        .map(one -> one.getValue().settings(one.getKey(), evicts))
+        .toList();
   }
 
   private static Set<String> listeners(
@@ -70,7 +92,12 @@ final class TenantsFeature implements Feature {
   }
 
   private CompletableFuture<?> follow(Configuration configuration) {
-    Tenancy.Settings wanted = settings(configuration);
+    LimitsConfiguration limits = configuration.limits();
+    boolean evicts =
+        limits.queueFull() == QueueFull.DROP_OLDEST
+            && EVICTION.resolve(limits.tenantEviction(), store)
+            && store.format() >= ClusterFormats.FIFTH;
+    Tenancy.Settings wanted = settings(configuration, evicts, members);
     return wanted.equals(access.tenancy().settings())
         ? CompletableFuture.completedFuture(true)
         : access.setTenancy(wanted);
@@ -79,13 +106,6 @@ final class TenantsFeature implements Feature {
   @Override
   public Runnable reconfigure(Configuration next) {
     return () -> {
-      for (TenantSettings old : access.tenancy().settings().tenants()) {
-        if (!next.tenants().containsKey(old.name())) {
-          LOG.warn(
-              "The tenant {} is removed. If its clients can still connect without another one, they see the topics of all tenants",
-              old.name());
-        }
-      }
       var unused = follow(next);
     };
   }
@@ -104,7 +124,9 @@ final class TenantsFeature implements Feature {
               one.stored().sessions(),
               keys.sessions(),
               one.stored().bytes(),
-              keys.storedBytes()));
+              keys.storedBytes(),
+              one.stored().queues(),
+              keys.queues()));
     }
     return Pages.of(all.navigableKeySet(), call, all::get);
   }
@@ -133,13 +155,22 @@ final class TenantsFeature implements Feature {
   private List<LimitCount> limits() {
     List<LimitCount> all = new ArrayList<>();
     for (Tenant one : access.tenancy().all()) {
-      LIMITS.forEach(
-          (count, key) ->
-              all.add(
-                  new LimitCount(
-                      "tenants." + one.settings().name() + "." + key,
-                      one.count(count),
-                      "the tenant is at this limit, and gets refusals")));
+      String key = "tenants." + one.settings().name() + ".";
+      all.add(
+          new LimitCount(
+              key + "connections", one.count(Tenant.Count.REFUSED_CONNECTIONS), REFUSES));
+      all.add(new LimitCount(key + "sessions", one.count(Tenant.Count.REFUSED_SESSIONS), REFUSES));
+      all.add(new LimitCount(key + "queues", one.count(Tenant.Count.REFUSED_QUEUES), REFUSES));
+      long evicted = one.count(Tenant.Count.EVICTED_MESSAGES);
+      long refused = one.count(Tenant.Count.REFUSED_MESSAGES);
+      all.add(
+          new LimitCount(
+              key + "stored-bytes",
+              evicted + refused,
+              evicted == 0
+                  ? REFUSES
+                  : "the tenant is at this limit; Relais has dropped %d messages of its offline sessions, and refused %d"
+                      .formatted(evicted, refused)));
     }
     return all;
   }

@@ -23,6 +23,8 @@ import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.FieldCheck;
 import io.relais.cluster.Store;
+import io.relais.node.RunningConfiguration;
+import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.NodeScope;
@@ -49,8 +51,17 @@ public final class UserCalls {
   private final Administration broker;
   private final BuiltInUsers users;
   private final AuditLog audit;
+  private final TenantMembers members;
+  private final RunningConfiguration running;
 
-  public UserCalls(Administration broker, BuiltInUsers users, AuditLog audit) {
+  public UserCalls(
+      Administration broker,
+      BuiltInUsers users,
+      AuditLog audit,
+      TenantMembers members,
+      RunningConfiguration running) {
+    this.members = members;
+    this.running = running;
     this.broker = broker;
     this.users = users;
     this.audit = audit;
@@ -85,6 +96,7 @@ public final class UserCalls {
         .by(this::loginTime);
     operations
         .post("/api/v1/users/generate", Role.ADMINISTRATOR, "Add users with generated passwords")
+        .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(UsersToGenerate.class)
         .gives(GeneratedUsers.class)
         .by(this::generate);
@@ -95,6 +107,7 @@ public final class UserCalls {
         .query("replace", boolean.class, "Replace existing users")
         .query("dryRun", boolean.class, "Only report what would happen")
         .query("scram", boolean.class, "Store passwords that are not hashed yet as SCRAM verifiers")
+        .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takesText(ImportedUser[].class, "text/csv", "text/plain")
         .gives(UsersImported.class)
         .by(this::importUsers);
@@ -110,6 +123,7 @@ public final class UserCalls {
             "/api/v1/users/{username}",
             Role.ADMINISTRATOR,
             "Change the password or groups of a user")
+        .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(UserChange.class)
         .by(this::changeUser);
     operations
@@ -207,11 +221,20 @@ public final class UserCalls {
     User before = user(username);
     boolean scram = Objects.requireNonNullElse(given.scram(), before.scram());
     String hash = password == null ? null : hash(password, scram);
+    if (groups != null && users.has(username)) {
+      TenantMembers.GroupChanges tenants = groupChanges(call);
+      new FieldCheck().none("groups", tenants.problem(username, groups)).throwIfAny();
+      tenants.recordIfOrphaned(username);
+    }
     if (!BrokerAnswers.found(broker.submit(new Command.ChangeUser(username, null, hash, groups)))) {
       throw noUser(username);
     }
     audit.note(call, before, user(username));
     return null;
+  }
+
+  private TenantMembers.GroupChanges groupChanges(Call call) {
+    return members.groupChanges(running.configuration(), call.flag(TenantMembers.ALLOW_ORPHANS));
   }
 
   private String hash(String password, boolean scram) {
@@ -283,7 +306,7 @@ public final class UserCalls {
               .formatted(toHash, HASHED_MAX));
     }
     return audited(
-        call, take(lines, users.namesInFile(), replace, dryRun, call.flag("scram")), dryRun);
+        call, take(call, lines, users.namesInFile(), replace, dryRun, call.flag("scram")), dryRun);
   }
 
   /// The file decides as long as it is configured, so its passwords replace those in the store.
@@ -300,7 +323,7 @@ public final class UserCalls {
       throw ApiException.conflict(
           "This node has no users in a password file. To add users from another file, import it");
     }
-    return audited(call, take(lines, Set.of(), true, false, false), false);
+    return audited(call, take(call, lines, Set.of(), true, false, false), false);
   }
 
   private Object generate(Call call) {
@@ -323,7 +346,8 @@ public final class UserCalls {
     }
     boolean replace = Boolean.TRUE.equals(given.replace());
     List<Refusal> refusals =
-        audited(call, take(lines, users.namesInFile(), replace, false, false), false).refusals();
+        audited(call, take(call, lines, users.namesInFile(), replace, false, false), false)
+            .refusals();
     refusals.reversed().forEach(one -> made.remove(one.line() - 1));
     return new GeneratedUsers(made, refusals);
   }
@@ -362,12 +386,14 @@ public final class UserCalls {
       UserFile.Line line, String username, boolean isNew, CompletableFuture<Outcome> answer) {}
 
   private Report take(
+      Call call,
       List<UserFile.Line> lines,
       Set<String> inFile,
       boolean replace,
       boolean dryRun,
       boolean scram) {
     var report = new Report();
+    TenantMembers.GroupChanges tenants = groupChanges(call);
     Map<String, Integer> seen = new HashMap<>();
     List<Sent> sent = new ArrayList<>(); // together they cost few waits for the disk
     for (UserFile.Line line : lines) {
@@ -380,6 +406,8 @@ public final class UserCalls {
       }
       Integer before = seen.putIfAbsent(username, line.line());
       boolean isNew = broker.store().users().passwordHash(username) == null;
+      String orphaned =
+          isNew || user.groups() == null ? null : tenants.problem(username, user.groups());
       if (before != null) {
         report.refuse(line, "is the same user as in line " + before);
       } else if (inFile.contains(username)) {
@@ -390,9 +418,12 @@ public final class UserCalls {
       } else if (!allowsVerifiers()
           && (user.passwordHash() == null ? scram : Passwords.isScram(user.passwordHash()))) {
         report.refuse(line, NO_VERIFIERS);
+      } else if (orphaned != null) {
+        report.refuse(line, orphaned);
       } else if (dryRun) {
         (isNew ? report.added : report.replaced).add(username);
       } else {
+        tenants.recordIfOrphaned(username);
         sent.add(new Sent(line, username, isNew, submit(username, user, isNew, scram)));
       }
     }

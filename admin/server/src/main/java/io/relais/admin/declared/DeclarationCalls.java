@@ -12,6 +12,7 @@ import io.relais.broker.control.DocumentStore;
 import io.relais.node.Node;
 import io.relais.node.declared.Declarable;
 import io.relais.node.declared.Declarations;
+import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.Operations;
@@ -64,6 +65,7 @@ public final class DeclarationCalls {
             Role.ADMINISTRATOR,
             "Make the node or cluster match a declaration in JSON: all of it, or nothing")
         .query("dryRun", boolean.class, "Only report mistakes, or the difference")
+        .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .query(
             "fingerprint",
             String.class,
@@ -86,7 +88,9 @@ public final class DeclarationCalls {
   }
 
   private Difference apply(Call call) throws IOException {
-    Declarations.Plan plan = declarations.plan(body(call), call.caller(), call.address());
+    Declarations.Plan plan =
+        declarations.plan(
+            body(call), call.caller(), call.address(), call.flag(TenantMembers.ALLOW_ORPHANS));
     Difference difference = plan.difference();
     String expected = call.query("fingerprint");
     if (expected != null && !expected.equals(difference.fingerprint())) {

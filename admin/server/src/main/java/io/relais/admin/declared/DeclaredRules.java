@@ -46,6 +46,7 @@ record DeclaredRules(AccessRules rules) implements Declarable {
           Command command = rules.setting(after);
           if (!after.equals(before)
               && changes.differs(name, before.isEmpty() ? null : before, after)) {
+            changes.changeRules(AccessRules.parse(after));
             changes.add(() -> command);
             changes.around(
                 commit -> {

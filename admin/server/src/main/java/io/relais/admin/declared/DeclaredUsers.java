@@ -71,6 +71,7 @@ record DeclaredUsers(Users stored, BuiltInUsers users, Passwords passwords) impl
         });
     for (String name : removed) {
       if (changes.differs(name, find(name), null)) {
+        changes.changedUsers().put(name, null);
         changes.add(() -> new Command.DropUser(name));
       }
     }
@@ -111,6 +112,7 @@ record DeclaredUsers(Users stored, BuiltInUsers users, Passwords passwords) impl
             : given.passwordHash;
     if (changes.differs(
         name, find(name), new Entry(null, requireNonNullElse(hash, KEPT), groups))) {
+      changes.changedUsers().put(name, groups);
       changes.add(
           () ->
               new Command.PutUser(

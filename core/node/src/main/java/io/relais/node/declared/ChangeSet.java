@@ -6,12 +6,14 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.relais.api.Difference;
 import io.relais.api.Json;
 import io.relais.api.Problem.FieldError;
+import io.relais.broker.access.Rule;
 import io.relais.broker.control.ApiException;
 import io.relais.rest.BodyErrors;
 import io.relais.rest.Caller;
 import io.relais.runtime.WebService;
 import io.relais.storage.Command;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +50,17 @@ public final class ChangeSet {
   final List<String> restart = new ArrayList<>();
   final List<Supplier<Command>> commands = new ArrayList<>();
   final List<Consumer<Runnable>> aroundCommit = new ArrayList<>();
+  final List<String> warnings = new ArrayList<>();
+  final List<Runnable> finalChecks = new ArrayList<>();
+  private final Map<String, @Nullable List<String>> changedUsers = new HashMap<>();
+  private @Nullable List<Rule> changedRules;
+  private final boolean allowsOrphans;
   private final Caller caller;
   private final String address;
   private String section = "";
 
-  ChangeSet(Caller caller, String address) {
+  ChangeSet(Caller caller, String address, boolean allowsOrphans) {
+    this.allowsOrphans = allowsOrphans;
     this.caller = caller;
     this.address = address;
   }
@@ -63,6 +71,35 @@ public final class ChangeSet {
 
   public String address() {
     return address;
+  }
+
+  /// Whether users may lose their tenant.
+  public boolean allowsOrphans() {
+    return allowsOrphans;
+  }
+
+  /// Runs a check of the current section when all sections are planned, and have no mistakes.
+  public void afterAllSections(Runnable check) {
+    String name = section;
+    finalChecks.add(() -> inSection(name, check));
+  }
+
+  /// The new groups of each user that changes, or null if it is deleted. Its section fills it.
+  public Map<String, @Nullable List<String>> changedUsers() {
+    return changedUsers;
+  }
+
+  /// Null: the access rules stay.
+  public @Nullable List<Rule> changedRules() {
+    return changedRules;
+  }
+
+  public void changeRules(List<Rule> rules) {
+    changedRules = rules;
+  }
+
+  public void warn(List<String> more) {
+    warnings.addAll(more);
   }
 
   void inSection(String name, Runnable planning) {
@@ -179,6 +216,11 @@ public final class ChangeSet {
   /// @param command is made only if the changes are applied
   public void add(Supplier<Command> command) {
     commands.add(command);
+  }
+
+  /// Adds commands that must take effect before all others.
+  public void addFirst(List<Command> first) {
+    commands.addAll(0, first.stream().<Supplier<Command>>map(command -> () -> command).toList());
   }
 
   /// @param wrapper gets what stores all changes, and must run it once

@@ -61,12 +61,12 @@ public final class Declarations {
   public record Plan(Difference difference, Runnable apply) {}
 
   /// @throws ApiException with all mistakes
-  public Plan plan(ObjectNode declared, Caller caller, String address) {
+  public Plan plan(ObjectNode declared, Caller caller, String address, boolean allowsOrphans) {
     if (!store.hasFormat(ClusterFormats.FOURTH)) {
       throw ApiException.conflict("Nothing can be declared: " + Store.NOT_FINALIZED);
     }
     String version = store.texts(COLLECTION).get(VERSION);
-    var changes = new ChangeSet(caller, address);
+    var changes = new ChangeSet(caller, address, allowsOrphans);
     for (String name : declared.propertyNames()) {
       if (!sections.containsKey(name)) {
         changes.errors.add(
@@ -81,6 +81,9 @@ public final class Declarations {
     sections.forEach(
         (name, one) ->
             changes.inSection(name, () -> plan(one, declared.get(name), changes, fresh)));
+    if (changes.errors.isEmpty()) {
+      changes.finalChecks.forEach(Runnable::run);
+    }
     if (!changes.errors.isEmpty()) {
       throw ApiException.invalid(changes.errors);
     }
@@ -91,7 +94,8 @@ public final class Declarations {
             changes.changes,
             fresh.size(),
             changes.restart,
-            BearerTokens.hash(version + changes.changes));
+            BearerTokens.hash(version + changes.changes),
+            changes.warnings);
     return new Plan(difference, () -> apply(changes, version));
   }
 

@@ -178,7 +178,12 @@ public record LimitsConfiguration(
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         @NewKey(5)
-        @Nullable Integer topicAliasOutbound)
+        @Nullable Integer topicAliasOutbound,
+    @Key(
+            "With `queue-full: drop-oldest`, a [tenant](tenants.md#limits) at its `stored-bytes` loses the oldest messages of its largest offline session, so that its new messages are accepted. Default: `true`, but `false` in installations created by 1.1.0 or earlier.")
+        @Applies(Effect.NOW)
+        @NewKey(5)
+        @Nullable Boolean tenantEviction)
     implements BrokerSettings.Limits {
 
   /// A session that never expires, as MQTT 5 writes it: [MQTT 5.0, 3.1.2.11.2].
@@ -279,6 +284,7 @@ public record LimitsConfiguration(
         flapping,
         rates,
         maxInflight == DEFAULT_MAX_INFLIGHT,
+        null,
         null);
   }
 

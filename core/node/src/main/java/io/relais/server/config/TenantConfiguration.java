@@ -29,7 +29,9 @@ public record TenantConfiguration(
     @Key(value = "Persistent sessions.", defaultValue = "0") int sessions,
     @Key(value = "Size of its queued, retained and delayed messages.", defaultValue = "0")
         long storedBytes,
-    @Key("Rates of all its clients together.") RateConfiguration rates) {
+    @Key("Rates of all its clients together.") RateConfiguration rates,
+    @Key(value = "Named queues that its clients can create.", defaultValue = "0") @NewKey(5)
+        int queues) {
   private static final int TENANTS_MAX = 1_000;
 
   public TenantConfiguration {
@@ -38,11 +40,30 @@ public record TenantConfiguration(
     violations.require(problem == null, "mount-point", String.valueOf(problem));
     violations.range("connections", connections, 0, 100_000_000);
     violations.range("sessions", sessions, 0, 100_000_000);
+    violations.range("queues", queues, 0, 10_000);
     violations.size("stored-bytes", storedBytes, 0, 1L << 50);
     violations.throwIfAny();
   }
 
+  /// As in release 1.1.0.
+  public TenantConfiguration(
+      @Nullable String mountPoint,
+      List<String> listeners,
+      List<String> users,
+      List<String> groups,
+      int connections,
+      int sessions,
+      long storedBytes,
+      RateConfiguration rates) {
+    this(mountPoint, listeners, users, groups, connections, sessions, storedBytes, rates, 0);
+  }
+
   public TenantSettings settings(String name) {
+    return settings(name, false);
+  }
+
+  /// @param evicts see [TenantSettings#evicts]
+  public TenantSettings settings(String name, boolean evicts) {
     return new TenantSettings(
         name,
         new Mount(requireNonNullElse(mountPoint, name + "/")),
@@ -52,7 +73,9 @@ public record TenantConfiguration(
         connections,
         sessions,
         storedBytes,
-        rates.limits());
+        rates.limits(),
+        queues,
+        evicts);
   }
 
   /// A misspelled listener would let its clients see all tenants.

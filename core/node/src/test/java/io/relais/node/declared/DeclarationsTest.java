@@ -60,7 +60,8 @@ class DeclarationsTest {
         declarations.plan(
             (ObjectNode) new YAMLMapper().readTree(yaml),
             new Caller("a", Role.ADMINISTRATOR, "", false, null, null, null),
-            "");
+            "",
+            false);
     plan.apply().run();
     return plan.difference();
   }

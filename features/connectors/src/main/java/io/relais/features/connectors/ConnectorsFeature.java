@@ -69,6 +69,16 @@ public final class ConnectorsFeature implements Feature, EntryTester {
   }
 
   @Override
+  public List<String> dataWarnings(Configuration from, Configuration to) {
+    return from.bridges().keySet().stream()
+        .filter(name -> !to.bridges().containsKey(name))
+        .map(
+            "Removing or renaming the bridge %s deletes the messages that it has not sent"
+                ::formatted)
+        .toList();
+  }
+
+  @Override
   public boolean isSource() {
     return true;
   }

@@ -134,6 +134,11 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     return () -> apply(settings(next, node.plugins()));
   }
 
+  @Override
+  public List<String> dataWarnings(Configuration from, Configuration to) {
+    return RuleWarnings.of(from.telemetry(), to.telemetry());
+  }
+
   private synchronized void apply(TelemetrySettings next) {
     configured = next;
     refresh();

@@ -3,14 +3,19 @@ package io.relais.systemtests.access;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.relais.broker.access.Policy;
+import io.relais.broker.count.Counter;
+import io.relais.broker.tenant.Tenant;
+import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Connecting;
@@ -20,6 +25,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TenantsTest {
   @AutoClose
@@ -30,6 +37,7 @@ class TenantsTest {
           "tenants.acme.users=alice",
           "tenants.acme.connections=2",
           "tenants.acme.sessions=1",
+          "tenants.acme.queues=1",
           "tenants.acme.stored-bytes=3000");
 
   private MqttSocket connect(
@@ -127,6 +135,97 @@ class TenantsTest {
                   .text("outcome"))
           .isEqualTo("allowed");
       assertThat(api.get("/api/v1/configuration/warnings").body()).contains("Set tenants-only");
+    }
+  }
+
+  @Test
+  void a_forgotten_session_loses_its_oldest_messages_and_does_not_stop_its_tenant() {
+    accepted(connect(MQTT_5, "alice", "forgotten", Connecting::persistent))
+        .subscribe("#", 1)
+        .disconnect();
+    await().until(() -> tenant().stored().connectedBesides("") == 0);
+    MqttSocket device = connected("alice", "device").publishRetained("kept", "retained", 1);
+
+    for (int i = 0; i < 100; i++) {
+      device.publish("live", Integer.toString(i), 1);
+    }
+
+    assertThat(tenant().stored().bytes()).isBetween(2_500L, 3_100L);
+    MqttSocket back = accepted(connect(MQTT_5, "alice", "forgotten", Connecting::persistent));
+    long evicted = relais.count(Counter.DROPPED_TENANT_FULL);
+    for (long i = evicted - 1; i < 100; i++) { // the copy of the retained message was the first
+      assertThat(MqttSocket.text(back.receive())).isEqualTo(Long.toString(i));
+    }
+    assertThat(device.subscribe("kept", 1).receive().retain()).isTrue();
+    try (Api api = Api.ready(relais)) {
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(api.get("/api/v1/alarms").body())
+                      .contains("tenants.acme.stored-bytes", "offline sessions")
+                      .doesNotContain("limits.store-bytes"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'limits.queue-full': 'reject'", "'limits.tenant-eviction': false"})
+  void without_eviction_a_full_tenant_keeps_what_it_has(String change) {
+    try (Api api = Api.ready(relais)) {
+      api.send("PATCH", "/api/v1/configuration", Api.json("{'changes': {" + change + "}}")).is(200);
+    }
+    accepted(connect(MQTT_5, "alice", "forgotten", Connecting::persistent))
+        .subscribe("#", 1)
+        .disconnect();
+    await().until(() -> tenant().stored().connectedBesides("") == 0);
+    MqttSocket device = connected("alice", "device").publish("a", "x".repeat(2_000), 1);
+
+    assertThat(
+            device.sendPublish("a", "x".repeat(2_000), 1, 9).expect(Packet.Puback.class).reason())
+        .isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+    assertThat(tenant().count(Tenant.Count.EVICTED_MESSAGES)).isZero();
+    assertThat(relais.count(Counter.DROPPED_STORE_FULL)).isZero();
+  }
+
+  private Tenant tenant() {
+    return relais.administration().access().tenancy().all().getFirst();
+  }
+
+  @Test
+  void a_tenant_creates_no_more_queues_than_its_limit() throws MalformedPacket {
+    Packet.Subscription first = MqttSocket.subscription("$queue/first/a", 1);
+    Packet.Subscription second = MqttSocket.subscription("$queue/second/a", 1);
+    ReasonCode granted = ReasonCode.granted(1);
+
+    for (UnaryOperator<Connecting> how :
+        List.<UnaryOperator<Connecting>>of(same -> same, Connecting::persistent)) {
+      MqttSocket consumer = accepted(connect(MQTT_5, "alice", "x", how));
+      assertThat(consumer.suback(Properties.NONE, first, second).reasons())
+          .containsExactly(granted, ReasonCode.QUOTA_EXCEEDED);
+    }
+    assertThat(connected("bob", "x").suback(Properties.NONE, second).reasons())
+        .containsOnly(granted);
+
+    relais.administration().queues().delete(SubscriptionFilter.parse("$queue/first/acme/a")).join();
+    assertThat(connected("alice", "y").suback(Properties.NONE, second).reasons())
+        .containsOnly(granted);
+  }
+
+  @Test
+  void rules_and_bans_that_miss_the_clients_of_tenants_are_named() {
+    connected("alice", "pump-1");
+    try (Api api = Api.ready(relais)) {
+      api.put(
+          "/api/v1/authorization/rules",
+          Api.json(
+              "[{'effect': 'deny', 'filter': 'firmware/#'}, {'effect': 'allow', 'filter': '#'}]"));
+      api.post("/api/v1/bans", Api.json("{'kind': 'client', 'value': 'pump-1'}")).is(201);
+
+      assertThat(api.get("/api/v1/configuration/warnings").body()).contains("+/firmware/#");
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(api.get("/api/v1/alarms").body())
+                      .contains("deny firmware/#", "The ban of 'pump-1'", "$tenant/acme/pump-1"));
     }
   }
 

@@ -85,6 +85,33 @@ class FromGitTest {
     }
   }
 
+  @Test
+  void a_node_that_cannot_apply_a_revision_refuses_the_users_of_its_tenants() throws IOException {
+    try (var cluster =
+        new LoopbackCluster(
+            Files.createDirectory(folder.resolve("data")),
+            name -> name.equals("n3") ? List.of("tenants.local.mount-point=acme/") : List.of())) {
+      cluster.start("n1", "n2", "n3");
+      String user = "{'users': {'ann': {'password': 'secret of ann', 'groups': ['acme']}}";
+      apply(cluster.api("n1"), user + "}").is(200);
+      MqttSocket early = connect(cluster.node("n3"), "ann");
+
+      apply(cluster.api("n1"), user + ", 'configuration': {'tenants.acme': {'groups': ['acme']}}}")
+          .is(200);
+
+      early.expectRefused(ReasonCode.ADMINISTRATIVE_ACTION);
+      cluster
+          .node("n3")
+          .clients()
+          .open(MQTT_5)
+          .sendConnect("late", how -> how.username("ann").password("secret of ann"))
+          .expectRefused(ReasonCode.NOT_AUTHORIZED);
+      cluster.api("n3").post("/api/v1/tenants/acme/release", "").is(409);
+      connect(cluster.node("n1"), "ann").publishRetained("status", "up", 1);
+      assertThat(cluster.api("n1").get("/api/v1/retained").body()).contains("acme/status");
+    }
+  }
+
   private static Api.Answer apply(Api api, String json) {
     return api.put("/api/v1/declaration", Api.json(json));
   }

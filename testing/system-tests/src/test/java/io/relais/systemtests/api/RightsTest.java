@@ -111,6 +111,8 @@ class RightsTest {
       DELETE bans/{id} | operator | bans:write
       GET queues | viewer | queues:read
       GET tenants | viewer | tenants:read
+      GET tenants/former-members | operator | tenants:read
+      POST tenants/{name}/release | administrator | no scopes
       GET declaration | administrator | no scopes
       PUT declaration | administrator | no scopes
       DELETE authorization/cache | operator | authorization:write

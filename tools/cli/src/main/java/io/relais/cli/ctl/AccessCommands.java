@@ -84,6 +84,7 @@ final class AccessCommands {
         description = "Sets the groups of a user. This applies to connected clients too.")
     int groups(
         @Mixin ApiOptions asked,
+        @Mixin AllowOrphans orphans,
         @Parameters(index = "0", paramLabel = "USER", description = "User name.") String username,
         @Parameters(
                 index = "1..*",
@@ -95,7 +96,7 @@ final class AccessCommands {
           api -> {
             api.call(
                 "PUT",
-                ApiClient.path("/api/v1/users/{}", Map.of(), username),
+                ApiClient.path("/api/v1/users/{}", orphans.addTo(Map.of()), username),
                 Map.of("groups", groups == null ? List.of() : groups));
             asked.say("changed");
           });
@@ -109,6 +110,7 @@ final class AccessCommands {
                 + " or a password file of mosquitto_passwd or relais passwd.")
     int importFile(
         @Mixin ApiOptions asked,
+        @Mixin AllowOrphans orphans,
         @Option(
                 names = "--format",
                 paramLabel = "FORMAT",
@@ -136,7 +138,7 @@ final class AccessCommands {
                 JsonNode said =
                     api.send(
                         "POST",
-                        ApiClient.path("/api/v1/users/import", query),
+                        ApiClient.path("/api/v1/users/import", orphans.addTo(query)),
                         Files.readAllBytes(file));
                 refused[0] = said.get("refused").intValue();
                 if (asked.json) {

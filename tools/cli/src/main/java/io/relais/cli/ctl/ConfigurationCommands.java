@@ -92,6 +92,7 @@ final class ConfigurationCommands implements Callable<Integer> {
   int set(
       @Mixin ApiOptions asked,
       @Mixin DryRun dryRun,
+      @Mixin AllowOrphans orphans,
       @Parameters(
               arity = "1..*",
               paramLabel = "KEY=VALUE",
@@ -109,7 +110,7 @@ final class ConfigurationCommands implements Callable<Integer> {
       }
       changes.put(assignment.substring(0, equals), value(asked, assignment.substring(equals + 1)));
     }
-    return change(asked, dryRun, changes);
+    return change(asked, dryRun, orphans, changes);
   }
 
   private static JsonNode value(ApiOptions asked, String text) {
@@ -130,6 +131,7 @@ final class ConfigurationCommands implements Callable<Integer> {
   int unset(
       @Mixin ApiOptions asked,
       @Mixin DryRun dryRun,
+      @Mixin AllowOrphans orphans,
       @Parameters(
               arity = "1..*",
               paramLabel = "KEY",
@@ -138,10 +140,11 @@ final class ConfigurationCommands implements Callable<Integer> {
       throws IOException {
     Map<String, JsonNode> changes = new LinkedHashMap<>();
     keys.forEach(key -> changes.put(key, NullNode.getInstance()));
-    return change(asked, dryRun, changes);
+    return change(asked, dryRun, orphans, changes);
   }
 
-  static int change(ApiOptions asked, DryRun dryRun, Map<String, JsonNode> changes)
+  static int change(
+      ApiOptions asked, DryRun dryRun, AllowOrphans orphans, Map<String, JsonNode> changes)
       throws IOException {
     return asked.run(
         api ->
@@ -151,13 +154,14 @@ final class ConfigurationCommands implements Callable<Integer> {
                 dryRun.only,
                 api.call(
                     "PATCH",
-                    ApiClient.path(PATH, dryRun.query()),
+                    ApiClient.path(PATH, orphans.addTo(dryRun.query())),
                     new ConfigurationPatch(changes),
                     JsonNode.class)));
   }
 
   private static void print(ApiOptions asked, ApiClient api, boolean dryRun, JsonNode result) {
     printChanges(asked, dryRun, result);
+    result.path("warnings").forEach(warning -> asked.warn(warning.asString()));
     if (!dryRun
         && result
             .get("changes")
@@ -191,14 +195,18 @@ final class ConfigurationCommands implements Callable<Integer> {
       name = "diff",
       mixinStandardHelpOptions = true,
       description = "Shows what would change if the node read its file again.")
-  int diff(@Mixin ApiOptions asked) throws IOException {
+  int diff(@Mixin ApiOptions asked, @Mixin AllowOrphans orphans) throws IOException {
     return asked.run(
         api ->
             print(
                 asked,
                 api,
                 true,
-                api.call("POST", PATH + "/reload?dryRun=true", null, JsonNode.class)));
+                api.call(
+                    "POST",
+                    ApiClient.path(PATH + "/reload", orphans.addTo(Map.of("dryRun", true))),
+                    null,
+                    JsonNode.class)));
   }
 
   @Command(
@@ -208,9 +216,18 @@ final class ConfigurationCommands implements Callable<Integer> {
         "Reads the configuration file again and applies the changes, like SIGHUP.",
         "If the file contains a mistake, nothing changes."
       })
-  int reload(@Mixin ApiOptions asked) throws IOException {
+  int reload(@Mixin ApiOptions asked, @Mixin AllowOrphans orphans) throws IOException {
     return asked.run(
-        api -> print(asked, api, false, api.call("POST", PATH + "/reload", null, JsonNode.class)));
+        api ->
+            print(
+                asked,
+                api,
+                false,
+                api.call(
+                    "POST",
+                    ApiClient.path(PATH + "/reload", orphans.addTo(Map.of())),
+                    null,
+                    JsonNode.class)));
   }
 
   @Command(
@@ -261,6 +278,7 @@ final class ConfigurationCommands implements Callable<Integer> {
   int revert(
       @Mixin ApiOptions asked,
       @Mixin DryRun dryRun,
+      @Mixin AllowOrphans orphans,
       @Parameters(paramLabel = "REVISION", description = "Number of the revision.") long revision)
       throws IOException {
     return asked.run(
@@ -272,7 +290,9 @@ final class ConfigurationCommands implements Callable<Integer> {
                 api.call(
                     "POST",
                     ApiClient.path(
-                        PATH + "/revisions/{}/revert", dryRun.query(), Long.toString(revision)),
+                        PATH + "/revisions/{}/revert",
+                        orphans.addTo(dryRun.query()),
+                        Long.toString(revision)),
                     null,
                     JsonNode.class)));
   }

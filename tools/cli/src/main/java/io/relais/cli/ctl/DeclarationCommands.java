@@ -39,6 +39,8 @@ final class DeclarationCommands {
 
     @Mixin ApiOptions options = new ApiOptions();
 
+    @Mixin AllowOrphans orphans = new AllowOrphans();
+
     @Parameters(paramLabel = "PATH", description = "The folder, or one file with everything.")
     Path path = Path.of(".");
 
@@ -89,7 +91,11 @@ final class DeclarationCommands {
     private Difference send(ApiClient api, DeclarationFiles files, Map<String, ?> query)
         throws IOException {
       try {
-        return api.call("PUT", ApiClient.path(PATH, query), files.declaration(), Difference.class);
+        return api.call(
+            "PUT",
+            ApiClient.path(PATH, orphans.addTo(query)),
+            files.declaration(),
+            Difference.class);
       } catch (ApiFailure e) {
         List<FieldError> errors = e.problem() == null ? null : e.problem().errors();
         if (errors == null || errors.isEmpty()) {
@@ -105,6 +111,7 @@ final class DeclarationCommands {
         options.say(String.join(" ", one.action(), one.section(), one.name()).strip());
         one.details().forEach(line -> options.say("    " + line));
       }
+      difference.warnings().forEach(warning -> options.say("Warning: " + warning));
       if (difference.adopted() > 0) {
         options.say(
             "Entries that exist already, and are managed by these files once they are applied: "

@@ -1,11 +1,13 @@
 package io.relais.cli.ctl;
 
+import io.relais.api.ApiClient;
 import io.relais.api.GeneratedUsers;
 import io.relais.api.Json;
 import io.relais.api.UsersToGenerate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ final class GenerateUsers implements Callable<Integer> {
   private static final int COUNT_MAX = 10_000;
 
   @Mixin ApiOptions options = new ApiOptions();
+  @Mixin AllowOrphans orphans = new AllowOrphans();
 
   @Option(
       names = "--count",
@@ -48,10 +51,9 @@ final class GenerateUsers implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    String path = ApiClient.path("/api/v1/users/generate", orphans.addTo(Map.of()));
     var wanted = new UsersToGenerate(usernames(), groups, replace);
-    int code =
-        options.run(
-            api -> print(api.call("POST", "/api/v1/users/generate", wanted, GeneratedUsers.class)));
+    int code = options.run(api -> print(api.call("POST", path, wanted, GeneratedUsers.class)));
     return code == 0 && anyRefused ? 1 : code;
   }
 

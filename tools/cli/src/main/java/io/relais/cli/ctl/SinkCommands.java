@@ -59,7 +59,7 @@ final class SinkCommands implements Callable<Integer> {
           Map<String, String> keys)
       throws IOException {
     return ConfigurationCommands.change(
-        asked, dryRun, Map.of(KEY + name, Json.MAPPER.valueToTree(keys)));
+        asked, dryRun, new AllowOrphans(), Map.of(KEY + name, Json.MAPPER.valueToTree(keys)));
   }
 
   @Command(
@@ -71,7 +71,8 @@ final class SinkCommands implements Callable<Integer> {
       @Mixin ConfigurationCommands.DryRun dryRun,
       @Parameters(paramLabel = "NAME", description = "Name of the sink.") String name)
       throws IOException {
-    return ConfigurationCommands.change(asked, dryRun, Map.of(KEY + name, NullNode.getInstance()));
+    return ConfigurationCommands.change(
+        asked, dryRun, new AllowOrphans(), Map.of(KEY + name, NullNode.getInstance()));
   }
 
   @Command(

@@ -1,10 +1,14 @@
 package io.relais.cli.ctl;
 
+import io.relais.api.ApiClient;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /// `relais ctl tenants`.
 @Command(
@@ -12,6 +16,8 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = "Lists the tenants, with what they use.")
 final class TenantsCommand implements Callable<Integer> {
+  private static final String[] MEMBER_COLUMNS = {"tenant", "kind", "name"};
+
   @Mixin ApiOptions options = new ApiOptions();
 
   @Override
@@ -27,6 +33,39 @@ final class TenantsCommand implements Callable<Integer> {
         "sessions",
         "sessionsMax",
         "storedBytes",
-        "storedBytesMax");
+        "storedBytesMax",
+        "queues",
+        "queuesMax");
+  }
+
+  @Command(
+      name = "former",
+      mixinStandardHelpOptions = true,
+      description =
+          "Lists the users, groups and listeners that are refused because they have lost their tenant.")
+  int former(@Mixin ApiOptions asked) throws IOException {
+    return asked.list("/api/v1/tenants/former-members", Map.of(), Lists.ALL, MEMBER_COLUMNS);
+  }
+
+  @Command(
+      name = "release",
+      mixinStandardHelpOptions = true,
+      description =
+          "Lets the former members of a tenant connect without a tenant. They then see all tenants.")
+  int release(
+      @Mixin ApiOptions asked,
+      @Parameters(index = "0", paramLabel = "TENANT", description = "Name of the tenant.")
+          String tenant,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "MEMBER",
+              description = "Release only the user, group or listener with this name.")
+          @Nullable String member)
+      throws IOException {
+    Map<String, String> query = member == null ? Map.of() : Map.of("member", member);
+    String path = ApiClient.path("/api/v1/tenants/{}/release", query, tenant);
+    return asked.run(
+        api -> asked.print(api.call("POST", path, null, JsonNode.class), MEMBER_COLUMNS));
   }
 }

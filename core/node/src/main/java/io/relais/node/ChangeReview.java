@@ -1,0 +1,70 @@
+package io.relais.node;
+
+import io.relais.broker.access.Rule;
+import io.relais.broker.control.AccessRules;
+import io.relais.broker.control.ApiException;
+import io.relais.node.tenant.TenantMembers;
+import io.relais.node.tenant.UnprefixedRules;
+import io.relais.server.config.Configuration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Checks what a valid change would do to stored data and to the members of tenants.
+record ChangeReview(
+    RunningConfiguration running, TenantMembers members, AccessRules rules, Features features) {
+  private static final int WARNINGS_MAX = 100;
+
+  /// @throws ApiException if known users would lose their tenant, unless that is allowed
+  TenantMembers.Plan review(Configuration next, boolean allowsOrphans) {
+    return review(next, Map.of(), null, allowsOrphans);
+  }
+
+  /// The same for a change that also has users and access rules.
+  ///
+  /// @param changedUsers see [TenantMembers#plan]
+  /// @param changedRules null: the rules of the store stay
+  TenantMembers.Plan review(
+      Configuration next,
+      Map<String, @Nullable List<String>> changedUsers,
+      @Nullable List<Rule> changedRules,
+      boolean allowsOrphans) {
+    Configuration current = running.configuration();
+    TenantMembers.Plan plan = members.plan(current, next, changedUsers, allowsOrphans);
+    List<String> warnings = new ArrayList<>(DataWarnings.of(current, next));
+    features
+        .all(Feature.class)
+        .forEach(feature -> warnings.addAll(feature.dataWarnings(current, next)));
+    warnings.addAll(plan.warnings());
+
+    List<Rule> currentRules = rules.rules().rules();
+    List<Rule> configured = Settings.rules(next).rules();
+    List<Rule> nextRules =
+        changedRules != null ? changedRules : configured.isEmpty() ? currentRules : configured;
+    List<String> aboutRules = new ArrayList<>(ruleWarnings(nextRules, next));
+    aboutRules.removeAll(ruleWarnings(currentRules, current));
+    warnings.addAll(0, aboutRules);
+
+    int more = warnings.size() - WARNINGS_MAX;
+    if (more > 0) {
+      warnings.subList(WARNINGS_MAX, warnings.size()).clear();
+      warnings.add(more + " more warnings are not shown");
+    }
+    return new TenantMembers.Plan(plan.records(), warnings);
+  }
+
+  /// What looks wrong about the running configuration.
+  List<String> currentWarnings() {
+    List<String> warnings = new ArrayList<>(running.warnings());
+    warnings.addAll(ruleWarnings(rules.rules().rules(), running.configuration()));
+    return warnings;
+  }
+
+  private static List<String> ruleWarnings(List<Rule> rules, Configuration configuration) {
+    return configuration.tenants().isEmpty()
+        ? List.of()
+        : List.copyOf(
+            UnprefixedRules.warnings(rules, TenantsFeature.tenants(configuration, false)).values());
+  }
+}

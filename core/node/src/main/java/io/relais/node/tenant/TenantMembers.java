@@ -1,0 +1,285 @@
+package io.relais.node.tenant;
+
+import static java.util.stream.Collectors.joining;
+
+import io.relais.api.FormerMember;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.broker.control.DocumentStore;
+import io.relais.broker.tenant.Tenancy;
+import io.relais.broker.tenant.TenantMember;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.ListenerConfiguration;
+import io.relais.storage.Command;
+import io.relais.storage.Outcome;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Records every user, group and listener that gets a tenant. A node refuses a recorded member for
+/// which it has no tenant, whatever the reason: a removal, a revert, an edited file, or a revision
+/// that the node cannot apply. Only a release deletes a record.
+///
+/// Owner: any thread. Limits: the memory of one collection of documents.
+public final class TenantMembers implements Tenancy.RecordedMembers {
+  public static final String COLLECTION = "tenant-members";
+
+  /// The query parameter of the endpoints that can leave users without a tenant.
+  public static final String ALLOW_ORPHANS = "allowOrphans";
+
+  public static final String ALLOW_ORPHANS_MEANING =
+      "Make the change even if it leaves users without a tenant. They are refused until you release them";
+
+  private static final Logger LOG = LoggerFactory.getLogger(TenantMembers.class);
+  private static final int NAMED_MAX = 5;
+
+  /// The users that can be listed: those in the store and in the password file.
+  public record KnownUsers(
+      Supplier<Collection<String>> names, Function<String, List<String>> groups) {}
+
+  /// @param records must be stored together with the change, and before its users
+  public record Plan(List<Command> records, List<String> warnings) {}
+
+  private record Entry(String tenant) {}
+
+  private final DocumentStore store;
+  private final DocumentCollection<Entry> entries;
+  private final KnownUsers users;
+
+  public TenantMembers(DocumentStore store, KnownUsers users) {
+    this.store = store;
+    this.entries = new DocumentCollection<>(store, COLLECTION, Entry.class);
+    this.users = users;
+  }
+
+  @Override
+  public @Nullable String tenantOf(TenantMember member) {
+    Entry entry = entries.get(id(member));
+    return entry == null ? null : entry.tenant;
+  }
+
+  private static String id(TenantMember member) {
+    return member.kind().label() + "/" + member.name();
+  }
+
+  /// The name of each member's tenant.
+  private static Map<TenantMember, String> membersIn(Configuration configuration) {
+    Map<TenantMember, String> members = new LinkedHashMap<>();
+    configuration
+        .tenants()
+        .forEach(
+            (name, tenant) -> {
+              tenant.users().forEach(user -> members.put(TenantMember.user(user), name));
+              tenant.groups().forEach(group -> members.put(TenantMember.group(group), name));
+              tenant.listeners().forEach(port -> members.put(TenantMember.listener(port), name));
+            });
+    return members;
+  }
+
+  /// Records the members of a configuration that has not come through the API of this node. Does
+  /// not wait.
+  public void record(Configuration configuration) {
+    var answers = missingRecords(membersIn(configuration)).stream().map(store::submit).toList();
+    if (!answers.isEmpty()) {
+      var unused = answers.getLast().thenAccept(TenantMembers::logIfRefused);
+    }
+  }
+
+  private static void logIfRefused(Outcome outcome) {
+    if (outcome instanceof Outcome.Refused refused) {
+      LOG.error(
+          "Not all members of tenants were recorded, so removing their tenant would not lock them out: {}",
+          refused.why());
+    }
+  }
+
+  private List<Command> missingRecords(Map<TenantMember, String> members) {
+    return members.entrySet().stream()
+        .filter(member -> !member.getValue().equals(tenantOf(member.getKey())))
+        .map(member -> entries.change(id(member.getKey()), new Entry(member.getValue())))
+        .toList();
+  }
+
+  // ---- changes
+
+  /// Checks a change of the tenants, of users, or of both.
+  ///
+  /// @param changedUsers the new groups of each; null for a user that is deleted
+  /// @throws ApiException if known users would lose their tenant, unless that is allowed
+  public Plan plan(
+      Configuration from,
+      Configuration to,
+      Map<String, @Nullable List<String>> changedUsers,
+      boolean allowsOrphans) {
+    var change = new Change(from, to, allowsOrphans);
+    Map<TenantMember, String> all = new HashMap<>();
+    if (!change.before.equals(change.after)) {
+      all.putAll(change.before);
+      all.putAll(change.after);
+      users.names().get().stream()
+          .filter(name -> !changedUsers.containsKey(name))
+          .forEach(name -> change.add(name, users.groups().apply(name)));
+    }
+    changedUsers.forEach(
+        (name, groups) -> {
+          if (groups != null) {
+            change.add(name, groups);
+          }
+        });
+    if (!change.orphans.isEmpty()) {
+      throw ApiException.invalid("tenants", refusal(change.orphans));
+    }
+    all.putAll(change.unprotected);
+    return new Plan(missingRecords(all), change.warnings());
+  }
+
+  /// Checks changes of single users, which are stored one by one.
+  public final class GroupChanges {
+    private final Change change;
+
+    private GroupChanges(Configuration configuration, boolean allowsOrphans) {
+      change = new Change(configuration, configuration, allowsOrphans);
+    }
+
+    /// Why a user must not get these groups, or null.
+    public @Nullable String problem(String username, List<String> groups) {
+      change.add(username, groups);
+      String tenant = change.orphans.remove(username);
+      return tenant == null ? null : refusal(new TreeMap<>(Map.of(username, tenant)));
+    }
+
+    /// Call this after [#problem], and before the user is stored.
+    public void recordIfOrphaned(String username) {
+      TenantMember user = TenantMember.user(username);
+      String tenant = change.unprotected.remove(user);
+      if (tenant != null) {
+        entries.put(id(user), new Entry(tenant));
+      }
+    }
+  }
+
+  public GroupChanges groupChanges(Configuration current, boolean allowsOrphans) {
+    return new GroupChanges(current, allowsOrphans);
+  }
+
+  private static String refusal(SortedMap<String, String> orphans) {
+    return ("would leave %s without a tenant: %s. Delete such users, or give them another tenant."
+            + " To lock them out instead, repeat the change with --allow-orphans (in the API, %s)")
+        .formatted(
+            orphans.size() == 1 ? "1 user" : orphans.size() + " users",
+            firstOf(
+                orphans.entrySet().stream()
+                    .map(user -> user.getKey() + " of " + user.getValue())
+                    .toList()),
+            ALLOW_ORPHANS);
+  }
+
+  private static String firstOf(List<?> all) {
+    return all.stream().limit(NAMED_MAX).map(Object::toString).collect(joining(", "))
+        + (all.size() > NAMED_MAX ? " and " + (all.size() - NAMED_MAX) + " more" : "");
+  }
+
+  private final class Change {
+    final Map<TenantMember, String> before;
+    final Map<TenantMember, String> after;
+    final SortedMap<String, String> orphans = new TreeMap<>(); // those that refuse the change
+    final Map<TenantMember, String> unprotected = new LinkedHashMap<>(); // they need a record
+    private final boolean allowsOrphans;
+
+    Change(Configuration from, Configuration to, boolean allowsOrphans) {
+      before = membersIn(from);
+      after = membersIn(to);
+      this.allowsOrphans =
+          allowsOrphans || to.listeners().stream().allMatch(ListenerConfiguration::tenantsOnly);
+    }
+
+    void add(String username, List<String> groups) {
+      if (tenantOf(username, groups, after::get) != null) {
+        return;
+      }
+      List<String> oldGroups = users.groups().apply(username);
+      String lost = tenantOf(username, oldGroups, before::get);
+      if (lost != null && !allowsOrphans) {
+        orphans.put(username, lost);
+        return;
+      }
+      // A user that leaves a recorded group is not covered by the record of that group.
+      String last = tenantOf(username, oldGroups, this::lastTenantOf);
+      if (last != null && tenantOf(username, groups, this::lastTenantOf) == null) {
+        unprotected.put(TenantMember.user(username), last);
+      }
+    }
+
+    private @Nullable String lastTenantOf(TenantMember member) {
+      String tenant = before.get(member);
+      return tenant == null ? TenantMembers.this.tenantOf(member) : tenant;
+    }
+
+    private static @Nullable String tenantOf(
+        String username, List<String> groups, Function<TenantMember, @Nullable String> lookup) {
+      return Stream.concat(
+              Stream.of(TenantMember.user(username)), groups.stream().map(TenantMember::group))
+          .map(lookup)
+          .filter(Objects::nonNull)
+          .findFirst()
+          .orElse(null);
+    }
+
+    List<String> warnings() {
+      Map<String, List<TenantMember>> lostByTenant = new TreeMap<>();
+      Stream.concat(before.entrySet().stream(), unprotected.entrySet().stream())
+          .filter(member -> !after.containsKey(member.getKey()))
+          .forEach(
+              member ->
+                  lostByTenant
+                      .computeIfAbsent(member.getValue(), unused -> new ArrayList<>())
+                      .add(member.getKey()));
+      return lostByTenant.entrySet().stream()
+          .map(
+              lost ->
+                  ("These members leave the tenant %1$s: %2$s. Their clients are refused until they"
+                          + " have a tenant again, or you run 'relais ctl tenants release %1$s'")
+                      .formatted(lost.getKey(), firstOf(lost.getValue())))
+          .toList();
+    }
+  }
+
+  // ---- former members
+
+  /// The recorded members that have no tenant in a configuration, by ID.
+  public NavigableMap<String, FormerMember> former(Configuration current) {
+    SortedMap<String, Entry> recorded = entries.all();
+    membersIn(current).keySet().forEach(member -> recorded.remove(id(member)));
+    NavigableMap<String, FormerMember> former = new TreeMap<>();
+    recorded.forEach(
+        (id, entry) -> {
+          String[] kindAndName = id.split("/", 2);
+          former.put(id, new FormerMember(entry.tenant, kindAndName[0], kindAndName[1]));
+        });
+    return former;
+  }
+
+  /// Lets former members connect without a tenant.
+  ///
+  /// @return those that were released
+  public List<FormerMember> release(Configuration current, Predicate<FormerMember> selected) {
+    NavigableMap<String, FormerMember> released = former(current);
+    released.values().removeIf(selected.negate());
+    entries.dropAll(List.copyOf(released.keySet()));
+    return List.copyOf(released.values());
+  }
+}

@@ -1,0 +1,190 @@
+package io.relais.systemtests.access;
+
+import static io.relais.systemtests.access.HostingNode.CONFIGURATION;
+import static io.relais.systemtests.access.HostingNode.LISTENER;
+import static io.relais.systemtests.access.HostingNode.user;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.server.config.InvalidConfiguration;
+import io.relais.systemtests.api.Api;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A client that loses its tenant must never see the other tenants.
+class LostTenantTest {
+  private static final String ACME = "'acme': {'groups': ['acme']}";
+  private static final String ANN = user("ann", "acme");
+  private static final String ALLOWED = "?allowOrphans=true";
+
+  @TempDir private Path folder;
+  @AutoClose private HostingNode node;
+
+  @BeforeEach
+  void start() throws IOException {
+    node = new HostingNode(folder, LISTENER);
+    node.retainMessages();
+  }
+
+  @Test
+  void a_change_that_would_orphan_a_known_user_is_refused() throws IOException {
+    node.apply("", ANN, ACME).is(200);
+    Api api = node.api();
+
+    assertThat(
+            List.of(
+                node.apply("", ANN, ""),
+                node.apply("", user("ann"), ACME),
+                node.apply("", ANN, "'acme': {'groups': ['Acme']}"),
+                api.post(CONFIGURATION + "/revisions/0/revert", ""),
+                api.send("PATCH", CONFIGURATION, Api.json("{'changes': {'tenants.acme': null}}")),
+                api.put("/api/v1/users/ann", Api.json("{'groups': ['staff']}")),
+                api.post(
+                    "/api/v1/users/generate",
+                    Api.json("{'usernames': ['ann'], 'groups': [], 'replace': true}"))))
+        .allSatisfy(answer -> assertThat(answer.body()).contains("without a tenant", "ann"));
+    assertThat(node.readBy("ann")).containsExactly("acme");
+  }
+
+  @Test
+  void the_members_of_a_removed_tenant_are_refused_until_they_are_released() throws IOException {
+    node.apply("", ANN, ACME).is(200);
+    assertThat(node.apply("", "", "").is(200).get("warnings").toString())
+        .contains("relais ctl tenants release acme");
+    node.api().post(CONFIGURATION + "/revisions/0/revert", "").is(200);
+    node.restart(Map.of());
+
+    assertThat(node.readBy("token-acme")).isEmpty();
+    assertThat(node.readBy("token-staff")).containsExactly("acme", "globex");
+    assertThat(node.api().get("/api/v1/tenants/former-members").get("items").toString())
+        .isEqualTo(Api.json("[{'tenant':'acme','kind':'group','name':'acme'}]"));
+    node.api().post("/api/v1/tenants/acme/release", "").is(200);
+    assertThat(node.readBy("token-acme")).containsExactly("acme", "globex");
+  }
+
+  @Test
+  void a_variable_overrides_only_its_own_setting() throws IOException {
+    node.apply("", ANN, ACME).is(200);
+    node.restart(Map.of("RELAIS_TENANTS_ACME_CONNECTIONS", "900"));
+
+    assertThat(node.readBy("ann")).containsExactly("acme");
+    node.apply("", ANN, "'acme': {'groups': ['acme'], 'sessions': 7}").is(200);
+    assertThat(node.api().get("/api/v1/tenants").body())
+        .contains(Api.json("'connectionsMax':900"), Api.json("'sessionsMax':7"));
+  }
+
+  @Test
+  void a_listener_with_both_kinds_of_clients_needs_a_decision() throws IOException {
+    node.apply("", ANN + "," + user("bob", "Acme"), ACME).is(200);
+    assertThat(node.readBy("ann")).containsExactly("acme");
+    assertThat(node.readBy("bob")).containsExactly("acme", "globex");
+    await()
+        .untilAsserted(
+            () -> assertThat(alarms()).contains("client-without-tenant", "devices", "'bob'"));
+
+    node.write(LISTENER.replace(" }", ", tenants-only: false }"));
+    node.api().post(CONFIGURATION + "/reload", "").is(200);
+
+    assertThat(node.readBy("ann")).containsExactly("acme");
+    assertThat(node.readBy("bob")).containsExactly("acme", "globex");
+    await().untilAsserted(() -> assertThat(alarms()).doesNotContain("client-without-tenant"));
+  }
+
+  private String alarms() {
+    return node.api().get("/api/v1/alarms").body();
+  }
+
+  @Test
+  void no_order_of_apply_revert_reload_and_restart_lets_a_customer_read_another()
+      throws IOException {
+    var random = new Random(Long.getLong("relais.seed", 1));
+    List<String> steps = new ArrayList<>();
+    Set<String> customers = new HashSet<>(); // users that have had a tenant
+    Set<String> seenRefused = new HashSet<>();
+    Map<String, String> tenantByUser =
+        Map.of("ann", "acme", "amy", "acme", "token-acme", "acme", "token-globex", "globex");
+
+    for (int i = 0; i < 150; i++) {
+      steps.add(randomStep(random));
+      for (Map.Entry<String, String> entry : tenantByUser.entrySet()) {
+        String user = entry.getKey();
+        Set<String> read = node.readBy(user);
+        if (read.size() == 1) {
+          customers.add(user);
+        }
+        if (customers.contains(user)) {
+          assertThat(read).as("%s after %s", user, steps).isSubsetOf(entry.getValue());
+          if (read.isEmpty()) {
+            seenRefused.add(user);
+          }
+        }
+      }
+    }
+
+    assertThat(seenRefused).as("users that lost their tenant").isEqualTo(tenantByUser.keySet());
+  }
+
+  private String randomStep(Random random) throws IOException {
+    String query = random.nextBoolean() ? ALLOWED : "";
+    int choice = random.nextInt(20);
+    if (choice < 9) {
+      String users = pick(random, ANN, ANN, user("ann"), user("ann", "Acme")) + "," + user("amy");
+      String tenants = randomTenants(random);
+      return "apply " + tenants + query + outcome(node.apply(query, users, tenants));
+    }
+    if (choice < 12) {
+      String path = CONFIGURATION + "/revisions/" + random.nextInt(8) + "/revert" + query;
+      return path + outcome(node.api().post(path, ""));
+    }
+    if (choice < 16) {
+      String tenants = pick(random, "", randomTenants(random));
+      String yaml = pick(random, "tenants: {%s}", "tenants: {%s}", "tenats: {%s}");
+      node.write(LISTENER + yaml.formatted(tenants));
+      return "write " + yaml.formatted(tenants);
+    }
+    if (choice < 19) {
+      return "reload" + query + outcome(node.api().post(CONFIGURATION + "/reload" + query, ""));
+    }
+    String tenants = pick(random, "", randomTenants(random));
+    node.write(LISTENER + "tenants: {" + tenants + "}");
+    try {
+      node.restart(random.nextBoolean() ? Map.of() : Map.of("RELAIS_TENANTS_ACME_SESSIONS", "9"));
+      return "restart with " + tenants;
+    } catch (InvalidConfiguration conflict) {
+      node.write(LISTENER);
+      node.restart(Map.of());
+      return "restart without tenants, because " + conflict.getMessage();
+    }
+  }
+
+  private static String randomTenants(Random random) {
+    return pick(
+            random,
+            "",
+            ACME + ",",
+            "'acme': {'users': ['amy']},",
+            "'acme': {'users': ['amy', 'ann'], 'groups': ['acme']},",
+            "'renamed': {'mount-point': 'acme/', 'users': ['amy'], 'groups': ['acme']},")
+        .concat(pick(random, "", "'globex': {'groups': ['globex']}"))
+        .replaceFirst(",$", "");
+  }
+
+  private static String pick(Random random, String... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+
+  private static String outcome(Api.Answer answer) {
+    assertThat(answer.status()).as(answer.body()).isLessThan(500);
+    return ": " + answer.status();
+  }
+}

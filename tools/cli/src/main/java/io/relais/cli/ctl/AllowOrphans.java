@@ -1,0 +1,24 @@
+package io.relais.cli.ctl;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The option of the commands that can leave users without a tenant.
+final class AllowOrphans {
+  @Option(
+      names = "--allow-orphans",
+      description =
+          "Make the change even if it leaves users without a tenant. They are refused until you release them.")
+  boolean allowed;
+
+  /// A copy of a query with this option.
+  Map<String, @Nullable Object> addTo(Map<String, ? extends @Nullable Object> query) {
+    Map<String, @Nullable Object> all = new LinkedHashMap<>(query);
+    if (allowed) {
+      all.put("allowOrphans", "true");
+    }
+    return all;
+  }
+}
