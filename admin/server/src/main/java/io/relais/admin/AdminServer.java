@@ -27,6 +27,8 @@ import io.relais.admin.calls.TimelineCalls;
 import io.relais.admin.calls.TraceCalls;
 import io.relais.admin.calls.UserCalls;
 import io.relais.admin.declared.DeclarationCalls;
+import io.relais.admin.declared.DeclaredChangeHeader;
+import io.relais.admin.declared.DeclaredLookupCalls;
 import io.relais.admin.monitor.MachineMeters;
 import io.relais.admin.monitor.Measures;
 import io.relais.admin.monitor.Members;
@@ -44,6 +46,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.access.Loopback;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
 import io.relais.broker.listener.ServerTls;
 import io.relais.broker.listener.TlsSettings;
@@ -219,6 +222,9 @@ public final class AdminServer implements AdminListener {
     new MetricsCalls(pulse, questions).addTo(operations);
     node.api().configuration().addTo(operations);
     node.features().addRoutesTo(operations);
+    DocumentStore documents = DocumentStore.of(broker);
+    new DeclaredLookupCalls(documents, node.api().configuration()).addTo(operations);
+    new DeclaredChangeHeader(documents, node.api().configuration(), tokens, operations).install();
     var document = new OpenApi.Document(operations, node.options().version());
     operations
         .open("GET", "/api/v1/openapi.json", "This document")

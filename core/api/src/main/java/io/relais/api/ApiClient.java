@@ -7,6 +7,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -43,6 +45,10 @@ public final class ApiClient implements AutoCloseable {
   /// In a cluster, this header names the node that has received the request.
   public static final String NODE_HEADER = "Relais-Node";
 
+  /// This header lists the declared entries that a request has changed, like `users/ann,
+  /// users/bob`. The names are percent-encoded. A list that is too long ends with `...`.
+  public static final String DECLARED_HEADER = "Relais-Declared";
+
   private static final Duration LONG_PATIENCE = Duration.ofMinutes(5);
   private static final String DATA = "data:";
   private static final String EVENT = "event:";
@@ -54,6 +60,7 @@ public final class ApiClient implements AutoCloseable {
   private volatile @Nullable String node;
   private volatile boolean cluster;
   private final Set<String> missing = new ConcurrentSkipListSet<>();
+  private final Set<String> changedDeclaredEntries = new CopyOnWriteArraySet<>();
 
   /// @param base like `http://127.0.0.1:18083`
   public ApiClient(URI base) {
@@ -111,6 +118,12 @@ public final class ApiClient implements AutoCloseable {
   /// The nodes that were missing in any answer so far.
   public List<String> missing() {
     return List.copyOf(missing);
+  }
+
+  /// The declared entries that the requests so far have changed, like `users/ann`. The next `relais
+  /// ctl apply` will undo those changes.
+  public List<String> changedDeclaredEntries() {
+    return List.copyOf(changedDeclaredEntries);
   }
 
   /// Signs in; calls have the session's token from now on.
@@ -197,7 +210,9 @@ public final class ApiClient implements AutoCloseable {
   private <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> handler)
       throws IOException {
     try {
-      return http.send(request, handler);
+      HttpResponse<T> response = http.send(request, handler);
+      response.headers().firstValue(DECLARED_HEADER).ifPresent(this::recordDeclaredEntries);
+      return response;
     } catch (ConnectException | HttpConnectTimeoutException e) {
       throw new IOException(
           "Nothing answers at " + base + "; is the node running, and is this its URL?", e);
@@ -223,6 +238,12 @@ public final class ApiClient implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("Interrupted while waiting for " + base, e);
+    }
+  }
+
+  private void recordDeclaredEntries(String header) {
+    for (String entry : header.split(",", -1)) {
+      changedDeclaredEntries.add(URLDecoder.decode(entry.strip(), StandardCharsets.UTF_8));
     }
   }
 

@@ -100,6 +100,23 @@ public record Operation(
     return unbounded ? null : path.segments().get(AREA) + (looks ? ":read" : ":write");
   }
 
+  Operation withHandler(Handler replacement) {
+    return new Operation(
+        method,
+        path,
+        summary,
+        role,
+        looks,
+        unbounded,
+        queries,
+        body,
+        result,
+        place,
+        change,
+        status,
+        replacement);
+  }
+
   Set<String> queryNames() {
     List<String> names = new ArrayList<>();
     queries.forEach(query -> names.add(query.name()));

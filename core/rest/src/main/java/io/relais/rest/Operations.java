@@ -7,6 +7,7 @@ import io.relais.rest.Operation.Query;
 import io.relais.rest.Operation.Result;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// All calls of the API.
@@ -193,6 +194,24 @@ public final class Operations {
   /// A call that needs no token.
   public Draft open(String method, String path, String summary) {
     return new Draft(method, path, null, summary);
+  }
+
+  /// @param path as it was added, like `/api/v1/users/{username}`
+  /// @return null if the node has no such endpoint
+  public @Nullable Operation find(String method, String path) {
+    return all.stream()
+        .filter(
+            operation -> operation.method().equals(method) && operation.path().text().equals(path))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Wraps the handler of an endpoint. Does nothing if the node runs without its feature.
+  public void wrap(String method, String path, UnaryOperator<Handler> wrapper) {
+    Operation operation = find(method, path);
+    if (operation != null) {
+      all.set(all.indexOf(operation), operation.withHandler(wrapper.apply(operation.handler())));
+    }
   }
 
   public List<Operation> all() {

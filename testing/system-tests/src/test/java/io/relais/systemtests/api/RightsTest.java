@@ -115,6 +115,7 @@ class RightsTest {
       POST tenants/{name}/release | administrator | no scopes
       GET declaration | administrator | no scopes
       PUT declaration | administrator | no scopes
+      POST declared/lookup | viewer | declared:read
       DELETE authorization/cache | operator | authorization:write
       DELETE queues/{name} | operator | queues:write
       GET streams | viewer | streams:read

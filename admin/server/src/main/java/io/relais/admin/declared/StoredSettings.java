@@ -1,0 +1,66 @@
+package io.relais.admin.declared;
+
+import io.relais.node.ConfigurationCalls;
+import io.relais.node.declared.Declarable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/// A snapshot of the settings that the API has set, split into the entries that a declaration
+/// tracks: `limits.queue-messages`, `tenants.acme` or `webhooks[office]`.
+final class StoredSettings {
+  private static final String WEBHOOKS = "webhooks";
+
+  private final ConfigurationCalls configuration;
+  private final Map<String, JsonNode> maskedValues;
+
+  StoredSettings(ConfigurationCalls configuration) {
+    this.configuration = configuration;
+    maskedValues = configuration.maskedValues();
+  }
+
+  /// The value of each entry, including its secrets. Use the values only to compare them.
+  Map<String, JsonNode> valuesByEntry() {
+    Map<String, JsonNode> values = new HashMap<>();
+    maskedValues.forEach(
+        (setting, masked) -> {
+          boolean hasSecret = masked.toString().contains(Declarable.KEPT);
+          JsonNode value = hasSecret ? configuration.unmasked(setting, masked) : masked;
+          if (setting.equals(WEBHOOKS)) {
+            value.forEach(webhook -> values.put(webhookEntry(webhook), webhook));
+          } else {
+            values.put(setting, value);
+          }
+        });
+    return values;
+  }
+
+  /// The entries that a setting may belong to: the setting itself and the sections around it.
+  List<String> entriesOf(String setting) {
+    List<String> entries = new ArrayList<>(List.of(setting));
+    // Limits the work for a long name. No entry is nested this deeply.
+    String[] parts = setting.split("\\.", 8);
+    for (int count = 1; count < parts.length; count++) {
+      entries.add(String.join(".", List.of(parts).subList(0, count)));
+    }
+    if (parts[0].equals(WEBHOOKS) && maskedValues.containsKey(WEBHOOKS)) {
+      JsonNode webhooks = maskedValues.get(WEBHOOKS);
+      for (int index = 0; index < webhooks.size(); index++) {
+        if (parts.length == 1 || parts[1].equals(Integer.toString(index))) {
+          entries.add(webhookEntry(webhooks.get(index)));
+        }
+      }
+    }
+    return entries;
+  }
+
+  private static String webhookEntry(JsonNode webhook) {
+    return webhookEntry(webhook.path("name").asString(""));
+  }
+
+  static String webhookEntry(String name) {
+    return WEBHOOKS + "[" + name + "]";
+  }
+}
