@@ -58,6 +58,9 @@ class FromGitTest {
           relais ctl apply site --check
           relais ctl export out
           relais ctl apply out --check
+          relais ctl keys remove 0123456789abcdef 2>warning >/dev/null
+          sed 's/^/stderr: /' warning
+          relais ctl apply site
           printf 'users:\\n  eve: { password: long-enough }\\n  zoe: { pasword: abc }' >site/more.yml
           relais ctl apply site || echo code $?
           """
@@ -69,6 +72,8 @@ class FromGitTest {
               "Applied.",
               "No difference.",
               "No difference.",
+              "stderr: relais: declared in files: api-keys/0123456789abcdef. The next 'relais ctl apply' will undo this change",
+              "add api-keys 0123456789abcdef",
               "site/more.yml:3: users.zoe.pasword is unknown",
               "code 1")
           .doesNotContain("secret of ann", KEY);

@@ -131,8 +131,17 @@ final class ApiOptions {
       work.with(api);
     } finally {
       api.askOnly(null);
+      warnOfDeclared(api.changedDeclaredEntries());
     }
     warnOfMissing(api.missing());
+  }
+
+  private void warnOfDeclared(List<String> entries) {
+    if (!entries.isEmpty()) {
+      warn(
+          "declared in files: %s. The next 'relais ctl apply' will undo this change"
+              .formatted(String.join(", ", entries)));
+    }
   }
 
   private void warnOfMissing(List<String> nodes) {
