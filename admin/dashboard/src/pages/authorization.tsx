@@ -24,6 +24,7 @@ import {
   toast,
 } from "../ui";
 import { CopyToStore } from "./copy-to-store";
+import { DeclaredWarning } from "./declared";
 import { RuleAsk } from "./rule-ask";
 import { Differences, summed } from "./rule-differences";
 import { RuleForm } from "./rule-form";
@@ -87,6 +88,7 @@ export default function Authorization() {
   return (
     <Page title={t().frame.pages.authorization} about={words.about} actions={mayAdd}>
       {asked.failure && <Problem of={asked.failure} onRetry={asked.refresh} />}
+      <DeclaredWarning kind="access-rules" />
       {where.data && (
         <CopyToStore
           text={words.configured(cut(where.data))}
@@ -329,6 +331,7 @@ function Save({
           void save.run();
         }}
       >
+        <DeclaredWarning kind="access-rules" />
         {theirs.failure && <Problem of={theirs.failure} onRetry={theirs.refresh} />}
         {save.failure && <TrialFailure of={save.failure} />}
         {!theirs.data && !theirs.failure && <Loading />}

@@ -6,6 +6,7 @@ import { t } from "../text";
 import { Button, Dialog, FormActions, Problem, SelectField, TextField } from "../ui";
 import { draft, put, without } from "./configuration-draft";
 import { Effect, Meaning } from "./configuration-plan";
+import { DeclaredWarning } from "./declared";
 
 /** Kinds of values, by the type that the API tells. */
 function choices(type: string): string[] | null {
@@ -71,6 +72,7 @@ export function Edit({ of, onClose }: { of: ConfigurationKey; onClose(): void })
         <p class="quiet" lang="en">
           <Meaning of={of.meaning} />
         </p>
+        <DeclaredWarning kind="settings" name={of.key} />
         {action.failure && !error && <Problem of={action.failure} />}
         {options ? (
           <SelectField
@@ -231,6 +233,7 @@ function EditJson({
         }}
       >
         <p class="quiet">{about}</p>
+        <DeclaredWarning kind="settings" name={key.trim()} />
         {action.failure && !atField && <Problem of={action.failure} />}
         {name === undefined && (
           <TextField label={words.key} value={key} onInput={setKey} list={known ?? []} mono required autofocus />

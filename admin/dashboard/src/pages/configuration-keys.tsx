@@ -9,6 +9,7 @@ import { Badge, Button, Card, Empty, Loading, Problem, SearchField, Select } fro
 import { draft, written } from "./configuration-draft";
 import { Edit, EditList, EditOther, listMaySet } from "./configuration-edit";
 import { Effect, Meaning } from "./configuration-plan";
+import { DeclaredBadge } from "./declared";
 
 type Show = "all" | "changed" | "settable" | "pending";
 
@@ -161,6 +162,7 @@ function Key({ of, onEdit }: { of: ConfigurationKey; onEdit(): void }) {
       <div class="key-from stack-s">
         <span class="row">
           <Origin of={of} />
+          {of.origin === "api" && <DeclaredBadge kind="settings" name={of.key} />}
           <Effect of={of.effect} calm />
         </span>
         {of.whyNot && may("administrator") && (

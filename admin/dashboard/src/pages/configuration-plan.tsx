@@ -5,6 +5,7 @@ import type { ConfigurationChange, ConfigurationResult } from "../api/types";
 import { useAction } from "../api/use";
 import { t } from "../text";
 import { Badge, Dialog, FormActions, Loading, Notice, Problem, toast, type Tone } from "../ui";
+import { DeclaredWarning } from "./declared";
 import "./configuration.css";
 
 const EFFECTS: Record<string, Tone> = { now: "good", connect: "accent", listener: "warn", restart: "warn" };
@@ -94,6 +95,7 @@ export function Plan({
         }}
       >
         {about && <div>{about}</div>}
+        {plan && <DeclaredWarning kind="settings" name={plan.changes.map((change) => change.key)} />}
         {failure && <Problem of={failure} />}
         {!plan && !failure && <Loading />}
         {!plan && failure && wanted && <Changes of={wanted} failure={failure} />}

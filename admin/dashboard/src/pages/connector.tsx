@@ -8,6 +8,7 @@ import type { Paged } from "../api/use";
 import { t } from "../text";
 import { num } from "../text/format";
 import { Badge, Button, Card, Empty, Facts, Name, Notice, Page, SelectField, State, Time, Unanswered, visible } from "../ui";
+import { DeclaredBadge } from "./declared";
 import type { Editor } from "./entry/editor";
 import { useTest } from "./entry/test";
 import { FailureActions } from "./failures";
@@ -78,7 +79,7 @@ export function Connectors({
     >
       <Unanswered of={of} known={of.known} />
       {of.items.toSorted((one, other) => Number(other.failing) - Number(one.failing)).map((one) => (
-        <Connector key={one.name} of={one} editor={editor} />
+        <Connector key={one.name} kind={kind} of={one} editor={editor} />
       ))}
       {of.items.length > 0 ? (
         <Card title={words.another}>
@@ -113,7 +114,7 @@ function unused(name: string, taken: readonly ConnectorState[]): string {
   return free;
 }
 
-function Connector({ of, editor }: { of: ConnectorState; editor?: Editor }) {
+function Connector({ kind, of, editor }: { kind: "bridges" | "sources"; of: ConnectorState; editor?: Editor }) {
   const test = useTest(() => call("POST /bridges/{name}/test", { path: { name: of.name } }));
   const words = t().connectors;
   const [tone, state] = of.failing
@@ -131,6 +132,7 @@ function Connector({ of, editor }: { of: ConnectorState; editor?: Editor }) {
       title={
         <>
           {of.name} <Badge>{TYPES[of.type] ?? of.type}</Badge>
+          <DeclaredBadge kind={kind} name={of.name} />
         </>
       }
       actions={

@@ -26,6 +26,7 @@ import {
   TextField,
 } from "../ui";
 import { CreatedKeys } from "./created-keys";
+import { DeclaredBadge, DeclaredWarning } from "./declared";
 import { RowButtons } from "./row-buttons";
 import { grouped, scopesOf } from "./scopes";
 import { ROOT } from "../root";
@@ -39,7 +40,16 @@ export default function Keys() {
   const keys = usePaged((page, signal) => call("GET /keys", { query: page, signal }), [], 15_000);
   const [adding, setAdding] = useState(false);
   const columns: Column<Key>[] = [
-    { key: "name", title: t().common.name, cell: (key) => <Name of={key.name} /> },
+    {
+      key: "name",
+      title: t().common.name,
+      cell: (key) => (
+        <>
+          <Name of={key.name} />
+          <DeclaredBadge kind="api-keys" name={key.id ?? ""} />
+        </>
+      ),
+    },
     {
       key: "role",
       title: t().common.role,
@@ -50,7 +60,7 @@ export default function Keys() {
     {
       key: "scopes",
       title: words.scopes,
-      width: "26%",
+      width: "20%",
       wide: true,
       cell: (key) =>
         key.scopes ? (
@@ -104,6 +114,7 @@ export default function Keys() {
                     <CreatedKeys by={`key:${key.id}`} onChange={(on) => (revokeKeys = on)} />
                   </>
                 ),
+                warning: <DeclaredWarning kind="api-keys" name={key.id ?? ""} />,
                 verb: t().common.remove,
                 done: words.removed(cut(key.name ?? "", 40)),
                 act: () => call("DELETE /keys/{id}", { path: { id: key.id ?? "" }, query: { revokeKeys } }),

@@ -22,6 +22,7 @@ import {
   Problem,
   State,
 } from "../ui";
+import { DeclaredBadge } from "./declared";
 import { type Editor, useEditor } from "./entry/editor";
 import { Snippet } from "./snippet";
 
@@ -89,6 +90,7 @@ function One({ of, editor }: { of: Listener; editor: Editor }) {
       actions={
         <>
           <Badge>{transports[of.transport] ?? of.transport}</Badge>
+          <DeclaredBadge kind="listeners" />
           <CopyButton text={url} />
           {editor.buttons(of.name)}
         </>

@@ -8,6 +8,7 @@ import { usePaged } from "../api/use";
 import { t } from "../text";
 import { bytes, num } from "../text/format";
 import { Button, Card, type Column, Command, confirm, cut, Dialog, Empty, Facts, List, Name, Notice, Page } from "../ui";
+import { DeclaredBadge } from "./declared";
 import { useEditor } from "./entry/editor";
 import { Snippet } from "./snippet";
 
@@ -60,7 +61,7 @@ function NamedQueues() {
         label={words.queues}
         rowKey={subscription}
         onOpen={onOpen}
-        columns={columns(onOpen, words.waiting)}
+        columns={columns("queues", onOpen, words.waiting)}
         empty={
           <Empty icon={Layers} title={words.noQueues}>
             <p>{words.noQueuesText}</p>
@@ -112,7 +113,7 @@ function Streams() {
         label={words.streams}
         rowKey={(one) => one.name}
         onOpen={onOpen}
-        columns={columns(onOpen, words.stored)}
+        columns={columns("streams", onOpen, words.stored)}
         empty={
           <Empty icon={Rewind} title={words.noStreams}>
             <p>{words.noStreamsText}</p>
@@ -138,16 +139,20 @@ function Streams() {
 }
 
 /** @param messages what the number of messages is called */
-function columns<T extends Row>(onOpen: (row: T) => void, messages: string): Column<T>[] {
+function columns<T extends Row>(kind: "queues" | "streams", onOpen: (row: T) => void, messages: string): Column<T>[] {
   const common = t().common;
   return [
     {
       key: "name",
       title: common.name,
       cell: (one) => (
-        <Button kind="link" onClick={() => onOpen(one)}>
-          <Name of={one.name} />
-        </Button>
+        <>
+          <Button kind="link" onClick={() => onOpen(one)}>
+            <Name of={one.name} />
+          </Button>
+          {/* A client can create a queue with the same name and another filter. */}
+          {(!("configured" in one) || one.configured) && <DeclaredBadge kind={kind} name={one.name} />}
+        </>
       ),
     },
     { key: "filter", title: common.filter, cell: (one) => <Name of={one.filter} mono /> },

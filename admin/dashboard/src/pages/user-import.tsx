@@ -1,5 +1,5 @@
 import { useId, useState } from "preact/hooks";
-import { call } from "../api/call";
+import { send as request } from "../api/call";
 import type { UsersImported } from "../api/types";
 import { useAction } from "../api/use";
 import { t } from "../text";
@@ -35,11 +35,15 @@ export function UserImport({ onImported, onClose }: { onImported(): void; onClos
   const [format, setFormat] = useState<Format>("csv");
   const [replace, setReplace] = useState(false);
   const [seen, setSeen] = useState<UsersImported | null>(null);
-  const send = async (of: File, as: Format, over: boolean, dryRun: boolean) =>
-    call("POST /users/import", {
+  const [changesDeclared, setChangesDeclared] = useState(false);
+  const send = async (of: File, as: Format, over: boolean, dryRun: boolean) => {
+    const response = await request("POST /users/import", {
       query: { format: as, replace: over, dryRun },
       raw: { type: TYPES[as], content: of.bytes },
     });
+    setChangesDeclared(response.headers.has("Relais-Declared"));
+    return (await response.json()) as UsersImported;
+  };
   const look = useAction(async (of: File, as: Format, over: boolean) => {
     setSeen(null);
     setSeen(await send(of, as, over, true));
@@ -125,6 +129,7 @@ export function UserImport({ onImported, onClose }: { onImported(): void; onClos
             <Notice tone={seen.refused > 0 ? "warn" : "good"}>
               {(seen.dryRun ? words.would : words.did)(num(seen.added), num(seen.replaced), num(seen.refused))}
             </Notice>
+            {changesDeclared && <Notice tone="warn">{t().declared.warningForSeveral}</Notice>}
             {seen.refusals.length > 0 && (
               <ol class="boxed refusals" tabIndex={0} aria-label={words.refusals}>
                 {seen.refusals.slice(0, REFUSALS_MAX).map((one) => (

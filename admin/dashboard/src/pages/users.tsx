@@ -25,6 +25,7 @@ import {
   toast,
 } from "../ui";
 import { CopyToStore } from "./copy-to-store";
+import { DeclaredBadge, DeclaredWarning } from "./declared";
 import { LoginTimeNotice } from "./login-time";
 import { RowButtons } from "./row-buttons";
 import { UserImport } from "./user-import";
@@ -47,7 +48,12 @@ export default function Users() {
     {
       key: "username",
       title: t().common.username,
-      cell: (user) => <Name of={user.username} />,
+      cell: (user) => (
+        <>
+          <Name of={user.username} />
+          <DeclaredBadge kind="users" name={user.username} />
+        </>
+      ),
     },
     {
       key: "groups",
@@ -89,6 +95,7 @@ export default function Users() {
                       await confirm({
                         title: words.removeTitle,
                         text: <p>{words.removeText(cut(user.username))}</p>,
+                        warning: <DeclaredWarning kind="users" name={user.username} />,
                         verb: t().common.remove,
                         done: words.removed(cut(user.username, 40)),
                         act: () => call("DELETE /users/{username}", { path: { username: user.username } }),
@@ -204,6 +211,7 @@ function UserForm({ user, onDone, onClose }: { user?: User; onDone(username: str
           }
         }}
       >
+        {user && <DeclaredWarning kind="users" name={user.username} />}
         {failure && !atField && <Problem of={failure} />}
         {!user && (
           <TextField

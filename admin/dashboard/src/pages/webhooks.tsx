@@ -8,6 +8,7 @@ import { query, setQuery } from "../route";
 import { t } from "../text";
 import { num } from "../text/format";
 import { A, Ago, Badge, Button, Card, Dialog, Empty, Facts, List, Name, Notice, Page, State, Time, visible } from "../ui";
+import { DeclaredBadge } from "./declared";
 import { type Editor, useEditor } from "./entry/editor";
 import { useTest } from "./entry/test";
 import { FailureActions } from "./failures";
@@ -53,9 +54,12 @@ export default function Webhooks() {
               title: t().common.name,
               width: "10rem",
               cell: (one) => (
-                <A href={here("webhook", keyOf(one))}>
-                  <Name of={one.name} />
-                </A>
+                <>
+                  <A href={here("webhook", keyOf(one))}>
+                    <Name of={one.name} />
+                  </A>
+                  <DeclaredBadge kind="webhooks" name={one.name} />
+                </>
               ),
             },
             { key: "state", title: t().common.state, width: "8rem", cell: (one) => <HowIs of={one} /> },

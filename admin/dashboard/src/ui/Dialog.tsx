@@ -88,6 +88,8 @@ type Question = {
   title: string;
   /** What will be gone. */
   text: ComponentChildren;
+  /** A notice above the text. */
+  warning?: ComponentChildren;
   /** The verb that does it. */
   verb: string;
   /** What is said once it is done. */
@@ -148,6 +150,7 @@ function Asked({ ask }: { ask: Question }) {
           }
         }}
       >
+        {ask.warning}
         <div>{ask.text}</div>
         {failure && <Problem of={failure} />}
         <FormActions onCancel={ask.close} verb={ask.verb} kind="destroy" busy={busy} />

@@ -5,6 +5,7 @@ import { may } from "../../api/session";
 import { useAsked } from "../../api/use";
 import { t } from "../../text";
 import { Button, confirm, Dialog, Unanswered } from "../../ui";
+import { DeclaredWarning } from "../declared";
 import { EntryForm } from "./form";
 import { change, readSection, type Saved, type Section } from "./sections";
 
@@ -29,6 +30,7 @@ export function useEditor(section: Section, onChanged: () => void): Editor {
     confirm({
       title: t().telemetry.removeOne(saved.name),
       text: words.removeText,
+      warning: <DeclaredWarning kind={section} name={saved.name} />,
       verb: t().common.remove,
       act: () => change(section, saved, null).then(refresh),
     });
@@ -51,6 +53,7 @@ export function useEditor(section: Section, onChanged: () => void): Editor {
     },
     dialog: open && (
       <Dialog title={open.saved ? t().entries.edit(open.saved.name) : words.add} onClose={close}>
+        <DeclaredWarning kind={section} name={open.saved?.name ?? ""} />
         <Unanswered of={asked} known={!!asked.data} />
         {asked.data && <EntryForm section={section} of={asked.data} saved={open.saved} onSaved={refresh} onClose={close} />}
       </Dialog>

@@ -5,6 +5,7 @@ import type { DiscoveredDevice, DiscoveredDeviceEntity, RuleDefinitionCondition,
 import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
 import { Dialog, FormActions, Name, Problem, SelectField, TextField, toast } from "../../ui";
+import { DeclaredWarning } from "../declared";
 import { type AlarmDraft, definitionOf, draftOf } from "../telemetry/draft";
 import { DurationField, NumberField } from "../telemetry/form-parts";
 import { allRules } from "../telemetry/shared";
@@ -141,6 +142,7 @@ export function AlarmDialog({ device, entity, onClose }: Props): JSX.Element {
         <p>
           <Name of={entity.name} /> · <strong>{reading(entity.value, entity.unit, statesOf(entity))}</strong>
         </p>
+        {entity.history && <DeclaredWarning kind="data-rules" name={entity.history.measurement} />}
         <AlarmFields of={draft} states={statesOf(entity)} set={set} />
         <TextField label={words.alarmText} value={name} onInput={setOwnName} required />
         <ChannelChoice of={draft.channels} onChange={(channels) => set({ channels })} />

@@ -9,6 +9,7 @@ import { ROOT } from "../../root";
 import { go } from "../../route";
 import { t } from "../../text";
 import { Button, Card, CheckField, Command, confirm, cut, Name, Notice, Page, Problem, Unanswered } from "../../ui";
+import { DeclaredWarning } from "../declared";
 import { Grip } from "./grip";
 import { Health } from "./health";
 import { byRoom, moved } from "./layout";
@@ -30,9 +31,10 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
     asked.refresh();
   };
   const change = useAction(save);
+  const warning = <DeclaredWarning kind="boards" name={name} />;
   const remove = async (): Promise<void> => {
     const act = (): Promise<unknown> => call("DELETE /boards/{name}", { path });
-    if (await confirm({ title: t().telemetry.removeOne(cut(name)), text: words.removeBoardText, verb: t().common.remove, act })) {
+    if (await confirm({ title: t().telemetry.removeOne(cut(name)), text: words.removeBoardText, warning, verb: t().common.remove, act })) {
       go("/boards");
     }
   };
@@ -67,6 +69,7 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
       {board?.start && !isEditing && <Health />}
       <Unanswered of={asked} known={!!board} />
       {change.failure && <Problem of={change.failure} />}
+      {isEditing && warning}
       {board && isEditing && (
         <Card>
           <div class="stack">

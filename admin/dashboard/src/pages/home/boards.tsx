@@ -5,6 +5,7 @@ import { useAsked } from "../../api/use";
 import { at } from "../../route";
 import { t } from "../../text";
 import { A, Badge, Button, cut, Empty, Name, Page, Unanswered } from "../../ui";
+import { DeclaredBadge } from "../declared";
 import "./home.css";
 
 export default function Boards(): JSX.Element {
@@ -31,6 +32,7 @@ export default function Boards(): JSX.Element {
             <div class="row">
               {one.start && <Badge tone="accent">{words.startPage}</Badge>}
               {one.shared && <Badge>{words.link}</Badge>}
+              <DeclaredBadge kind="boards" name={one.name ?? ""} />
             </div>
           </li>
         ))}

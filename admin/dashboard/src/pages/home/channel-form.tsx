@@ -7,6 +7,7 @@ import { useAction } from "../../api/use";
 import { ROOT } from "../../root";
 import { language, LANGUAGES, t } from "../../text";
 import { Button, CheckField, cut, Dialog, FormActions, Notice, Problem, SelectField, TextField } from "../../ui";
+import { DeclaredWarning } from "../declared";
 import { submitting } from "./submitting";
 
 type Kind = Channel["type"];
@@ -51,6 +52,7 @@ export function ChannelDialog({ of, taken, onSaved, onClose }: Props): JSX.Eleme
   return (
     <Dialog title={of ? cut(name) : words.addChannel} onClose={onClose}>
       <form class="form" onSubmit={submitting(() => sending.run(false))}>
+        {of && <DeclaredWarning kind="channels" name={name} />}
         <SelectField
           label={words.service}
           hint={words.services[body.type].hint}

@@ -6,6 +6,7 @@ import type { Channel } from "../../api/types";
 import { type Asked, useAsked } from "../../api/use";
 import { t } from "../../text";
 import { Button, Card, CheckField, confirm, cut, Name, Notice, Unanswered } from "../../ui";
+import { DeclaredBadge, DeclaredWarning } from "../declared";
 import { ChannelDialog } from "./channel-form";
 import "./home.css";
 
@@ -52,6 +53,7 @@ export function Channels(): JSX.Element {
     await confirm({
       title: t().telemetry.removeOne(cut(name)),
       text: words.removeChannel,
+      warning: <DeclaredWarning kind="channels" name={name} />,
       verb: t().common.remove,
       act: () => call("DELETE /channels/{name}", { path: { name } }),
     });
@@ -66,6 +68,7 @@ export function Channels(): JSX.Element {
           <div class="home-line" key={one.name}>
             <div>
               <strong>{one.name}</strong> · {words.services[one.type].name} {one.to && <Name of={one.to} mono />}
+              <DeclaredBadge kind="channels" name={one.name ?? ""} />
               {one.problem && <Notice tone="bad">{one.problem}</Notice>}
             </div>
             <div class="row">

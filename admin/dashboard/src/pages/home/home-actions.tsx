@@ -7,6 +7,7 @@ import { useAction, useAsked } from "../../api/use";
 import { at, go } from "../../route";
 import { t } from "../../text";
 import { Button, cut, Dialog, FormActions, Notice, Problem, TextField, toast, Unanswered } from "../../ui";
+import { DeclaredWarning } from "../declared";
 import { tilesOf } from "./layout";
 import { NamesDialog } from "./names-form";
 import { submitting } from "./submitting";
@@ -92,6 +93,7 @@ function BoardDialog({ filter, onClose }: { filter: string; onClose: () => void 
         <Unanswered of={asked} known={!!asked.data} />
         {lacksHistory && <Notice tone="warn">{words.lacksHistory}</Notice>}
         <TextField label={words.board} hint={words.boardHint} value={typed} onInput={setTyped} required />
+        <DeclaredWarning kind="boards" name={typed.trim()} />
         {saving.failure && <Problem of={saving.failure} />}
         <FormActions onCancel={onClose} verb={t().common.save} busy={saving.busy} disabled={proposed.length === 0} />
       </form>

@@ -9,6 +9,7 @@ import { at } from "../../route";
 import { t } from "../../text";
 import { duration } from "../../text/format";
 import { A, Button, confirm, cut, Dialog, Empty, FormActions, Problem, TextField, Unanswered } from "../../ui";
+import { DeclaredWarning } from "../declared";
 import { type AlarmDraft, definitionOf, draftOf, secondsOf } from "../telemetry/draft";
 import { allRules } from "../telemetry/shared";
 import { AlarmFields, conflict } from "./alarm-form";
@@ -64,7 +65,8 @@ export function SetAlarms(): JSX.Element {
     const { name, field, channels } = one.draft;
     const condition = { status: active.data && !active.failure ? "ok" : "unknown", alarms: isActive(one) ? [t().system.isActive] : [] } as const;
     const title = t().telemetry.removeOne(cut(name));
-    const remove = (): Promise<boolean> => confirm({ title, text: sentence(one), verb: t().common.remove, act: () => replace(one, []) });
+    const warning = <DeclaredWarning kind="data-rules" name={one.rule} />;
+    const remove = (): Promise<boolean> => confirm({ title, text: sentence(one), warning, verb: t().common.remove, act: () => replace(one, []) });
     return (
       <li class={cardClass(condition)} key={`${one.rule}/${name}`}>
         <h2 class="home-title">{cut(name)}</h2>
@@ -110,6 +112,7 @@ function Editing({ of, onClose }: { of: SetAlarm; onClose: () => void }): JSX.El
   return (
     <Dialog title={cut(of.draft.name)} onClose={onClose}>
       <form class="form" onSubmit={submitting(() => alarms && saving.run(alarms))}>
+        <DeclaredWarning kind="data-rules" name={of.rule} />
         <AlarmFields of={draft} states={of.states} set={set} />
         <TextField label={t().home.alarmText} value={draft.name} onInput={(name) => set({ name })} required />
         <ChannelChoice of={draft.channels} onChange={(channels) => set({ channels })} />

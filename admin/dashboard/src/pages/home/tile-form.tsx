@@ -1,4 +1,4 @@
-import type { JSX } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import { LayoutGrid } from "lucide";
 import { call } from "../../api/call";
@@ -8,6 +8,7 @@ import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
 import { duration } from "../../text/format";
 import { Button, CheckField, cut, Dialog, FormActions, Problem, SelectField, TextField, toast } from "../../ui";
+import { DeclaredWarning } from "../declared";
 import { numberOf } from "../telemetry/draft";
 import { LENGTHS, localZone, type Range } from "../telemetry/view";
 import { sizeOf } from "./layout";
@@ -25,7 +26,7 @@ export function charting(aggregate: string, range: Range): Pick<BoardTile, "kind
 type DialogProps = {
   of: BoardTile;
   title: string;
-  children?: JSX.Element;
+  children?: ComponentChildren;
   onSave: (tile: BoardTile) => Promise<void>;
   onClose: () => void;
 };
@@ -130,6 +131,7 @@ function Adding({ of, stored, onClose }: AddProps & { onClose: () => void }): JS
   return (
     <TileDialog of={tile} title={words.addToBoard} onSave={save} onClose={onClose}>
       <TextField label={words.board} hint={words.boardHint} list={items.map((one) => one.name ?? "")} value={typed} onInput={setChosen} required />
+      <DeclaredWarning kind="boards" name={typed.trim()} />
     </TileDialog>
   );
 }

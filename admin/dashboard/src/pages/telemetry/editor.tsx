@@ -5,6 +5,7 @@ import type { RuleDefinition } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
 import { CheckField, Dialog, FormActions, Loading, Problem, SelectField, TextField, toast } from "../../ui";
+import { DeclaredWarning } from "../declared";
 import { type AlarmDraft, definitionOf, type Draft, draftOf, secondsOf } from "./draft";
 import { DurationField, Entries, ListField, More, NumberField, type Part } from "./form-parts";
 import { ComputedFields, Conditions, PayloadLayout } from "./payload-form";
@@ -94,6 +95,7 @@ export function RuleEditor({
           void (rule && saving.run(rule));
         }}
       >
+        {!isNew && <DeclaredWarning kind="data-rules" name={name} />}
         <div class="telemetry-head">
           <TextField
             label={t().common.name}

@@ -24,6 +24,7 @@ import {
   Unanswered,
   visible,
 } from "../../ui";
+import { DeclaredBadge, DeclaredWarning } from "../declared";
 import { useRates } from "../rates";
 import { FailedMessages, reasonName } from "../failures";
 import { PendingDeletions } from "./deletions";
@@ -53,12 +54,14 @@ export default function Rule({ name = "" }: Record<string, string>) {
   const [editing, setEditing] = useState(false);
   const remove = async () => {
     const act = () => call("DELETE /rules/{name}", { path: { name } });
-    if (await confirm({ title: words.removeOne(name), text: words.removeRuleText, verb: t().common.remove, act })) {
+    const warning = <DeclaredWarning kind="data-rules" name={name} />;
+    if (await confirm({ title: words.removeOne(name), text: words.removeRuleText, warning, verb: t().common.remove, act })) {
       go("/rules");
     }
   };
   const actions = rule && (
     <>
+      <DeclaredBadge kind="data-rules" name={name} />
       {rule.received > rule.failed && destinations(rule.definition).includes(HISTORY) && (
         <Button icon={ChartLine} href={addressOf({ charts: [{ measurement: name, field: "", tags: [] }] })}>
           {words.openHistory}

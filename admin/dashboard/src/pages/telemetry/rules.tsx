@@ -8,6 +8,7 @@ import { at, go } from "../../route";
 import { t } from "../../text";
 import { num, pace } from "../../text/format";
 import { A, Ago, Button, Card, List, Name, Page, State } from "../../ui";
+import { DeclaredBadge } from "../declared";
 import { useRates } from "../rates";
 import { RuleEditor } from "./editor";
 import { destinations, HowToBegin, REFRESH_MILLIS } from "./shared";
@@ -44,12 +45,22 @@ export default function Rules() {
           rowKey={(one) => one.name}
           href={href}
           columns={[
-            { key: "name", title: t().common.name, width: "7rem", cell: (one) => <A href={href(one)}>{one.name}</A> },
+            {
+              key: "name",
+              title: t().common.name,
+              width: "10rem",
+              cell: (one) => (
+                <>
+                  <A href={href(one)}>{one.name}</A>
+                  <DeclaredBadge kind="data-rules" name={one.name} />
+                </>
+              ),
+            },
             { key: "state", title: t().common.state, width: "7.5rem", cell: (one) => <RuleState of={one} /> },
             {
               key: "filter",
               title: t().common.filter,
-              width: "16rem",
+              width: "13rem",
               wide: true,
               cell: (one) => <Name of={one.definition.filter} mono />,
             },

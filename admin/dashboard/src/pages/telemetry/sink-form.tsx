@@ -5,6 +5,7 @@ import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
 import { keyHints } from "../../text/key-hints";
 import { CheckField, Dialog, FormActions, Loading, Notice, Problem, SelectField, TextField, toast } from "../../ui";
+import { DeclaredWarning } from "../declared";
 import { isPlain, KeyFields } from "../entry/fields";
 import { FileLines } from "../entry/file-lines";
 import { type Entry, withValue, yaml } from "../entry/values";
@@ -99,6 +100,7 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
         void saving.run();
       }}
     >
+      {saved && <DeclaredWarning kind="sinks" name={saved.name} />}
       <div class="grid-2">
         <TextField
           label={t().common.name}

@@ -22,6 +22,7 @@ import {
   State,
   Unanswered,
 } from "../../ui";
+import { DeclaredBadge, DeclaredWarning } from "../declared";
 import { useRates } from "../rates";
 import { Figures, LastError, TYPES } from "../connector";
 import { useTest } from "../entry/test";
@@ -88,6 +89,7 @@ function Sink({ of, rate, isNew, onChanged }: { of: TelemetrySink; rate: string;
     confirm({
       title: words.removeOne(name),
       text: of.rules.length > 0 ? words.sinkInUse(of.rules.join(", ")) : words.removeSinkText,
+      warning: <DeclaredWarning kind="sinks" name={name} />,
       verb: t().common.remove,
       act: () =>
         call("PATCH /configuration", { body: { changes: { [`telemetry.sinks.${name}`]: null } } }).then(onChanged),
@@ -110,6 +112,7 @@ function Sink({ of, rate, isNew, onChanged }: { of: TelemetrySink; rate: string;
       title={
         <>
           {name} <Badge>{isOutside ? (TYPES[of.type] ?? of.type) : words.builtIn}</Badge>
+          <DeclaredBadge kind="sinks" name={name} />
         </>
       }
       actions={

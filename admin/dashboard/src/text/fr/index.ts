@@ -3,6 +3,7 @@ import { access } from "./access";
 import { clients } from "./clients";
 import { common } from "./common";
 import { connectors } from "./connectors";
+import { declared } from "./declared";
 import { devices } from "./devices";
 import { diagnostics } from "./diagnostics";
 import { entries } from "./entries";
@@ -20,4 +21,4 @@ import { telemetry } from "./telemetry";
 import { topics } from "./topics";
 import { websocket } from "./websocket";
 
-export const fr: Text = { access, clients, common, connectors, devices, diagnostics, entries, frame, home, learn, messages, nodes, overview, payloads, queues, start, system, telemetry, topics, websocket };
+export const fr: Text = { access, clients, common, connectors, declared, devices, diagnostics, entries, frame, home, learn, messages, nodes, overview, payloads, queues, start, system, telemetry, topics, websocket };

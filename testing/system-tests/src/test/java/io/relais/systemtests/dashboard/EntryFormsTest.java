@@ -5,6 +5,7 @@ import static io.relais.systemtests.dashboard.HistoryPagesTest.input;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.relais.server.Relais;
 import io.relais.server.config.ConfigurationLoader;
@@ -195,6 +196,13 @@ class EntryFormsTest {
       submit(visitor, "Remove");
 
       assertThat(fresh.serving()).extracting(Relais.Serving::address).containsExactly(first);
+
+      try (Api freshApi = Api.ready(fresh.api())) {
+        String declaration = "{'configuration': {'listeners': [{'bind': '%s'}]}}".formatted(bind);
+        freshApi.put("/api/v1/declaration", Api.json(declaration)).is(200);
+      }
+      visitor.page().reload();
+      assertThat(visitor.page().locator("main .declared-badge")).hasText("Declared");
       assertThat(failures).isEmpty();
     }
   }
@@ -234,6 +242,49 @@ class EntryFormsTest {
       visitor.page().reload();
 
       assertThat(used.locator("time")).isVisible();
+    }
+  }
+
+  @Test
+  void declared_entries_are_marked_and_their_dialogs_warn() {
+    String warning = "The next “relais ctl apply” will undo";
+    String declaration =
+        """
+        {'users': {'ann': {'password': 'anns password'}}, 'access-rules': [{'effect': 'allow', 'filter': '#'}],
+         'api-keys': [{'name': 'prometheus-in-the-plant', 'role': 'viewer', 'key': 'rk_0123456789abcdef_%s'}], 'boards': {'b': {'tiles': []}},
+         'configuration': {'queues.jobs': {'filter': 'jobs/#'}, 'telemetry.rules.heat': {'filter': 'heat/#'}}}
+        """
+            .formatted("k".repeat(40));
+    api.put("/api/v1/declaration", Api.json(declaration)).is(200);
+    api.post("/api/v1/users", Api.json("{'username': 'bob', 'password': 'bobs password'}")).is(201);
+    try (Visitor visitor =
+        Visitor.of(relais).expecting(fault -> fault.contains("503")).signedIn()) {
+      Locator badges = visitor.page().locator("main .badge:text-is('Declared')");
+      for (String path : List.of("/keys", "/boards", "/rules", "/configuration", "/queues")) {
+        EveryPageTest.settle(visitor.turn(path).page());
+        assertThat(badges.first()).isVisible();
+      }
+      visitor.button("jobs").click();
+      visitor.button("Edit").click();
+      assertThat(visitor.dialog()).containsText(warning);
+      visitor.page().keyboard().press("Escape");
+      visitor.page().keyboard().press("Escape");
+      assertThat(visitor.turn("/authorization").page().locator("main")).containsText(warning);
+
+      visitor.turn("/users");
+      assertThat(visitor.page().locator("tr:has-text('ann')")).containsText("Declared");
+      assertThat(badges).hasCount(1);
+      visitor.page().locator("tr:has-text('ann') button").last().click();
+      assertThat(visitor.dialog()).containsText(warning);
+      visitor.page().keyboard().press("Escape");
+
+      visitor
+          .page()
+          .route(
+              "**/declared/lookup",
+              route -> route.fulfill(new Route.FulfillOptions().setStatus(503)));
+      visitor.page().locator("tr:has-text('bob') button").last().click();
+      assertThat(visitor.dialog()).containsText("Could not check whether this entry is declared");
     }
   }
 
