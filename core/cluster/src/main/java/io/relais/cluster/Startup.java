@@ -31,7 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The start of a cluster member, as a state machine. It decides what the node does next, from its
-/// [Membership], from what the other nodes say, and from the time. It never waits itself.
+/// [Membership], from what the other nodes say, and from the time. It does not sleep, but opening
+/// the data and requests to other nodes can block a step.
 ///
 /// Only one node creates the cluster. All others join it one by one, like a node that lost its
 /// data: a node with an empty log would vote for any leader, so it must copy the log before it
@@ -133,7 +134,6 @@ final class Startup {
     this.vote = new LeaderRequest(() -> node.askLeader(Change.JOIN), clock);
     this.handOvers = new Interval(clock, HAND_OVER_AGAIN);
     this.leaderless = new Interval(clock, FORGOTTEN_AFTER);
-    leaderless.endAfter(FORGOTTEN_AFTER);
   }
 
   Step currentStep() {
@@ -355,6 +355,7 @@ final class Startup {
       return step;
     }
     log = node.openLog(own());
+    leaderless.endAfter(FORGOTTEN_AFTER);
     return Step.CATCH_UP;
   }
 
