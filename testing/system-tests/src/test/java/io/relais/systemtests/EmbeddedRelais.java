@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
 /// Relais within the JVM of the tests, on free ports of the loopback for TCP and WebSocket, and
 /// with `store: memory` unless the settings say otherwise. It starts in a moment, and takes the
@@ -45,14 +48,27 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 public final class EmbeddedRelais
     implements BrokerUnderTest,
         BeforeAllCallback,
+        TestInstancePreConstructCallback,
         AfterEachCallback,
         AfterAllCallback,
         TestExecutionExceptionHandler {
   /// With `-Drelais.store=disk`, each node keeps its state on disk, in a folder of its own.
   private static final boolean ON_DISK = "disk".equals(System.getProperty("relais.store"));
 
+  /// The usual two listeners belong to one tenant, and a third belongs to its neighbour.
+  private static final List<String> TENANTS =
+      List.of(
+          "listeners.2.name=neighbour",
+          "tenants.acme.listeners=tcp://127.0.0.1:0,websocket://127.0.0.1:0/mqtt",
+          "tenants.globex.listeners=neighbour");
+
   /// @param data deleted at the end; null: none, or one of the test
-  private record Run(Relais relais, AtomicReference<Throwable> failed, @Nullable Path data) {}
+  private record Run(
+      Relais relais,
+      AtomicReference<Throwable> failed,
+      @Nullable Path data,
+      List<String> settings,
+      boolean hasTenants) {}
 
   private final Extensions extensions;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -61,13 +77,22 @@ public final class EmbeddedRelais
   private boolean isOfClass;
 
   private EmbeddedRelais(Extensions extensions, String... settings) {
+    this(extensions, TenantRun.isActive(), settings);
+  }
+
+  private EmbeddedRelais(Extensions extensions, boolean hasTenants, String... settings) {
     this.extensions = extensions;
-    this.run = run(extensions, settings);
+    this.run = run(extensions, hasTenants, settings);
   }
 
   /// @param settings each `key=value` as for `--set`
   public static EmbeddedRelais start(String... settings) {
     return new EmbeddedRelais(Extensions.NONE, settings);
+  }
+
+  /// Its clients belong to the tenant `acme`, and those of [#neighbour] to `globex`.
+  public static EmbeddedRelais startInTenant(String... settings) {
+    return new EmbeddedRelais(Extensions.NONE, true, settings);
   }
 
   /// With authentication and a policy of the test's own.
@@ -81,19 +106,24 @@ public final class EmbeddedRelais
     return new EmbeddedRelais(new Extensions(List.of(), Policy.OPEN, log), settings);
   }
 
-  private static Run run(Extensions extensions, String... settings) {
+  private static Run run(Extensions extensions, boolean hasTenants, String... settings) {
     // Two loops on any machine, so that messages go from one to the other.
     List<String> set = new ArrayList<>(List.of("admin.bind=127.0.0.1:0", "threads.loops=2"));
     Path data = ON_DISK ? temporary() : null;
     set.addAll(data == null ? List.of("store=memory") : List.of("store=disk", "data=" + data));
+    List<String> listeners =
+        new ArrayList<>(List.of("tcp://127.0.0.1:0", "websocket://127.0.0.1:0"));
+    if (hasTenants) {
+      listeners.add("tcp://127.0.0.1:0");
+      set.addAll(TENANTS);
+    }
     set.addAll(List.of(settings));
-    var sources =
-        new Sources(null, Map.of(), List.of("tcp://127.0.0.1:0", "websocket://127.0.0.1:0"), set);
+    var sources = new Sources(null, Map.of(), listeners, set);
     AtomicReference<Throwable> failed = new AtomicReference<>();
     try {
       Relais relais =
           Relais.start(ConfigurationLoader.load(sources), extensions, "test", failed::set);
-      return new Run(relais, failed, data);
+      return new Run(relais, failed, data, List.of(settings), hasTenants);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -110,9 +140,13 @@ public final class EmbeddedRelais
   /// Closes the node with all that was opened, and starts one with these settings instead of those
   /// before. [#clients] can connect to it; its ports are others.
   public void restart(String... settings) {
+    restart(run.hasTenants, settings);
+  }
+
+  private void restart(boolean hasTenants, String... settings) {
     List<AutoCloseable> clients = opened.stream().filter(Clients.class::isInstance).toList();
     close();
-    run = run(extensions, settings);
+    run = run(extensions, hasTenants, settings);
     closed = false;
     opened.addAll(clients);
   }
@@ -131,6 +165,16 @@ public final class EmbeddedRelais
   @Override
   public InetSocketAddress tcp() {
     return address(Transport.TCP);
+  }
+
+  @Override
+  public Optional<BrokerUnderTest> neighbour() {
+    return run.hasTenants ? Optional.of(new Elsewhere(listener(2))) : Optional.empty();
+  }
+
+  @Override
+  public String mountPoint() {
+    return run.hasTenants ? TenantRun.MOUNT.prefix() : "";
   }
 
   public InetSocketAddress webSocket() {
@@ -220,6 +264,15 @@ public final class EmbeddedRelais
     isOfClass = true;
   }
 
+  /// The node in a static field has started before the second run of [AlsoInTenant].
+  @Override
+  public void preConstructTestInstance(
+      TestInstanceFactoryContext factory, ExtensionContext context) {
+    if (TenantRun.isActive() && !run.hasTenants) {
+      restart(true, run.settings.toArray(String[]::new));
+    }
+  }
+
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
@@ -260,6 +313,11 @@ public final class EmbeddedRelais
     @Override
     public BrokerUnderTest startCluster() {
       return new MemoryCluster(Long.getLong("relais.seed", 1));
+    }
+
+    @Override
+    public BrokerUnderTest startInTenant() {
+      return EmbeddedRelais.startInTenant();
     }
   }
 }

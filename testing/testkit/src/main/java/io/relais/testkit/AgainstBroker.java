@@ -12,7 +12,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Stands on test classes whose methods take [Clients]: they run against one shared broker, and
 /// side by side, so that waiting for a keep-alive or an expiry costs no more than the longest wait.
-/// Each class runs twice: on one node, and with its clients spread over three nodes.
+/// Each class runs three times: on one node, with its clients spread over three nodes, and in a
+/// tenant whose [Neighbour] uses the same client IDs and topics.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

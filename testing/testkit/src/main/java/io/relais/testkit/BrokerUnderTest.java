@@ -21,6 +21,16 @@ public interface BrokerUnderTest extends AutoCloseable {
     return this;
   }
 
+  /// If the clients of the tests belong to a tenant, the listener of another tenant.
+  default Optional<BrokerUnderTest> neighbour() {
+    return Optional.empty();
+  }
+
+  /// The prefix that the broker adds to the topics of the tests; empty outside a tenant.
+  default String mountPoint() {
+    return "";
+  }
+
   @Override
   void close();
 
@@ -31,6 +41,9 @@ public interface BrokerUnderTest extends AutoCloseable {
 
     /// Starts three nodes of one cluster.
     BrokerUnderTest startCluster();
+
+    /// Starts a node on which the clients belong to a tenant that has a neighbour.
+    BrokerUnderTest startInTenant();
   }
 
   /// Empty if `relais.test.broker` names another broker, or no module provides one.

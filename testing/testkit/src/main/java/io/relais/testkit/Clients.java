@@ -3,8 +3,10 @@ package io.relais.testkit;
 import io.relais.protocol.ProtocolVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The clients of one test. Their connections end with the test, and no other test uses their ids
 /// and topics, so tests can share a broker.
@@ -18,6 +20,7 @@ public final class Clients implements AutoCloseable {
   private final int test = TESTS.incrementAndGet();
   private final String prefix = "t" + RUN + "x" + test;
   private final List<MqttSocket> sockets = new ArrayList<>();
+  private @Nullable Neighbour neighbour;
   private int ids;
   private int topics;
 
@@ -31,12 +34,27 @@ public final class Clients implements AutoCloseable {
 
   /// A client id of letters and digits, at most 23 of them.
   public String id() {
-    return prefix + "c" + ++ids;
+    String id = prefix + "c" + ++ids;
+    neighbour().ifPresent(tenant -> tenant.useClientId(id));
+    return id;
   }
 
   /// A topic such as `t1/3`: two levels, with nothing below it.
   public String topic() {
-    return prefix + "/" + ++topics;
+    String topic = prefix + "/" + ++topics;
+    neighbour().ifPresent(tenant -> tenant.useTopic(topic));
+    return topic;
+  }
+
+  private Optional<Neighbour> neighbour() {
+    if (neighbour == null) {
+      neighbour =
+          broker
+              .neighbour()
+              .map(listener -> new Neighbour(listener::link, prefix + "n"))
+              .orElse(null);
+    }
+    return Optional.ofNullable(neighbour);
   }
 
   /// A TCP connection on which nothing was sent yet. In a cluster, each one goes to the next node.
@@ -46,6 +64,7 @@ public final class Clients implements AutoCloseable {
 
   /// The same over another link, which closes with the test.
   public MqttSocket over(Link link, ProtocolVersion version) {
+    var _ = neighbour(); // also for a test that chooses its own names
     // A, B, ..., Z, A1, B1, ...
     int n = sockets.size();
     String name = (char) ('A' + n % 26) + (n < 26 ? "" : String.valueOf(n / 26));
@@ -86,5 +105,10 @@ public final class Clients implements AutoCloseable {
   @Override
   public void close() {
     sockets.forEach(MqttSocket::close);
+    Neighbour finished = neighbour;
+    neighbour = null;
+    if (finished != null) {
+      finished.close();
+    }
   }
 }

@@ -31,7 +31,11 @@ final class SharedBroker
       return Stream.concat(
           Stream.of(new SharedBroker("one broker", BrokerUnderTest::start)),
           BrokerUnderTest.embedding().stream()
-              .map(relais -> new SharedBroker("three nodes", relais::startCluster)));
+              .flatMap(
+                  relais ->
+                      Stream.of(
+                          new SharedBroker("three nodes", relais::startCluster),
+                          new SharedBroker("in a tenant", relais::startInTenant))));
     }
   }
 

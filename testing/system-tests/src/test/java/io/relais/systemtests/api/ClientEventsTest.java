@@ -1,13 +1,16 @@
 package io.relais.systemtests.api;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.TenantRun.clientId;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.api.ApiClient;
 import io.relais.api.Json;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
+import io.relais.systemtests.AlsoInTenant;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Clients;
 import io.relais.testkit.Connecting;
@@ -15,11 +18,13 @@ import io.relais.testkit.EachVersion;
 import io.relais.testkit.MqttSocket;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 /// The events that subscribers of `$events/client/...` get.
+@AlsoInTenant
 class ClientEventsTest {
   private static final String ALL = "$events/client/+";
 
@@ -103,11 +108,14 @@ class ClientEventsTest {
       assertThat(next(watcher, "wrong").text("reason")).isEqualTo("protocol-error");
 
       connected(version, "kicked");
-      api.delete("/api/v1/clients/kicked").is(204);
+      api.delete(ApiClient.path("/api/v1/clients/{}", Map.of(), clientId("kicked"))).is(204);
       assertThat(next(watcher, "kicked").text("reason")).isEqualTo("administrative-action");
 
       connected(version, "banned");
-      api.post("/api/v1/bans", Api.json("{'kind': 'client', 'value': 'banned'}")).is(201);
+      api.post(
+              "/api/v1/bans",
+              Api.json("{'kind': 'client', 'value': '%s'}").formatted(clientId("banned")))
+          .is(201);
       assertThat(next(watcher, "banned").text("reason")).isEqualTo("banned");
 
       clients.open(version).connect("quiet", how -> how.keepAlive(1));

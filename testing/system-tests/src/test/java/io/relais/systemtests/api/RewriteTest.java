@@ -2,6 +2,8 @@ package io.relais.systemtests.api;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.TenantRun.clientId;
+import static io.relais.systemtests.TenantRun.topic;
 import static io.relais.systemtests.api.Api.json;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +13,7 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
+import io.relais.systemtests.AlsoInTenant;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Clients;
 import io.relais.testkit.Connecting;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 /// Rules that rewrite topics, and their effect on clients.
+@AlsoInTenant
 class RewriteTest {
   private static final String REWRITE = "/api/v1/rewrite";
 
@@ -100,9 +104,9 @@ class RewriteTest {
     publisher.publish("new/a/b", "2", 1);
     assertThat(client.receive().topic()).isEqualTo("new/x");
     assertThat(client.receive().topic()).isEqualTo("new/a/b");
-    assertThat(api.get("/api/v1/subscriptions?clientId=s").get("items").toString())
-        .contains("\"new/+\"")
-        .contains("\"$share/g/new/a/#\"");
+    assertThat(api.get("/api/v1/subscriptions?clientId=" + clientId("s")).get("items").toString())
+        .contains("\"" + topic("new/+") + "\"")
+        .contains("\"$share/g/" + topic("new/a/#") + "\"");
 
     client.unsubscribe("old/+", "$share/g/old/a/#");
     publisher.publish("new/x", "3", 1);
@@ -129,7 +133,8 @@ class RewriteTest {
     rules(rule("all", "old/#", "^old/(.*)", "new/$1"), rule("publish", "me", "^me$", "of/%u"));
     api.put(
             "/api/v1/authorization/rules",
-            json("[{'effect': 'allow', 'action': 'publish', 'filter': 'new/#'}]"))
+            json("[{'effect': 'allow', 'action': 'publish', 'filter': '%s'}]")
+                .formatted(topic("new/#")))
         .is(204);
     MqttSocket client = clients.open(MQTT_5);
     client.connect("c", Connecting::persistent);
@@ -146,13 +151,20 @@ class RewriteTest {
     client.expectSilence();
 
     Api.Answer explained =
-        api.post("/api/v1/explain/publish", json("{'clientId': 'c', 'topic': 'old/a'}")).is(200);
+        api.post(
+                "/api/v1/explain/publish",
+                json("{'clientId': '%s', 'topic': 'old/a'}").formatted(clientId("c")))
+            .is(200);
     JsonNode step = explained.get("steps").get(1);
     assertThat(step.get("step").stringValue()).isEqualTo("rewrite");
-    assertThat(step.get("detail").stringValue()).contains("rule 1").contains("'new/a'");
+    assertThat(step.get("detail").stringValue())
+        .contains("rule 1")
+        .contains("'" + topic("new/a") + "'");
     assertThat(explained.text("outcome")).isEqualTo("no-subscriber");
     assertThat(
-            api.post("/api/v1/explain/publish", json("{'clientId': 'c', 'topic': 'me'}"))
+            api.post(
+                    "/api/v1/explain/publish",
+                    json("{'clientId': '%s', 'topic': 'me'}").formatted(clientId("c")))
                 .text("outcome"))
         .isEqualTo("denied");
   }

@@ -24,6 +24,7 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
+import io.relais.systemtests.AlsoInTenant;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Clients;
 import io.relais.testkit.Conforms;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Answers to clients without permission: log-ins, enhanced authentication, refused topics, and how
 /// much the server explains.
+@AlsoInTenant
 class AccessConformanceTest {
   private static final String METHOD = "THREE-STEPS";
 

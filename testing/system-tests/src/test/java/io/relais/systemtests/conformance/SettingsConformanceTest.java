@@ -10,6 +10,7 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
+import io.relais.systemtests.AlsoInTenant;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Clients;
 import io.relais.testkit.Conforms;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A server with unusual settings announces them to clients, and keeps to them.
+@AlsoInTenant
 class SettingsConformanceTest {
   @RegisterExtension
   private static final EmbeddedRelais relais =

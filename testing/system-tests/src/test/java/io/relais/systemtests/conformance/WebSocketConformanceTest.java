@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ProtocolVersion;
+import io.relais.systemtests.AlsoInTenant;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Bytes;
 import io.relais.testkit.Clients;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// MQTT over WebSocket, frame by frame.
 @Timeout(30)
+@AlsoInTenant
 class WebSocketConformanceTest {
   @RegisterExtension private static final EmbeddedRelais relais = EmbeddedRelais.start();
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ProtocolVersion;
+import io.relais.systemtests.AlsoInTenant;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Bytes;
 import io.relais.testkit.Clients;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// MQTT over WebSocket [section 6].
 @Timeout(30)
+@AlsoInTenant
 class WebSocketConnectionConformanceTest {
   private static final String PATH = "/mqtt";
   @RegisterExtension private static final EmbeddedRelais relais = EmbeddedRelais.start();
