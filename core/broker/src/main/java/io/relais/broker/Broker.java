@@ -92,6 +92,7 @@ public final class Broker implements AutoCloseable {
         new MultiThreadIoEventLoopGroup(node.loops(), new DefaultThreadFactory("relais-loop"), io);
     var directory = new Directory(store);
     var drops = new Drops();
+    var rules = new LiveRules(policy);
     var tree = new SubscriptionTree(node.loops(), node.sharedPolicy());
     var router = new Router(tree, store.durable(), node.loops(), node.ackRules());
     List<LoopParts> made = new ArrayList<>();
@@ -105,7 +106,8 @@ public final class Broker implements AutoCloseable {
               store.lane(thread),
               store::logTimeMillis,
               drops,
-              tree::meterDrop);
+              tree::meterDrop,
+              rules::tenancy);
       made.add(LoopParts.of(loop, node, router, directory, connectionCount));
       byEventLoop.put(thread, made.getLast());
     }
@@ -146,7 +148,7 @@ public final class Broker implements AutoCloseable {
     services =
         new Services(
             settings,
-            new LiveRules(policy),
+            rules,
             store,
             tree,
             remote,

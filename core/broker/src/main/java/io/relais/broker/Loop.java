@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.Drops;
+import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.view.ControlCharacterUse;
 import io.relais.cluster.Lane;
 import io.relais.cluster.TimeCounts;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +61,7 @@ final class Loop {
   private final LongSupplier clock;
   private final Drops drops;
   private final ObjIntConsumer<String> meterDrop;
+  private final Supplier<Tenancy> tenancy;
   private final Counters counters = new Counters();
   private final ArrayDeque<Buffered> dirty = new ArrayDeque<>();
   private final ArrayDeque<Buffered> acknowledging = new ArrayDeque<>();
@@ -84,7 +87,8 @@ final class Loop {
       Lane lane,
       LongSupplier clock,
       Drops drops,
-      ObjIntConsumer<String> meterDrop) {
+      ObjIntConsumer<String> meterDrop,
+      Supplier<Tenancy> tenancy) {
     this.index = index;
     this.node = node;
     this.eventLoop = eventLoop;
@@ -92,6 +96,7 @@ final class Loop {
     this.clock = clock;
     this.drops = drops;
     this.meterDrop = meterDrop;
+    this.tenancy = tenancy;
     this.nowMillis = clock.getAsLong();
   }
 
@@ -146,7 +151,10 @@ final class Loop {
 
   /// See [MessageCopier].
   void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
-    Message copy = copier.copy(original, mayRetain);
+    Message copy = copier.copy(original, tenancy.get().splitTopic(original.topic()), mayRetain);
+    if (copy == null) {
+      return;
+    }
     lane()
         .submitLater(
             copier.command(original, copy),

@@ -3,8 +3,10 @@ package io.relais.broker;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
+import io.relais.broker.tenant.Tenant;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.protocol.ReasonCode;
+import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +67,19 @@ final class PublishObserver {
       traffic.onSkipped(loop.nowMillis());
     }
     if (route.copier() != null) {
-      loop.storeCopy(route.copier(), message.message(), mayRetain);
+      storeCopy(route.copier(), message.message(), mayRetain);
+    }
+  }
+
+  /// For a tenant at its `stored-bytes`, the copy is neither retained nor queued. An empty message
+  /// can still delete an earlier copy.
+  private void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
+    Tenant tenant = session.tenant();
+    if (tenant != null && tenant.isFull()) {
+      Message unqueued = Message.of(original.topic(), original.payload(), 0, false);
+      loop.storeCopy(copier, unqueued, mayRetain && original.payload().length == 0);
+    } else {
+      loop.storeCopy(copier, original, mayRetain);
     }
   }
 

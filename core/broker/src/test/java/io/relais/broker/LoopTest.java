@@ -6,6 +6,7 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.count.Drops;
+import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.MessageTraces;
 import io.relais.broker.trace.Timeline;
 import io.relais.cluster.Store;
@@ -78,7 +79,8 @@ class LoopTest {
         store.lane(thread),
         store::logTimeMillis,
         new Drops(),
-        tree::meterDrop);
+        tree::meterDrop,
+        () -> Tenancy.NONE);
   }
 
   @BeforeEach

@@ -11,6 +11,7 @@ import io.relais.broker.count.Drops;
 import io.relais.broker.rate.FlappingLimits;
 import io.relais.broker.rate.RateSettings;
 import io.relais.broker.rate.Rates;
+import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.TraceLimits;
 import io.relais.cluster.Store;
 import io.relais.protocol.MalformedPacket;
@@ -153,7 +154,8 @@ final class OneLoop implements AutoCloseable {
             lane,
             () -> nowMillis,
             new Drops(),
-            tree::meterDrop);
+            tree::meterDrop,
+            () -> Tenancy.NONE);
     parts = LoopParts.of(loop, node, router, directory, new AtomicInteger());
     List<Distributor> distributors = List.of(parts.distributor());
     dispatchers = new Dispatchers(List.of(loop), tree, false);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.formats.protobuf.Birth;
 import io.relais.formats.protobuf.Sparkplug;
 import io.relais.plugins.payloads.PayloadSettings;
+import io.relais.protocol.Mount;
 import io.relais.telemetry.rule.Arrival;
 import io.relais.telemetry.rule.Decoded;
 import io.relais.telemetry.rule.Decoder;
@@ -17,6 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The decoder of the data rules, for a client that prints messages.
@@ -24,6 +27,14 @@ import org.jspecify.annotations.Nullable;
 /// Owner: one thread at a time. Limits: remembers Sparkplug births up to [#BIRTH_CHARS_MAX].
 public final class PayloadPrinter {
   private static final long BIRTH_CHARS_MAX = 32 << 20;
+
+  /// What precedes the topic of a birth in its retained copy. The group is a tenant's mount point.
+  private static final Pattern CERTIFICATE =
+      Pattern.compile(
+          "(?:"
+              + Pattern.quote(Mount.RESERVED)
+              + "([^$]+))?"
+              + Pattern.quote(Sparkplug.CERTIFICATES));
 
   private final Decoder decoder;
   private final LinkedHashMap<String, String> births = new LinkedHashMap<>();
@@ -42,10 +53,8 @@ public final class PayloadPrinter {
 
   /// Learns from a message if it is a Sparkplug birth, or the retained copy of one.
   public void see(String topic, byte[] payload) {
-    String original =
-        topic.startsWith(Sparkplug.CERTIFICATES)
-            ? topic.substring(Sparkplug.CERTIFICATES.length())
-            : topic;
+    Matcher certificate = CERTIFICATE.matcher(topic);
+    String original = certificate.lookingAt() ? certificate.replaceFirst("$1") : topic;
     if (Sparkplug.isBirth(original)) {
       String summary = Birth.summary(payload);
       String before = births.putLast(original, summary);

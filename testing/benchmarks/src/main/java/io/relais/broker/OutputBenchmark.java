@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.count.Drops;
 import io.relais.broker.rate.RateSettings;
+import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.TraceLimits;
 import io.relais.cluster.Store;
 import io.relais.protocol.MalformedPacket;
@@ -74,7 +75,8 @@ public class OutputBenchmark {
           store.lane(channel.eventLoop()),
           store::logTimeMillis,
           drops,
-          tree::meterDrop);
+          tree::meterDrop,
+          () -> Tenancy.NONE);
   private final LoopParts parts =
       LoopParts.of(loop, SETTINGS, router, new Directory(store), new AtomicInteger());
   private final Outbox outbox = new Outbox(loop, parts.buffers(), parts.directMemory(), channel);

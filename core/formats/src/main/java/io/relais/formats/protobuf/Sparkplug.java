@@ -20,10 +20,12 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
   /// Before the topic of a birth, this gives the topic of its retained copy.
   public static final String CERTIFICATES = "$sparkplug/certificates/";
 
-  /// The levels have a limit, so that the topic of the copy is valid too.
+  /// The levels have a limit, so that the topic of the copy is valid too. The mount point of a
+  /// tenant can come first. It is recognized by its form, so that a stored message is read the same
+  /// way on every node, and by programs that do not know the tenants.
   private static final Pattern TOPIC =
       Pattern.compile(
-          "(spBv1\\.0/LEVEL/[ND])(BIRTH|DATA|CMD|DEATH)((?:/LEVEL){1,2})"
+          "((?:[^$\\n]{0,127}?/)??spBv1\\.0/LEVEL/[ND])(BIRTH|DATA|CMD|DEATH)((?:/LEVEL){1,2})"
               .replace("LEVEL", "[^/\\n]{1,1000}"));
 
   /// @param name empty: it has only an alias
@@ -39,13 +41,23 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
       @Nullable Object value,
       List<Metric> members) {}
 
-  public static boolean isBirth(String topic) {
-    return topic.startsWith(NAMESPACE)
-        && topic.contains("BIRTH/")
-        && topic.equals(topicOf("BIRTH", topic));
+  /// The levels of a topic or filter before [#NAMESPACE], such as the mount point of a tenant.
+  ///
+  /// @return null if it has no such level
+  public static @Nullable String prefixOf(String topic) {
+    if (topic.startsWith(NAMESPACE)) {
+      return "";
+    }
+    int slash = topic.indexOf("/" + NAMESPACE);
+    return slash < 0 ? null : topic.substring(0, slash + 1);
   }
 
-  /// Another topic of the same node or device.
+  /// Also true for a birth below a prefix.
+  public static boolean isBirth(String topic) {
+    return topic.contains("BIRTH/") && topic.equals(topicOf("BIRTH", topic));
+  }
+
+  /// Another topic of the same node or device, below the same prefix.
   ///
   /// @param kind like `BIRTH` or `DATA`
   /// @return null if the topic belongs to neither

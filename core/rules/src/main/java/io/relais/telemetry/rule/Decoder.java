@@ -83,9 +83,7 @@ public final class Decoder {
     if (type.endsWith("msgpack") || type.endsWith("messagepack")) {
       return Format.MSGPACK;
     }
-    boolean isSparkplug =
-        arrival.topic().startsWith(Sparkplug.NAMESPACE)
-            || arrival.topic().startsWith(Sparkplug.CERTIFICATES);
+    boolean isSparkplug = Sparkplug.prefixOf(arrival.topic()) != null;
     return isSparkplug && !isText(arrival.message().payload()) ? Format.SPARKPLUG : Format.AUTO;
   }
 

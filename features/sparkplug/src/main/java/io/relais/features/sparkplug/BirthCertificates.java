@@ -1,13 +1,16 @@
 package io.relais.features.sparkplug;
 
 import io.relais.broker.MessageCopier;
+import io.relais.broker.tenant.LocalName;
 import io.relais.formats.protobuf.Birth;
 import io.relais.formats.protobuf.Sparkplug;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
+import org.jspecify.annotations.Nullable;
 
 /// Publishes each birth again below `$sparkplug`, and stores the names of its metrics, which later
-/// messages replace with numbers.
+/// messages replace with numbers. The copy of a tenant's birth stays in that tenant, and the names
+/// are stored under the topic with its mount point.
 public final class BirthCertificates implements MessageCopier {
   @Override
   public boolean wants(String topic) {
@@ -15,9 +18,16 @@ public final class BirthCertificates implements MessageCopier {
   }
 
   @Override
-  public Message copy(Message birth, boolean mayRetain) {
-    return Message.of(
-        Sparkplug.CERTIFICATES + birth.topic(), birth.payload(), birth.qos(), mayRetain);
+  public @Nullable Message copy(Message birth, LocalName topic, boolean mayRetain) {
+    String certificate;
+    if (topic.name().startsWith(Sparkplug.NAMESPACE)) {
+      certificate = topic.mounted(Sparkplug.CERTIFICATES + topic.name());
+    } else if (birth.topic().startsWith(Sparkplug.NAMESPACE)) {
+      certificate = Sparkplug.CERTIFICATES + birth.topic(); // the mount point is in the namespace
+    } else {
+      return null; // its prefix is not a mount point
+    }
+    return Message.of(certificate, birth.payload(), birth.qos(), mayRetain);
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.relais.features.sparkplug;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.MessageCopier;
+import io.relais.broker.tenant.LocalName;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import java.util.HexFormat;
@@ -20,7 +22,10 @@ class BirthCertificatesTest {
     "spBv1.0/plant/NBIRTH/press, true",
     "spBv1.0/plant/DBIRTH/press/pump, true",
     "spBv1.0/plant/NDATA/press, false",
+    "acme/spBv1.0/plant/NBIRTH/press, true",
+    "acme-spBv1.0/plant/NBIRTH/press, false",
     "$sparkplug/certificates/spBv1.0/plant/NBIRTH/press, false",
+    "$tenant/acme/$sparkplug/certificates/spBv1.0/plant/NBIRTH/press, false",
     "home/plant/NBIRTH/press, false"
   })
   void only_births_are_copied(String topic, boolean isCopied) {
@@ -31,9 +36,16 @@ class BirthCertificatesTest {
   @ValueSource(booleans = {true, false})
   void a_certificate_is_retained_only_if_its_publisher_may_retain(boolean mayRetain) {
     Message birth = Message.of(TOPIC, new byte[] {1}, 1, false);
-    assertThat(copier.copy(birth, mayRetain))
+    assertThat(copier.copy(birth, new LocalName(null, TOPIC), mayRetain))
         .extracting(Message::topic, Message::payload, Message::qos, Message::retain)
         .containsExactly("$sparkplug/certificates/" + TOPIC, new byte[] {1}, 1, mayRetain);
+  }
+
+  @Test
+  void a_birth_below_a_prefix_that_is_no_mount_point_gets_no_certificate() {
+    Message birth = Message.of("garage/" + TOPIC, new byte[] {1}, 1, false);
+
+    assertThat(copier.copy(birth, new LocalName(null, birth.topic()), true)).isNull();
   }
 
   @Test
@@ -49,6 +61,7 @@ class BirthCertificatesTest {
 
   private Command.KeepBirth stored(String hex) {
     Message birth = Message.of(TOPIC, HexFormat.of().parseHex(hex), 0, false);
-    return (Command.KeepBirth) copier.command(birth, copier.copy(birth, true));
+    return (Command.KeepBirth)
+        copier.command(birth, requireNonNull(copier.copy(birth, new LocalName(null, TOPIC), true)));
   }
 }

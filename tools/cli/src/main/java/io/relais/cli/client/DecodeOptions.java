@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.formats.SavedText;
 import io.relais.formats.protobuf.Sparkplug;
+import io.relais.protocol.Mount;
 import io.relais.server.PayloadPrinter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -64,16 +66,24 @@ final class DecodeOptions {
 
   /// The further filters that bring the Sparkplug births for these.
   List<String> birthFilters(List<String> filters) {
-    boolean needsBirths =
-        printer != null
-            && filters.stream()
-                .anyMatch(one -> one.equals("#") || one.startsWith(Sparkplug.NAMESPACE));
-    return needsBirths
-        ? List.of(
+    return printer == null
+        ? List.of()
+        : filters.stream()
+            .flatMap(
+                filter -> Stream.ofNullable(filter.equals("#") ? "" : Sparkplug.prefixOf(filter)))
+            .filter(prefix -> !prefix.startsWith("$"))
+            .distinct()
+            .flatMap(DecodeOptions::birthFiltersBelow)
+            .toList();
+  }
+
+  /// @param prefix empty, or the mount point of a tenant
+  private static Stream<String> birthFiltersBelow(String prefix) {
+    return Stream.of(
             Sparkplug.CERTIFICATES + "#",
             Sparkplug.NAMESPACE + "+/NBIRTH/+",
             Sparkplug.NAMESPACE + "+/DBIRTH/+/+")
-        : List.of();
+        .map(filter -> prefix.isEmpty() ? filter : new Mount(prefix).mounted(filter));
   }
 
   void see(Message message) {
