@@ -78,23 +78,28 @@ record Announced(
   }
 
   Stream<String> stateTopics() {
-    return entities.stream()
-        .flatMap(one -> one.sources().stream())
+    return stateSources().map(ValueSource::topic).distinct();
+  }
+
+  Stream<String> availabilityTopics() {
+    return availabilitySources().map(ValueSource::topic).distinct();
+  }
+
+  Stream<String> followedTopics() {
+    return Stream.concat(stateSources(), availabilitySources())
+        .filter(ValueSource::isFollowed)
         .map(ValueSource::topic)
         .distinct();
   }
 
-  Stream<String> availabilityTopics() {
-    return availability.stream()
-        .flatMap(one -> one.signals().stream())
-        .map(one -> one.source().topic())
-        .distinct();
+  private Stream<ValueSource> stateSources() {
+    return entities.stream().flatMap(entity -> entity.sources().stream());
   }
 
-  Stream<String> followedTopics() {
-    return Stream.concat(stateTopics(), availabilityTopics())
-        .distinct()
-        .filter(ValueSource::isFollowed);
+  private Stream<ValueSource> availabilitySources() {
+    return availability.stream()
+        .flatMap(liveness -> liveness.signals().stream())
+        .map(Liveness.Signal::source);
   }
 
   /// Whether its name, model or ID fits, ignoring case.

@@ -86,7 +86,7 @@ final class CurrentValues {
   }
 
   private Template template(ValueSource source) throws Unreadable {
-    if (!ValueSource.isFollowed(source.topic())) {
+    if (!source.isFollowed()) {
       throw new Unreadable(
           Unreadable.Reason.INVALID_TOPIC,
           "Relais does not listen to a topic that has #, only wildcards, or a $ at its start.");
@@ -121,7 +121,7 @@ final class CurrentValues {
     var found = new Reading(null, null, "", null);
     for (ValueSource source : entity.sources()) {
       // The value from the start of a Tasmota only counts until its first report.
-      if (!source.topic().startsWith(Tasmota.PREFIX)
+      if (!source.isDiscoveryMessage()
           || (found.heard == null && messages.get(entity.topic()) == null)) {
         Reading own = of(entity, source);
         found =

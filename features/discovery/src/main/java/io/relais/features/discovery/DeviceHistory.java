@@ -138,7 +138,8 @@ final class DeviceHistory implements Worker.Task {
     Set<String> topics = new HashSet<>();
     for (Entity entity : entities) {
       String topic = values.of(entity).topic();
-      if (!topic.startsWith(Tasmota.PREFIX)
+      if (entity.sources().stream()
+              .noneMatch(source -> source.isDiscoveryMessage() && source.topic().equals(topic))
           && (store.hasFormat(ClusterFormats.FOURTH) || topic.equals(entity.topic()))) {
         topics.add(topic);
       }
@@ -173,9 +174,7 @@ final class DeviceHistory implements Worker.Task {
     return discovery.inventory().devices().values().stream()
         .flatMap(device -> device.entities().stream())
         .flatMap(entity -> entity.recordable().stream())
-        .map(ValueSource::topic)
-        .distinct()
-        .map(topic -> topic.replaceFirst("^([+/]*[^/]+).*", "$1/#"))
+        .map(ValueSource::coveringFilter)
         .distinct()
         .sorted()
         .limit(200)

@@ -145,8 +145,7 @@ final class DiscoveredDevices {
     Set<String> topics = new HashSet<>();
     devices.forEach(one -> topics.addAll(one.configs()));
     List.copyOf(topics).stream()
-        .filter(Homie.ROOT.asMatchPredicate())
-        .filter(root -> !root.equals(Homie.PREFIX + "5/$homie"))
+        .filter(this::isHomieRoot)
         .forEach(
             root ->
                 discovery.eachRetained(
@@ -155,6 +154,13 @@ final class DiscoveredDevices {
     remove(topics);
     choices.forget(devices);
     history.end(devices);
+  }
+
+  /// A device with the ID `5` would take all devices of Homie 5 with it.
+  private boolean isHomieRoot(String topic) {
+    Namespace namespace = discovery.topics().namespaceOf(topic);
+    String root = namespace == null ? "" : namespace.conventionTopic(topic);
+    return Homie.ROOT.matcher(root).matches() && !root.equals(Homie.PREFIX + "5/$homie");
   }
 
   private void remove(Set<String> topics) {

@@ -1,14 +1,16 @@
 package io.relais.features.discovery;
 
+import static java.util.function.Predicate.not;
+
 import io.relais.broker.Tap;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.device.DeviceFacts;
+import io.relais.broker.tenant.Tenancy;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Taps;
 import io.relais.protocol.TopicTree;
-import io.relais.protocol.Topics;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.Worker;
@@ -51,9 +53,6 @@ final class Discovery implements Worker.Task {
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
   private static final long SWEEP_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
-  /// Zigbee2MQTT publishes its states before it announces them.
-  private static final String EARLY_STATES = "zigbee2mqtt/#";
-
   final LastMessages messages;
   final SavedMessages saved;
   private final DocumentStore store;
@@ -64,7 +63,7 @@ final class Discovery implements Worker.Task {
   private final Clock clock;
   private final Interval turns;
   private final String prefix;
-  private final List<String> configFilters;
+  private final Supplier<Tenancy> tenancy;
   private final Tap tap = this::onMessage;
   private final Map<String, Tap> tapped = new HashMap<>();
 
@@ -73,6 +72,7 @@ final class Discovery implements Worker.Task {
   private final AtomicBoolean isSweepDue = new AtomicBoolean();
   private final AtomicLong refreshes = new AtomicLong();
   private final AtomicLong leftOut = new AtomicLong();
+  private volatile DiscoveryTopics topics;
   private volatile Runnable wake = () -> {};
   private volatile Inventory inventory = Inventory.EMPTY;
   private volatile Runnable onRead = () -> {};
@@ -89,6 +89,7 @@ final class Discovery implements Worker.Task {
       Taps taps,
       Supplier<List<DeviceFacts>> clients,
       Supplier<Selection> selections,
+      Supplier<Tenancy> tenancy,
       Clock clock,
       String prefix,
       long memoryBytes) {
@@ -99,15 +100,11 @@ final class Discovery implements Worker.Task {
     kept = new KeptTopics(store);
     this.clock = clock;
     turns = new Interval(clock, PAUSE_MIN);
-    this.prefix = prefix + "/";
+    this.prefix = prefix;
+    this.tenancy = tenancy;
+    topics = new DiscoveryTopics(prefix, tenancy.get());
     messages = new LastMessages(Math.min(BYTES_MAX, memoryBytes / 8));
     saved = new SavedMessages(store, messages);
-    configFilters =
-        List.of(
-            prefix + "/+/+/config",
-            prefix + "/+/+/+/config",
-            Tasmota.PREFIX + "+/+",
-            Homie.PREFIX + "#");
   }
 
   /// @param onHeard asks for a [#step], on an event loop
@@ -115,8 +112,7 @@ final class Discovery implements Worker.Task {
   void listen(Runnable onHeard, Runnable onRead) {
     this.onRead = onRead;
     wake = onHeard;
-    configFilters.forEach(filter -> taps.tap(filter, tap));
-    taps.tap(EARLY_STATES, tap);
+    topics.tappedFilters().forEach(filter -> taps.tap(filter, tap));
   }
 
   private void onMessage(Message message) {
@@ -130,13 +126,14 @@ final class Discovery implements Worker.Task {
         kept.contains(topic)
             ? LastMessages.Share.IN_USE
             : hasValues ? LastMessages.Share.VALUE : LastMessages.Share.NEWCOMER;
-    boolean isKept = messages.put(topic, heard, share, hasValues && !isConfig(topic));
+    boolean isConfig = isConfig(topic);
+    boolean isKept = messages.put(topic, heard, share, hasValues && !isConfig);
     if (isKept
-        && isConfig(topic)
+        && isConfig
         && (before == null || !Arrays.equals(before.payload(), heard.payload()))) {
       hasChanged.set(true);
     }
-    if (!isKept && (isConfig(topic) || inventory.topics().containsKey(topic))) {
+    if (!isKept && (isConfig || inventory.topics().containsKey(topic))) {
       isFull = true;
       leftOut.incrementAndGet();
     }
@@ -152,7 +149,7 @@ final class Discovery implements Worker.Task {
             && isConfig(topic)
             && messages.get(topic) == null
             && !Inventory.of(
-                    prefix, new TreeMap<>(Map.of(topic, heard.text())), List.of(topic), selection)
+                    topics, new TreeMap<>(Map.of(topic, heard.text())), List.of(topic), selection)
                 .ignored()
                 .isEmpty();
     if (!isIgnored) {
@@ -170,10 +167,7 @@ final class Discovery implements Worker.Task {
   }
 
   private boolean isConfig(String topic) {
-    return Homie.isConfig(topic)
-        || ((topic.endsWith("/config") || topic.endsWith("/sensors"))
-            && !topic.startsWith(Homie.PREFIX)
-            && configFilters.stream().anyMatch(filter -> Topics.matches(filter, topic)));
+    return topics.isConfig(topic);
   }
 
   private boolean isWanted(String topic) {
@@ -199,6 +193,7 @@ final class Discovery implements Worker.Task {
   private boolean turn() {
     try {
       long now = store.logTimeMillis();
+      followTenants();
       if (sweptMillis == 0) {
         kept.load();
         hasChanged.set(true);
@@ -226,6 +221,21 @@ final class Discovery implements Worker.Task {
     return false;
   }
 
+  /// Listens in the tenants that were added, and forgets the devices of those that were removed.
+  private synchronized void followTenants() {
+    Tenancy current = tenancy.get();
+    if (topics.isFor(current)) {
+      return;
+    }
+    Set<String> before = topics.tappedFilters();
+    topics = new DiscoveryTopics(prefix, current);
+    Set<String> after = topics.tappedFilters();
+    after.stream().filter(not(before::contains)).forEach(filter -> taps.tap(filter, tap));
+    before.stream().filter(not(after::contains)).forEach(filter -> taps.untap(filter, tap));
+    hasChanged.set(true);
+    isSweepDue.set(true);
+  }
+
   /// Finds what no tap has told: messages from before the start or during a partition, and expired
   /// ones.
   private void sweep(long now) {
@@ -236,7 +246,7 @@ final class Discovery implements Worker.Task {
               heard.millis() < sweptMillis && (heard.payload().length == 0 || !isWanted(topic)));
     }
     Set<String> found = new HashSet<>();
-    for (String filter : configFilters) {
+    for (String filter : topics.configFilters()) {
       eachRetained(
           filter,
           (topic, heard) -> {
@@ -300,7 +310,7 @@ final class Discovery implements Worker.Task {
       selection = selections.get();
       inventory =
           Inventory.of(
-              prefix,
+              topics,
               payloads,
               payloads.keySet().stream()
                   .sorted(Comparator.comparingLong(topic -> ranks.getOrDefault(topic, 0L)))
@@ -383,6 +393,10 @@ final class Discovery implements Worker.Task {
   CompletableFuture<?> remove(String topic) {
     Message empty = Message.of(topic, new byte[0], 1, true);
     return taps.publish(empty).thenRun(() -> onMessage(empty));
+  }
+
+  DiscoveryTopics topics() {
+    return topics;
   }
 
   Inventory inventory() {

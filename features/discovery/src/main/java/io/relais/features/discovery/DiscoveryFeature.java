@@ -12,6 +12,7 @@ import io.relais.node.NodeOptions;
 import io.relais.rest.Call;
 import io.relais.runtime.Worker;
 import io.relais.server.config.AdminConfiguration;
+import io.relais.server.config.Configuration;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.StreamState;
@@ -44,6 +45,7 @@ public final class DiscoveryFeature implements Feature {
             context.taps(),
             () -> BrokerAnswers.await(broker.devices().remembered()),
             choices::selection,
+            broker.access()::tenancy,
             context.clock(),
             keys.discoveryPrefix(),
             options.memoryBytes());
@@ -87,6 +89,12 @@ public final class DiscoveryFeature implements Feature {
       worker.start();
       recording.start();
     }
+  }
+
+  /// The tenants may have changed. Their feature starts earlier, so it has applied the change.
+  @Override
+  public Runnable reconfigure(Configuration next) {
+    return worker::wake;
   }
 
   @Override

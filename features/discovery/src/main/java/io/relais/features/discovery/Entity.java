@@ -86,11 +86,7 @@ record Entity(
       return List.of();
     }
     return sources.stream()
-        .filter(
-            one ->
-                ValueSource.isFollowed(one.topic())
-                    && Rule.isName(one.topic())
-                    && !one.topic().startsWith(Tasmota.PREFIX))
+        .filter(one -> one.isFollowed() && Rule.isName(one.topic()) && !one.isDiscoveryMessage())
         .toList();
   }
 }

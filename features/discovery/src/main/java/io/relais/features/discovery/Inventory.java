@@ -1,5 +1,6 @@
 package io.relais.features.discovery;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import java.util.ArrayList;
@@ -32,14 +33,26 @@ record Inventory(
   static final int DEVICES_MAX = 5_000;
   private static final int ENTITIES_MAX = 60_000;
 
-  /// @param prefix of Home Assistant, with its slash
-  static Inventory of(String prefix, SortedMap<String, String> payloads) {
-    return of(prefix, payloads, List.copyOf(payloads.keySet()), Selection.NONE);
+  static Inventory of(DiscoveryTopics where, SortedMap<String, String> payloads) {
+    return of(where, payloads, List.copyOf(payloads.keySet()), Selection.NONE);
   }
 
+  /// @param payloads of discovery messages only
   /// @param order the topics of the payloads. At a limit, the last ones are left out
   static Inventory of(
-      String prefix, SortedMap<String, String> payloads, List<String> order, Selection selection) {
+      DiscoveryTopics where,
+      SortedMap<String, String> payloads,
+      List<String> order,
+      Selection selection) {
+    // A convention reads related messages together, and must see only those of one tenant.
+    Map<Namespace, SortedMap<String, String>> byNamespace = new HashMap<>();
+    payloads.forEach(
+        (topic, payload) -> {
+          Namespace namespace = requireNonNull(where.namespaceOf(topic));
+          byNamespace
+              .computeIfAbsent(namespace, unused -> new TreeMap<>())
+              .put(namespace.conventionTopic(topic), payload);
+        });
     Set<String> ignored = new HashSet<>();
     Set<String> strangers = new HashSet<>();
     Map<String, List<Announced>> parts = new HashMap<>();
@@ -47,8 +60,14 @@ record Inventory(
     int entities = 0;
     boolean isCut = false;
     for (String topic : order) {
+      Namespace namespace = requireNonNull(where.namespaceOf(topic));
       try {
-        for (Announced part : read(prefix, topic, payloads)) {
+        List<Announced> announced =
+            read(
+                where,
+                namespace.conventionTopic(topic),
+                requireNonNull(byNamespace.get(namespace)));
+        for (Announced part : announced.stream().map(namespace::apply).toList()) {
           if (selection.ignores(part)) {
             strangers.add(part.id());
             ignored.addAll(part.configs());
@@ -97,7 +116,7 @@ record Inventory(
   }
 
   private static List<Announced> read(
-      String prefix, String topic, SortedMap<String, String> payloads) {
+      DiscoveryTopics where, String topic, SortedMap<String, String> payloads) {
     if (topic.startsWith(Tasmota.PREFIX)) {
       return topic.endsWith("/config") ? List.of(Tasmota.read(topic, payloads)) : List.of();
     }
@@ -105,8 +124,6 @@ record Inventory(
       return Homie.ROOT.matcher(topic).matches() ? List.of(Homie.read(topic, payloads)) : List.of();
     }
     return HomeAssistant.read(
-        topic,
-        List.of(topic.substring(prefix.length()).split("/", -1)),
-        payloads.getOrDefault(topic, ""));
+        topic, where.levelsAfterPrefix(topic), payloads.getOrDefault(topic, ""));
   }
 }

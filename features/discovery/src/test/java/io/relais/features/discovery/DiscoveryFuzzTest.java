@@ -2,6 +2,7 @@ package io.relais.features.discovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.broker.tenant.Tenancy;
 import io.relais.protocol.FuzzTarget;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ class DiscoveryFuzzTest implements FuzzTarget {
             "homie/a/$nodes",
             "homie/a/a/$properties")
         .forEach(topic -> payloads.put(topic, new String(input, UTF_8)));
-    Inventory.of("h/", payloads)
+    Inventory.of(new DiscoveryTopics("h", Tenancy.NONE), payloads)
         .devices()
         .values()
         .forEach(

@@ -8,6 +8,7 @@ import io.relais.api.Alarm;
 import io.relais.api.DiscoveredDevice;
 import io.relais.api.Json;
 import io.relais.api.Role;
+import io.relais.broker.tenant.Tenancy;
 import io.relais.node.feature.MemoryDocuments;
 import io.relais.node.feature.MemoryTaps;
 import io.relais.protocol.Topics;
@@ -48,6 +49,8 @@ final class Home implements DeviceHistory.Recorder {
   DeviceViews views;
   DeviceHistory history;
   DiscoveredDevices listed;
+  Tenancy tenancy = Tenancy.NONE;
+  String prefix = "homeassistant";
   boolean isConnected = true;
   int wakes;
 
@@ -58,7 +61,14 @@ final class Home implements DeviceHistory.Recorder {
   void start(long memoryBytes) {
     discovery =
         new Discovery(
-            store, taps, List::of, choices::selection, store.clock, "homeassistant", memoryBytes);
+            store,
+            taps,
+            List::of,
+            choices::selection,
+            () -> tenancy,
+            store.clock,
+            prefix,
+            memoryBytes);
     views =
         new DeviceViews(
             store,

@@ -1,0 +1,93 @@
+package io.relais.features.discovery;
+
+import io.relais.broker.tenant.LocalName;
+import io.relais.broker.tenant.Tenancy;
+import io.relais.protocol.Mount;
+import io.relais.protocol.Topics;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Where discovery messages are published: on the topics of each convention, outside of tenants and
+/// in each tenant.
+///
+/// Owner: immutable. Limits: five filters for each tenant.
+final class DiscoveryTopics {
+  /// Zigbee2MQTT publishes its states before it announces them.
+  private static final String EARLY_STATES = "zigbee2mqtt/#";
+
+  private final Tenancy tenancy;
+  private final int prefixLevels;
+  private final List<String> brokerFilters;
+  private final List<String> tenantFilters;
+
+  /// The mount point that the prefix of Home Assistant lies in; empty: none.
+  private final String prefixMountPoint;
+
+  /// @param prefix of Home Assistant. If it lies in a tenant, other tenants do not use it
+  DiscoveryTopics(String prefix, Tenancy tenancy) {
+    this.tenancy = tenancy;
+    prefixLevels = Topics.levels(prefix);
+    prefixMountPoint = tenancy.splitTopic(prefix + "/config").mountPoint();
+    List<String> fixedFilters = List.of(Tasmota.PREFIX + "+/+", Homie.PREFIX + "#");
+    brokerFilters =
+        Stream.concat(
+                Stream.of(prefix + "/+/+/config", prefix + "/+/+/+/config"), fixedFilters.stream())
+            .toList();
+    tenantFilters = prefixMountPoint.isEmpty() ? brokerFilters : fixedFilters;
+  }
+
+  boolean isFor(Tenancy current) {
+    return tenancy == current;
+  }
+
+  /// The filters that match all discovery messages.
+  List<String> configFilters() {
+    return Stream.concat(brokerFilters.stream(), inEachTenant(tenantFilters)).toList();
+  }
+
+  /// The filters to listen to before any device is known.
+  Set<String> tappedFilters() {
+    return Stream.of(
+            configFilters().stream(), Stream.of(EARLY_STATES), inEachTenant(List.of(EARLY_STATES)))
+        .flatMap(Function.identity())
+        .collect(Collectors.toSet());
+  }
+
+  private Stream<String> inEachTenant(List<String> filters) {
+    return tenancy.all().stream()
+        .flatMap(tenant -> filters.stream().map(tenant.settings().mount()::mounted));
+  }
+
+  boolean isConfig(String topic) {
+    return namespaceOf(topic) != null;
+  }
+
+  /// @return null if the topic is not that of a discovery message
+  @Nullable Namespace namespaceOf(String topic) {
+    LocalName local = tenancy.splitTopic(topic);
+    Mount mount = local.tenant() == null ? null : local.tenant().mount();
+    if (mount != null && isConfig(local.name(), tenantFilters)) {
+      return new Namespace(mount, true, true);
+    }
+    return isConfig(topic, brokerFilters)
+        ? new Namespace(mount, false, !local.mountPoint().equals(prefixMountPoint))
+        : null;
+  }
+
+  private static boolean isConfig(String topic, List<String> filters) {
+    return Homie.isConfig(topic)
+        || ((topic.endsWith("/config") || topic.endsWith("/sensors"))
+            && !topic.startsWith(Homie.PREFIX)
+            && filters.stream().anyMatch(filter -> Topics.matches(filter, topic)));
+  }
+
+  /// The levels of a discovery topic of Home Assistant that follow the prefix.
+  List<String> levelsAfterPrefix(String topic) {
+    List<String> levels = List.of(topic.split("/", -1));
+    return levels.subList(prefixLevels, levels.size());
+  }
+}
