@@ -38,6 +38,7 @@ export const keyHints: typeof French = {
   },
   webhooks: {
     ...HTTP,
+    tenant: "Limita el webhook a los clientes y mensajes de este inquilino. Los filtros y las peticiones usan entonces sus propios nombres, sin el punto de montaje.",
     "batch-events": "Eventos por petición, de 1 a 10000.",
     "batch-time": "Tiempo de espera de más eventos antes de enviar un lote, hasta 1 minuto.",
     "queue-events": "Eventos que pueden esperar, de 1 a 1000000, hasta 64 MiB. Relais descarta los demás y los cuenta.",

@@ -36,6 +36,7 @@ export const keyHints = {
   },
   webhooks: {
     ...HTTP,
+    tenant: "Limite le webhook aux clients et aux messages de ce locataire. Les filtres et les requêtes utilisent alors ses propres noms, sans le point de montage.",
     "batch-events": "Événements par requête, de 1 à 10000.",
     "batch-time": "Durée d’attente d’autres événements avant l’envoi d’un lot, jusqu’à 1 minute.",
     "queue-events": "Événements qui peuvent attendre, de 1 à 1000000, jusqu’à 64 Mio. Relais écarte les suivants et les compte.",

@@ -326,7 +326,7 @@ public record Configuration(
     checkNames(listeners, authorization, violations);
     TenantConfiguration.checkAll(tenants, listeners, violations);
     checkUserSources(listeners, authentication, violations);
-    checkWebhooks(webhooks, mqtt, violations);
+    checkWebhooks(webhooks, mqtt, tenants, violations);
     checkAcme(acme, store, listeners, admin, violations);
     violations.entries("bridges", bridges.size(), BRIDGES_MAX);
     Map<String, String> takenBy = new HashMap<>();
@@ -581,7 +581,10 @@ public record Configuration(
   }
 
   private static void checkWebhooks(
-      List<WebhookConfiguration> webhooks, MqttConfiguration mqtt, Violations violations) {
+      List<WebhookConfiguration> webhooks,
+      MqttConfiguration mqtt,
+      Map<String, TenantConfiguration> tenants,
+      Violations violations) {
     violations.require(
         webhooks.size() <= WEBHOOKS_MAX,
         "webhooks",
@@ -598,6 +601,7 @@ public record Configuration(
           "webhooks." + i + ".events",
           "needs events that are turned off, because mqtt.events is false",
           "mqtt.events");
+      one.checkTopics("webhooks." + i, tenants, violations);
     }
   }
 }

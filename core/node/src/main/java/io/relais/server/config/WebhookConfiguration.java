@@ -1,5 +1,6 @@
 package io.relais.server.config;
 
+import io.relais.protocol.Mount;
 import io.relais.protocol.Topics;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
@@ -7,6 +8,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A service that is told what happens.
@@ -57,8 +59,44 @@ public record WebhookConfiguration(
             value =
                 "Allows `http` to another machine, although anybody on the way can read the data.",
             defaultValue = "false")
-        boolean insecure) {
+        boolean insecure,
+    @Key(
+            "Limits the webhook to the clients and messages of this [tenant](tenants.md). `topics` and the requests then use the tenant's own names, without the mount point.")
+        @NewKey(5)
+        @Nullable String tenant) {
   static final int TOPICS_MAX = 100;
+
+  /// As in release 1.1.0.
+  public WebhookConfiguration(
+      String name,
+      String url,
+      List<String> events,
+      List<String> topics,
+      List<WebhookHeaderConfiguration> headers,
+      int batchEvents,
+      Duration batchTime,
+      int queueEvents,
+      Duration timeout,
+      int attempts,
+      Duration retryWait,
+      @Nullable Path ca,
+      boolean insecure) {
+    this(
+        name,
+        url,
+        events,
+        topics,
+        headers,
+        batchEvents,
+        batchTime,
+        queueEvents,
+        timeout,
+        attempts,
+        retryWait,
+        ca,
+        insecure,
+        null);
+  }
 
   public WebhookConfiguration {
     events = List.copyOf(events);
@@ -79,6 +117,14 @@ public record WebhookConfiguration(
           "events",
           "contains '%s'; use some of %s"
               .formatted(event, String.join(", ", WebhookEvent.labels())));
+      violations.require(
+          tenant == null
+              || event.startsWith("client.")
+              || event.equals(WebhookEvent.MESSAGE_PUBLISHED.label()),
+          "events",
+          "contains '%s', but a webhook with a tenant can send only client events and message.published; use a webhook without a tenant for other events"
+              .formatted(event),
+          "tenant");
     }
     for (String topic : topics) {
       String wrong = Topics.problemWithFilter(topic);
@@ -106,6 +152,24 @@ public record WebhookConfiguration(
   boolean needsEvents() {
     return events.stream()
         .anyMatch(event -> WebhookEvent.of(event) != WebhookEvent.MESSAGE_PUBLISHED);
+  }
+
+  /// A filter that repeats the mount point would silently match none of the intended topics. An
+  /// unknown tenant is not an error here, because the API can add it later.
+  void checkTopics(String key, Map<String, TenantConfiguration> tenants, Violations violations) {
+    TenantConfiguration owner = tenant == null ? null : tenants.get(tenant);
+    if (tenant == null || owner == null) {
+      return;
+    }
+    Mount mount = owner.settings(tenant).mount();
+    for (String filter : topics) {
+      violations.require(
+          !mount.contains(filter),
+          key + ".topics",
+          "has '%s', but a webhook with a tenant takes filters without the mount point; write '%s'"
+              .formatted(filter, mount.unmounted(filter)),
+          key + ".tenant");
+    }
   }
 
   public URI uri() {

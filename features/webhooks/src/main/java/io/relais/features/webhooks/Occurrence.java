@@ -22,12 +22,19 @@ final class Occurrence {
   final Message message;
   private final WebhookEvent event;
   private final List<String> earlierFilters;
+  private final WebhookScope scope;
   private final long atMillis;
 
   /// @param earlierFilters those of the webhook before the one that has matched
-  Occurrence(WebhookEvent event, List<String> earlierFilters, Message message, long atMillis) {
+  Occurrence(
+      WebhookEvent event,
+      List<String> earlierFilters,
+      WebhookScope scope,
+      Message message,
+      long atMillis) {
     this.event = event;
     this.earlierFilters = earlierFilters;
+    this.scope = scope;
     this.message = message;
     this.atMillis = atMillis;
   }
@@ -47,8 +54,8 @@ final class Occurrence {
     }
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("event", event.label());
-    fields.put("topic", message.topic());
-    fields.put("clientId", message.publisher());
+    fields.put("topic", scope.localTopic(message.topic()));
+    fields.put("clientId", scope.localClientId(message.publisher()));
     fields.put("qos", message.qos());
     fields.put("retain", message.retain());
     try {

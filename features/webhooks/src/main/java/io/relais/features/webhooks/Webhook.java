@@ -12,6 +12,7 @@ import io.relais.telemetry.Failures;
 import io.relais.telemetry.LastError;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,7 +35,11 @@ public final class Webhook implements AutoCloseable {
       implements Tap {
     @Override
     public void offer(Message message) {
-      webhook.offer(new Occurrence(event, earlierFilters, message, webhook.clock.millis()));
+      WebhookScope scope = webhook.settings.scope();
+      if (scope.contains(message.topic())) {
+        webhook.offer(
+            new Occurrence(event, earlierFilters, scope, message, webhook.clock.millis()));
+      }
     }
 
     @Override
@@ -61,6 +66,10 @@ public final class Webhook implements AutoCloseable {
       var unused = new ClientTls(settings.ca(), null, null).trust();
     }
     tally = new WebhookSender.Tally(clock);
+    String unknownTenant = settings.scope().problem();
+    if (unknownTenant != null) {
+      tally.lastError = new LastError(unknownTenant, Instant.ofEpochMilli(clock.millis()));
+    }
     open(settings);
     worker = Worker.platform("webhook-" + settings.name(), new Sending());
   }
@@ -80,7 +89,8 @@ public final class Webhook implements AutoCloseable {
     List<Tapped> wanted = new ArrayList<>();
     for (WebhookEvent event : next.events()) {
       String topic = event.topic();
-      List<String> filters = topic == null ? next.topics() : List.of(topic);
+      List<String> filters =
+          next.scope().brokerFilters(topic == null ? next.topics() : List.of(topic));
       for (int i = 0; i < filters.size(); i++) {
         wanted.add(new Tapped(this, filters.get(i), event, filters.subList(0, i)));
       }
@@ -157,9 +167,10 @@ public final class Webhook implements AutoCloseable {
         error == null ? 0 : error.at().toEpochMilli());
   }
 
-  /// Why its events wait; null: they do not.
+  /// Why it sends nothing or its events wait; null: it works.
   public @Nullable String problem() {
-    return sender.problem();
+    String unknownTenant = settings.scope().problem();
+    return unknownTenant == null ? sender.problem() : unknownTenant;
   }
 
   public Failures failures() {

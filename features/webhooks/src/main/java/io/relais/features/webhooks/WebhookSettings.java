@@ -31,7 +31,8 @@ public record WebhookSettings(
     Duration timeout,
     int attempts,
     Duration retryWait,
-    @Nullable Path ca) {
+    @Nullable Path ca,
+    WebhookScope scope) {
 
   /// @param value may be a secret
   public record Header(String name, String value) {

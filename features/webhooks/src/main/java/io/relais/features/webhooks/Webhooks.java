@@ -2,6 +2,7 @@ package io.relais.features.webhooks;
 
 import io.relais.node.feature.Taps;
 import io.relais.runtime.Clock;
+import io.relais.server.config.TenantConfiguration;
 import io.relais.server.config.WebhookConfiguration;
 import io.relais.server.config.WebhookEvent;
 import io.relais.server.config.WebhookHeaderConfiguration;
@@ -25,7 +26,8 @@ final class Webhooks implements AutoCloseable {
     this.taps = taps;
   }
 
-  /// @param wanted from [#make]. One that runs under the same name takes over its settings
+  /// @param wanted from [#make]. One that runs under the same name takes over its settings, unless
+  ///   its scope changes, because its waiting events are not meant for the new tenant
   synchronized void change(List<Webhook> wanted) {
     if (closed) {
       return;
@@ -35,6 +37,10 @@ final class Webhooks implements AutoCloseable {
     List<Webhook> next = new ArrayList<>();
     for (Webhook one : wanted) {
       Webhook old = before.remove(one.settings().name());
+      if (old != null && !old.settings().scope().equals(one.settings().scope())) {
+        old.remove(taps::untap);
+        old = null;
+      }
       if (old == null) {
         one.start(taps::tap);
       } else {
@@ -63,15 +69,18 @@ final class Webhooks implements AutoCloseable {
   /// They hold nothing that must be closed until they start.
   ///
   /// @throws IOException with the file that causes the problem
-  static List<Webhook> make(List<WebhookConfiguration> configured, Clock clock) throws IOException {
+  static List<Webhook> make(
+      List<WebhookConfiguration> configured, Map<String, TenantConfiguration> tenants, Clock clock)
+      throws IOException {
     List<Webhook> made = new ArrayList<>();
     for (WebhookConfiguration one : configured) {
-      made.add(new Webhook(settings(one), clock));
+      made.add(new Webhook(settings(one, WebhookScope.of(one.tenant(), tenants)), clock));
     }
     return made;
   }
 
-  private static WebhookSettings settings(WebhookConfiguration one) throws IOException {
+  private static WebhookSettings settings(WebhookConfiguration one, WebhookScope scope)
+      throws IOException {
     List<WebhookSettings.Header> headers = new ArrayList<>();
     for (WebhookHeaderConfiguration header : one.headers()) {
       headers.add(new WebhookSettings.Header(header.name(), header.read()));
@@ -88,6 +97,7 @@ final class Webhooks implements AutoCloseable {
         one.timeout(),
         one.attempts(),
         one.retryWait(),
-        one.ca());
+        one.ca(),
+        scope);
   }
 }

@@ -30,7 +30,9 @@ public final class WebhooksFeature implements Feature, EntryTester {
 
     @Override
     public Map<String, FileCheck.Reading> files(Configuration configuration) {
-      return Map.of("webhooks", () -> Webhooks.make(configuration.webhooks(), Clock.SYSTEM));
+      return Map.of(
+          "webhooks",
+          () -> Webhooks.make(configuration.webhooks(), configuration.tenants(), Clock.SYSTEM));
     }
   }
 
@@ -53,14 +55,15 @@ public final class WebhooksFeature implements Feature, EntryTester {
 
   @Override
   public Runnable reconfigure(Configuration next) throws IOException {
-    List<Webhook> wanted = isIsolated ? List.of() : Webhooks.make(next.webhooks(), clock);
+    List<Webhook> wanted =
+        isIsolated ? List.of() : Webhooks.make(next.webhooks(), next.tenants(), clock);
     return () -> webhooks.change(wanted);
   }
 
   @Override
   public @Nullable String test(Object entry) throws IOException, InterruptedException {
     return entry instanceof WebhookConfiguration keys
-        ? Webhooks.make(List.of(keys), clock).getFirst().test()
+        ? Webhooks.make(List.of(keys), Map.of(), clock).getFirst().test()
         : null;
   }
 

@@ -48,7 +48,8 @@ class WebhookSenderTest {
             second,
             attempts,
             second,
-            null);
+            null,
+            WebhookScope.WHOLE_BROKER);
     return new WebhookSender(settings, queue, tally, this::post, clock);
   }
 
@@ -80,6 +81,7 @@ class WebhookSenderTest {
           new Occurrence(
               WebhookEvent.MESSAGE_PUBLISHED,
               List.of(),
+              WebhookScope.WHOLE_BROKER,
               Message.of("" + n, new byte[0], 0, false),
               0);
       assertThat(queue.offer(event, QUEUE_EVENTS)).isTrue();

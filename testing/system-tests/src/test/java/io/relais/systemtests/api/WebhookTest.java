@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.relais.broker.Tap;
 import io.relais.features.webhooks.Webhook;
+import io.relais.features.webhooks.WebhookScope;
 import io.relais.features.webhooks.WebhookSettings;
 import io.relais.formats.tls.ClientTls;
 import io.relais.runtime.Clock;
@@ -82,7 +83,8 @@ class WebhookTest {
                 Duration.ofSeconds(5),
                 1,
                 Duration.ofMillis(1),
-                ca),
+                ca,
+                WebhookScope.WHOLE_BROKER),
             Clock.SYSTEM);
     open.add(made);
     made.start((filter, tap) -> taps.add(tap));
