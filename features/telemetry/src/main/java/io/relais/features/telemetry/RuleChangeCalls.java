@@ -7,6 +7,7 @@ import io.relais.api.Role;
 import io.relais.api.RuleDefinition;
 import io.relais.api.RulePreview;
 import io.relais.api.RuleSamples;
+import io.relais.broker.AccessControl;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
 import io.relais.features.telemetry.proposal.Questions;
@@ -52,6 +53,7 @@ public final class RuleChangeCalls {
   private final ConfigurationCalls configuration;
   private final Telemetry telemetry;
   private final Births births;
+  private final AccessControl access;
   private final AuditLog audit;
   private final DeviceRuleStore deviceRules;
   private final Runnable refresh;
@@ -62,6 +64,7 @@ public final class RuleChangeCalls {
     this.deviceRules = deviceRules;
     this.refresh = refresh;
     births = node.broker().administration().store().births();
+    access = node.broker().administration().access();
     running = node.running();
     configuration = node.api().configuration();
     audit = node.api().audit();
@@ -147,8 +150,12 @@ public final class RuleChangeCalls {
     call.repeated("yes").forEach(id -> answers.put(id, true));
     call.repeated("no").forEach(id -> answers.put(id, false));
     var questions = new Questions(answers);
+    // A filter cannot begin with $, in a tenant or not.
+    String mountPoint =
+        topic.startsWith("$") ? "" : access.tenancy().splitTopic(topic).mountPoint();
     try {
-      Rule rule = RuleProposal.of(messages, zone, taken, settings.libraries(), questions);
+      Rule rule =
+          RuleProposal.of(messages, mountPoint, zone, taken, settings.libraries(), questions);
       return new ProposedRule(rule.name(), RuleDefinitions.of(rule), questions.asked());
     } catch (IllegalArgumentException e) {
       throw ApiException.invalid(

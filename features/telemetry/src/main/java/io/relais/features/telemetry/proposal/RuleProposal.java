@@ -30,17 +30,24 @@ public final class RuleProposal {
   }
 
   /// @param messages the rule is for the first one, and for others like it
+  /// @param mountPoint the start of the first topic, which the filter keeps; empty: no tenant
   /// @param local the zone of whoever asks
   /// @param taken the names of other rules, in lower case
   /// @throws IllegalArgumentException if no filter can match the first topic
   public static Rule of(
       List<Arrival> messages,
+      String mountPoint,
       @Nullable ZoneId local,
       Collection<String> taken,
       Libraries libraries,
       Questions questions) {
     List<Sample> all = messages.stream().map(one -> Sample.of(one, libraries)).toList();
-    String filter = new FilterProposal(all).filter();
+    List<Sample> ofTenant =
+        all.stream()
+            .filter(sample -> sample.topic().startsWith(mountPoint))
+            .map(sample -> sample.withoutPrefix(mountPoint))
+            .toList();
+    String filter = mountPoint + new FilterProposal(ofTenant).filter();
     var parsed = new NamedFilter(filter);
     List<Sample> matching = all.stream().filter(one -> parsed.matches(one.topic())).toList();
     Format format = format(matching);
@@ -57,7 +64,8 @@ public final class RuleProposal {
                 .toList(),
             local,
             questions);
-    Rule untyped = proposal.rule(FilterProposal.ruleName(filter, taken), filter, format);
+    Rule untyped =
+        proposal.rule(FilterProposal.ruleName(filter, taken), filter, mountPoint, format);
     return rule(
         untyped.name(),
         filter,
@@ -112,7 +120,7 @@ public final class RuleProposal {
         null);
   }
 
-  private Rule rule(String name, String filter, Format format) {
+  private Rule rule(String name, String filter, String mountPoint, Format format) {
     Batch batch = new BatchProposal(samples, local, questions).find();
     ReadingKeys keys =
         batch == null
@@ -136,7 +144,7 @@ public final class RuleProposal {
                     ? "value"
                     : null,
             keys.tags(),
-            filter.startsWith("homie/")
+            filter.startsWith(mountPoint + "homie/")
                 ? List.of("$name", "$type", "$properties")
                 : new IgnoreProposal(samples, path, local, questions).paths(),
             time == null ? null : time.zone(),

@@ -2,6 +2,7 @@ package io.relais.features.telemetry.proposal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.storage.Message;
 import io.relais.telemetry.rule.Arrival;
 import io.relais.telemetry.rule.Decoded;
 import io.relais.telemetry.rule.Decoder;
@@ -93,6 +94,13 @@ record Sample(Arrival arrival, Format format, Decoded payload) {
     return tree instanceof String text
         ? JsonPayload.isNested(text)
         : Trees.members(tree).values().stream().anyMatch(Sample::hasNestedJson);
+  }
+
+  /// The same message as the clients of its tenant see it.
+  Sample withoutPrefix(String mountPoint) {
+    Message local =
+        Message.of(topic().substring(mountPoint.length()), arrival.message().payload(), 0, false);
+    return new Sample(new Arrival(local, arrival.nanos(), arrival.births()), format, payload);
   }
 
   String topic() {

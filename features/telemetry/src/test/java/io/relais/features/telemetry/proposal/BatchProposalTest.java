@@ -48,7 +48,7 @@ class BatchProposalTest {
     var questions = new Questions(answers(parts[0]));
     List<Arrival> messages = messages(parts[0], START);
 
-    Rule rule = RuleProposal.of(messages, null, List.of(), new NoLibraries(), questions);
+    Rule rule = RuleProposal.of(messages, "", null, List.of(), new NoLibraries(), questions);
 
     assertThat(points(rule, messages).stream().map(BatchProposalTest::shown))
         .as("%s", rule.layout())
@@ -67,7 +67,8 @@ class BatchProposalTest {
     List<Arrival> later = messages(given, START.plus(Duration.ofHours(1)));
 
     Rule rule =
-        RuleProposal.of(first, null, List.of(), new NoLibraries(), new Questions(answers(given)));
+        RuleProposal.of(
+            first, "", null, List.of(), new NoLibraries(), new Questions(answers(given)));
 
     assertThat(points(rule, later).stream().map(Point::tags))
         .isNotEmpty()

@@ -47,7 +47,7 @@ class ProposalSamplesTest {
                         _ -> ""))
             .toList();
     var questions = new Questions(Map.of());
-    Rule rule = RuleProposal.of(messages, null, List.of(), new NoLibraries(), questions);
+    Rule rule = RuleProposal.of(messages, "", null, List.of(), new NoLibraries(), questions);
     if (sample.has("question")) { // whose guess is wrong
       String id = sample.get("question").asString();
       assertThat(questions.asked()).map(ProposedRule.Question::id).contains(id);
@@ -55,7 +55,7 @@ class ProposalSamplesTest {
           questions.asked().stream().anyMatch(one -> one.id().equals(id) && one.answer());
       rule =
           RuleProposal.of(
-              messages, null, List.of(), new NoLibraries(), new Questions(Map.of(id, !guess)));
+              messages, "", null, List.of(), new NoLibraries(), new Questions(Map.of(id, !guess)));
     }
 
     List<Point> points = new ArrayList<>();

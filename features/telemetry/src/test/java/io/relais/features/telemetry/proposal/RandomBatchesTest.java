@@ -45,7 +45,8 @@ class RandomBatchesTest {
               .toList();
 
       Rule rule =
-          RuleProposal.of(messages, null, List.of(), new NoLibraries(), new Questions(Map.of()));
+          RuleProposal.of(
+              messages, "", null, List.of(), new NoLibraries(), new Questions(Map.of()));
 
       List<Point> points = new ArrayList<>();
       for (Arrival each : messages) {

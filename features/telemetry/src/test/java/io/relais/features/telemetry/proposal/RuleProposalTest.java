@@ -27,7 +27,7 @@ class RuleProposalTest {
 
   private static Rule propose(Stream<Arrival> messages, String... taken) {
     return RuleProposal.of(
-        messages.toList(), null, List.of(taken), new NoLibraries(), new Questions(Map.of()));
+        messages.toList(), "", null, List.of(taken), new NoLibraries(), new Questions(Map.of()));
   }
 
   @ParameterizedTest
@@ -164,6 +164,7 @@ class RuleProposalTest {
 
     RuleProposal.of(
         Stream.of(1, 7, 1, 7).map(digit -> message("a/b", payload.formatted(digit))).toList(),
+        "",
         null,
         List.of(),
         new NoLibraries(),
