@@ -6,6 +6,7 @@ import io.relais.broker.Administration;
 import io.relais.broker.control.Audience;
 import io.relais.broker.control.Explainer;
 import io.relais.broker.device.DeviceFacts;
+import io.relais.broker.tenant.Tenancy;
 import io.relais.node.extension.NodeBroker;
 import io.relais.protocol.Topics;
 import java.util.ArrayList;
@@ -80,7 +81,13 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
       return Optional.empty();
     }
     String username = isConnected ? null : client.visits().getFirst().username();
-    var asked = new ExplainPublish(client.clientId(), username, null, topic, null, null);
+    // Explain takes the topic as the client sent it, and adds the mount point itself.
+    Tenancy tenancy = broker.access().tenancy();
+    String sent =
+        tenancy.splitClientId(client.clientId()).tenant() == null
+            ? topic
+            : tenancy.splitTopic(topic).name();
+    var asked = new ExplainPublish(client.clientId(), username, null, sent, null, null);
     return explainer
         .publish(asked, name -> Audience.onThisNode(broker, name, unused -> true))
         .steps()

@@ -16,6 +16,8 @@ import io.relais.spi.Interceptor;
 import io.relais.spi.Message;
 import io.relais.testkit.MqttSocket;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -143,6 +145,28 @@ class ExtensionsTest {
     await().until(() -> broker.explain("secret").contains("has left"));
     assertThat(broker.explain("secret"))
         .contains("was refused: the authorizer of the application does not allow this");
+  }
+
+  @Test
+  void explain_names_the_access_rule_that_refused_the_client_of_a_tenant() {
+    Relais broker =
+        running.start(
+            Relais.builder()
+                .set("listeners.0.name", "devices")
+                .set("tenants.acme.listeners", "devices")
+                .set(
+                    "authorization.rules",
+                    List.of(
+                        Map.of("effect", "deny", "filter", "acme/secret"),
+                        Map.of("effect", "deny", "filter", "#"))));
+
+    Running.answerTo(running.connected("a"), "secret", "x");
+
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(broker.explain("acme/secret"))
+                    .contains("'$tenant/acme/a' to 'acme/secret' was refused: rule 1 of 2"));
   }
 
   private static Interceptor of(String filter, Interceptor does) {
