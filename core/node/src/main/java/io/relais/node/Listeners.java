@@ -7,6 +7,7 @@ import io.relais.broker.OpenListener;
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ListenerSettings;
 import io.relais.broker.listener.Transport;
+import io.relais.broker.tenant.TenantSettings;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.Worker;
@@ -25,6 +26,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -88,12 +90,16 @@ final class Listeners {
     return pause;
   }
 
-  /// Where other nodes send their clients when they drain. Empty if there are only Unix sockets.
+  /// Where other nodes send their clients when they drain. Empty if there are only Unix sockets, or
+  /// if one address for all clients would lead some of them into another tenant.
   String clientAddress(String node, ClusterConfiguration cluster) {
     if (cluster.clientAddress() != null) {
       return cluster.clientAddress().toString();
     }
     List<ServingListener> all = new ArrayList<>(serving());
+    if (all.stream().map(this::tenantOf).distinct().count() > 1) {
+      return "";
+    }
     all.sort(Comparator.comparing(one -> one.listener().isLocal()));
     for (ServingListener one : all) {
       if (one.address() instanceof InetSocketAddress at) {
@@ -105,6 +111,12 @@ final class Listeners {
       }
     }
     return "";
+  }
+
+  private Optional<TenantSettings> tenantOf(ServingListener serving) {
+    return broker.administration().access().tenancy().settings().tenants().stream()
+        .filter(tenant -> tenant.listeners().contains(serving.listener().name()))
+        .findFirst();
   }
 
   /// Opens, changes and closes listeners to match the configuration. A listener that stays the same

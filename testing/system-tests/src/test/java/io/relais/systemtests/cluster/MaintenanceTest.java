@@ -7,6 +7,7 @@ import static io.relais.systemtests.telemetry.Asking.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.protocol.Packet;
+import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.systemtests.api.Api;
@@ -50,6 +51,21 @@ class MaintenanceTest {
       watcher.sendPublish("wills", "needs a majority", 2, 1);
       older.expectClosed();
       sendConnect(cluster, "n2", MQTT_5).expectClosed();
+    }
+  }
+
+  @Test
+  void no_server_reference_is_guessed_if_the_listener_decides_the_tenant() {
+    try (var cluster =
+        new LoopbackCluster(
+            folder, SETTING + "=mqtt-5", "listeners.0.name=acme", "tenants.acme.listeners=acme")) {
+      MqttSocket device = cluster.connect("n1", "device", how -> how);
+
+      soon(() -> cluster.api("n1").put("/api/v1/nodes/n1/drain", "").is(204));
+
+      Packet.Disconnect end = device.expect(Packet.Disconnect.class);
+      assertThat(end.reason()).isEqualTo(ReasonCode.USE_ANOTHER_SERVER);
+      assertThat(end.properties().string(Property.SERVER_REFERENCE)).isNull();
     }
   }
 
