@@ -29,12 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class RuleFaultsTest {
   /// From sparkplug-payload 1.0.3. The alias 1 is the Int32 `level`, and 2 the UInt32 `count`.
-  private static final String BIRTH = "Eg0KBWxldmVsEAEgA1ABEg0KBWNvdW50EAIgB1gCGAA=";
+  static final String BIRTH = "Eg0KBWxldmVsEAEgA1ABEg0KBWNvdW50EAIgB1gCGAA=";
 
-  private static final String SWAPPED_BIRTH = "Eg0KBWxldmVsEAIgA1ABEg0KBWNvdW50EAEgB1gCGAA=";
+  static final String SWAPPED_BIRTH = "Eg0KBWxldmVsEAIgA1ABEg0KBWNvdW50EAEgB1gCGAA=";
 
   /// Only the alias 1, with the bits of -12.
-  private static final String DATA = "EggQAVD0////DxgB";
+  static final String DATA = "EggQAVD0////DxgB";
 
   private static final String[] ALL = {"n1", "n2", "n3"};
   private static final int ROUND = 200;
