@@ -14,6 +14,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
@@ -28,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -72,15 +74,48 @@ public final class WebService {
     return tls == null ? client : client.sslContext(tls);
   }
 
-  /// Waits for the whole answer. The timeout of a request covers only its headers.
+  /// Sends a [RepeatableRequest] and waits for the whole response. The timeout of the JDK's client
+  /// would cover only the headers.
   ///
   /// @throws IOException with the [#problem] as its message
   public static HttpResponse<String> fetchJson(
       HttpClient client, URI url, HttpRequest.Builder request, Duration timeout, int bytesMax)
       throws IOException, InterruptedException {
+    return fetchJson(
+        (built, body) -> RepeatableRequest.send(client, built, body),
+        url,
+        request,
+        timeout,
+        bytesMax);
+  }
+
+  /// Like [#fetchJson], for a request that is not safe to repeat. It is sent on a new connection,
+  /// which cannot be stale.
+  public static HttpResponse<String> fetchJsonOnce(
+      HttpClient.Builder newClient,
+      URI url,
+      HttpRequest.Builder request,
+      Duration timeout,
+      int bytesMax)
+      throws IOException, InterruptedException {
+    HttpClient client = newClient.build();
+    try {
+      return fetchJson(client::sendAsync, url, request, timeout, bytesMax);
+    } finally {
+      client.shutdownNow();
+    }
+  }
+
+  private static HttpResponse<String> fetchJson(
+      BiFunction<HttpRequest, BodyHandler<String>, Future<HttpResponse<String>>> send,
+      URI url,
+      HttpRequest.Builder request,
+      Duration timeout,
+      int bytesMax)
+      throws IOException, InterruptedException {
     try {
       Future<HttpResponse<String>> answer =
-          client.sendAsync(
+          send.apply(
               request.uri(Urls.forHttpClient(url)).header("Accept", "application/json").build(),
               LimitedBody.of(BodyHandlers.ofString(UTF_8), bytesMax));
       try {

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Tag;
 import io.relais.api.Json;
 import io.relais.formats.Urls;
 import io.relais.runtime.Clock;
+import io.relais.runtime.RepeatableRequest;
 import io.relais.runtime.WebService;
 import io.relais.runtime.Worker;
 import io.relais.server.config.OtlpConfiguration;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -86,9 +88,12 @@ public final class OtlpExporter implements AutoCloseable {
                           ? Json.MAPPER.writeValueAsBytes(content)
                           : OtlpProtobuf.encode(content)));
       settings.headers().forEach(request::header);
-      int status = http.send(request.build(), BodyHandlers.discarding()).statusCode();
+      int status =
+          RepeatableRequest.send(http, request.build(), BodyHandlers.discarding())
+              .get()
+              .statusCode();
       return status / 100 == 2 ? null : "it answered with status " + status;
-    } catch (IOException e) {
+    } catch (IOException | ExecutionException e) {
       return WebService.problem(e);
     }
   }

@@ -6,6 +6,7 @@ import io.relais.protocol.ReasonCode;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.LimitedBody;
+import io.relais.runtime.RepeatableRequest;
 import io.relais.runtime.Threads;
 import io.relais.runtime.WebService;
 import java.net.InetSocketAddress;
@@ -125,8 +126,8 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
             .POST(BodyPublishers.ofByteArray(question));
     headers.forEach(request::setHeader);
     CompletableFuture<HttpResponse<byte[]>> exchange =
-        http.sendAsync(
-            request.build(), LimitedBody.of(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
+        RepeatableRequest.send(
+            http, request.build(), LimitedBody.of(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
     exchange
         .copy()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)

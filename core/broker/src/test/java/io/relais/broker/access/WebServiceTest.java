@@ -3,20 +3,27 @@ package io.relais.broker.access;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.runtime.StaleConnectionServer;
 import io.relais.runtime.WebService;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class WebServiceTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   @ParameterizedTest
   @CsvSource({
@@ -62,6 +69,47 @@ class WebServiceTest {
       assertThat(answer.toString()).contains("it answered with status 307");
       assertThat(server.asked()).isEqualTo(1);
       assertThat(elsewhere.asked()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GET", "POST"})
+  void a_request_is_retried_on_a_new_connection_if_all_pooled_ones_are_stale(String method)
+      throws Exception {
+    try (var server = new StaleConnectionServer(4);
+        var client = WebService.client(TIMEOUT, null).build()) {
+      var filling = HttpRequest.newBuilder(server.url()).build();
+      IntStream.range(0, 4)
+          .mapToObj(_ -> client.sendAsync(filling, BodyHandlers.discarding()))
+          .toList()
+          .forEach(CompletableFuture::join);
+
+      var request = HttpRequest.newBuilder().method(method, BodyPublishers.noBody());
+      var response = WebService.fetchJson(client, server.url(), request, TIMEOUT, 100);
+
+      assertThat(response.statusCode()).isEqualTo(204);
+    }
+  }
+
+  @Test
+  void a_login_survives_a_stale_connection() throws Exception {
+    try (var server = new StaleConnectionServer(1);
+        var source = new HttpSource(server.url(), TIMEOUT, null, Map.of())) {
+      Tokens.ask(source, "ann", "x");
+
+      assertThat(Tokens.ask(source, "ann", "x")).isInstanceOf(Answer.Accept.class);
+    }
+  }
+
+  @Test
+  void a_request_is_retried_only_once() throws Exception {
+    try (var server = new StaleConnectionServer(1);
+        var source = new HttpSource(server.url().resolve("/broken"), TIMEOUT, null, Map.of())) {
+
+      Answer answer = Tokens.ask(source, "ann", "x");
+
+      assertThat(answer).isInstanceOf(Answer.Refuse.class);
+      assertThat(server.requests()).isEqualTo(2);
     }
   }
 

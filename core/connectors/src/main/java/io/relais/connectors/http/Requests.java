@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.formats.Urls;
 import io.relais.formats.tls.ClientTls;
+import io.relais.runtime.RepeatableRequest;
 import io.relais.runtime.WebService;
 import io.relais.spi.Sink;
 import io.relais.spi.toolkit.Bisector;
@@ -125,26 +126,17 @@ public final class Requests implements HttpSender {
   @Override
   public Answer post(URI url, String contentType, byte[] body)
       throws IOException, InterruptedException {
-    boolean isReused = client != null;
-    try {
-      return postOnce(url, contentType, body);
-    } catch (IOException e) {
-      // A server of HTTP/1.0 closes each connection, and the JDK's client still uses it again.
-      if (isReused && e.getCause() instanceof ExecutionException) {
-        return postOnce(url, contentType, body);
-      }
-      throw e;
-    }
-  }
-
-  private Answer postOnce(URI url, String contentType, byte[] body)
-      throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(reachable(url))
             .header("Content-Type", contentType)
             .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     addHeaders(request);
-    var pending = client().sendAsync(request.build(), unused -> new Beginning());
+    HttpResponse.BodyHandler<byte[]> beginning = unused -> new Beginning();
+    // The first connection of a client cannot be stale.
+    var pending =
+        client == null
+            ? client().sendAsync(request.build(), beginning)
+            : RepeatableRequest.send(client, request.build(), beginning);
     try {
       HttpResponse<byte[]> response =
           pending.get(endpoint.timeout().toMillis(), TimeUnit.MILLISECONDS);

@@ -1,5 +1,6 @@
 package io.relais.features.acme;
 
+import io.relais.runtime.RepeatableRequest;
 import io.relais.runtime.WebService;
 import java.io.IOException;
 import java.net.URI;
@@ -49,7 +50,16 @@ final class AcmeSession extends GenericAcmeProvider implements AutoCloseable {
       protected void sendRequest(Session of, URL url, Consumer<HttpRequest.Builder> body)
           throws IOException {
         last = null;
-        super.sendRequest(of, url, body);
+        try {
+          super.sendRequest(of, url, body);
+        } catch (IOException e) {
+          if (!RepeatableRequest.isConnectionLost(e)) {
+            throw e;
+          }
+          // The session had only this connection, so the retry opens a new one. A server that has
+          // already processed the request rejects its nonce (RFC 8555, section 6.5).
+          super.sendRequest(of, url, body);
+        }
         last = lastResponse;
       }
 

@@ -28,11 +28,10 @@ record SupervisorClient(AppKeys keys) implements Announcer.Supervisor {
                 method,
                 body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body.toString()));
     HttpResponse<String> answer;
-    try (HttpClient client =
-        WebService.client(TIMEOUT, null).proxy(HttpClient.Builder.NO_PROXY).build()) {
+    try {
       answer =
-          WebService.fetchJson(
-              client,
+          WebService.fetchJsonOnce(
+              WebService.client(TIMEOUT, null).proxy(HttpClient.Builder.NO_PROXY),
               URI.create(keys.supervisor()).resolve(path),
               request,
               TIMEOUT,

@@ -20,10 +20,12 @@ final class HttpTransport implements Transport, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int ANSWER_BYTES_MAX = 1 << 20;
 
+  private final HttpClient.Builder newClient;
   private final HttpClient client;
 
   HttpTransport(OidcConfiguration settings) throws IOException {
-    client = WebService.client(TIMEOUT, new ClientTls(settings.ca(), null, null).context()).build();
+    newClient = WebService.client(TIMEOUT, new ClientTls(settings.ca(), null, null).context());
+    client = newClient.build();
   }
 
   @Override
@@ -37,8 +39,12 @@ final class HttpTransport implements Transport, AutoCloseable {
           .POST(BodyPublishers.ofString(request.form()));
     }
     try {
+      URI url = URI.create(request.url());
+      // A POST redeems an authorization code or a refresh token, which may be valid only once.
       HttpResponse<String> answer =
-          WebService.fetchJson(client, URI.create(request.url()), http, TIMEOUT, ANSWER_BYTES_MAX);
+          request.form() == null
+              ? WebService.fetchJson(client, url, http, TIMEOUT, ANSWER_BYTES_MAX)
+              : WebService.fetchJsonOnce(newClient, url, http, TIMEOUT, ANSWER_BYTES_MAX);
       return new Transport.Response(
           answer.statusCode(), answer.body(), answer.headers().firstValue("Location").orElse(""));
     } catch (IOException e) {
