@@ -7,8 +7,6 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.KeyOperation;
-import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.JSONObjectUtils;
@@ -42,7 +40,6 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.json.JsonMapper;
 
 /// A set of public keys (RFC 7517) from a URL or a file. It is fetched from time to time, and when
 /// a token names an unknown key. If fetching fails, the old keys stay in use.
@@ -187,25 +184,21 @@ final class JwkSet implements TokenKeys {
   }
 
   private List<TokenKey> parse(String text) throws ParseException, IOException {
-    List<Object> all = JSONObjectUtils.getJSONArray(JSONObjectUtils.parse(text), "keys");
-    if (all == null) {
-      throw new ParseException("no keys", 0);
-    }
-    if (all.size() > KEYS_MAX) {
-      throw new IOException("it has " + all.size() + " keys, more than " + KEYS_MAX);
+    SigningKeys published = SigningKeys.parse(JSONObjectUtils.parse(text));
+    if (published.total() > KEYS_MAX) {
+      throw new IOException("it has " + published.total() + " keys, more than " + KEYS_MAX);
     }
     List<TokenKey> usable = new ArrayList<>();
-    int damaged = 0;
-    for (Object one : all) {
+    int damaged = published.unreadable();
+    for (JWK jwk : published.keys()) {
       try {
-        JWK jwk = JWK.parse(JsonMapper.shared().writeValueAsString(one));
-        TokenKey key = forSignatures(jwk) ? usable(jwk) : null;
+        TokenKey key = usable(jwk);
         if (key != null) {
           usable.add(key);
         }
       } catch (GeneralSecurityException | JOSEException e) {
         LOG.warn("Cannot use a key from {}: {}", where, e.getMessage());
-      } catch (ParseException | RuntimeException unused) { // its message quotes the key
+      } catch (RuntimeException unused) { // its message quotes the key
         damaged++;
       }
     }
@@ -219,13 +212,6 @@ final class JwkSet implements TokenKeys {
           where);
     }
     return List.copyOf(usable);
-  }
-
-  private static boolean forSignatures(JWK jwk) {
-    return (jwk.getKeyUse() == null || jwk.getKeyUse().equals(KeyUse.SIGNATURE))
-        && (jwk.getKeyOperations() == null
-            || jwk.getKeyOperations().isEmpty()
-            || jwk.getKeyOperations().contains(KeyOperation.VERIFY));
   }
 
   /// @return null if this kind of key is not supported, for example a secret, which nobody should

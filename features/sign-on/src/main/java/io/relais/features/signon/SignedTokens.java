@@ -13,6 +13,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import io.relais.broker.access.SigningKeys;
 import io.relais.broker.control.ApiException;
 import io.relais.runtime.Clock;
 import java.text.ParseException;
@@ -65,7 +66,12 @@ record SignedTokens(String clientId, ProviderEndpoints endpoints, Clock clock) {
       throw new BadJOSEException(
           "it is signed with " + algorithm + "; choose RS256 at the provider");
     }
-    JWKSet keys = JWKSet.parse(endpoints.ask(Transport.Request.get(endpoints.url("jwks_uri"))));
+    SigningKeys published =
+        SigningKeys.parse(endpoints.ask(Transport.Request.get(endpoints.url("jwks_uri"))));
+    if (published.unreadable() > 0) {
+      LOG.debug("Skipped {} damaged or unknown keys of the provider", published.unreadable());
+    }
+    var keys = new JWKSet(published.keys());
     var checks = new DefaultJWTProcessor<SecurityContext>();
     if (audience == null) { // RFC 9068
       checks.setJWSTypeVerifier(

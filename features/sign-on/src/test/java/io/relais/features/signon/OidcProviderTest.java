@@ -136,6 +136,24 @@ class OidcProviderTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "{'kty': 'EC', 'crv': 'BP-256', 'x': 'AA', 'y': 'AA'}",
+        "{'kty': 'EC', 'crv': 'P-256', 'x': 'AA', 'y': 'AA'}",
+        "{'kty': 'OKP', 'crv': 'Ed9000', 'x': 'AA'}",
+        "{'kty': 'RSA'}",
+        "{'kty': 'AKP', 'alg': 'ML-DSA-44'}",
+        "{}",
+        "null"
+      })
+  void an_unusable_key_in_the_key_set_is_skipped(String unusable) throws Exception {
+    String keys = "{\"keys\": [%s, %s]}".formatted(unusable.replace('\'', '"'), key.toPublicJWK());
+    answers.put("/keys", JSONObjectUtils.parse(keys));
+
+    assertThat(signIn("{}")).containsEntry("sub", "17");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
         "{'iss': 'https://other.example.com'}",
         "{'aud': 'grafana'}",
         "{'aud': ['relais', 'grafana'], 'azp': 'grafana'}",
