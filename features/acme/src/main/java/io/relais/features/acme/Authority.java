@@ -83,6 +83,9 @@ final class Authority implements Issuer {
       } catch (ExecutionException | TimeoutException e) {
         accounts.clear();
         validated.clear();
+        if (e.getCause() instanceof AccountRequired required) {
+          throw required;
+        }
         throw new Failure(explain(requireNonNullElse(e.getCause(), e)), at.pause());
       } finally {
         task.cancel(true);
@@ -95,7 +98,7 @@ final class Authority implements Issuer {
       throws Failure, InterruptedException {
     accounts.clear();
     validated.clear();
-    return send(at -> newOrder(at, login(at.session, account), replaces).getLocation().toString());
+    return send(at -> newOrder(at, login(at, account), replaces).getLocation().toString());
   }
 
   /// An order that names the old certificate is free of Let's Encrypt's limits.
@@ -115,15 +118,20 @@ final class Authority implements Issuer {
   }
 
   @Override
+  public boolean hasAccount(KeyPair account) throws Failure, InterruptedException {
+    return send(at -> existingLogin(at, account).isPresent());
+  }
+
+  @Override
   public OrderState inspect(KeyPair account, String url) throws Failure, InterruptedException {
-    return send(at -> state(at, login(at.session, account).bindOrder(URI.create(url).toURL())));
+    return send(at -> state(at, login(at, account).bindOrder(URI.create(url).toURL())));
   }
 
   private OrderState state(AcmeSession at, Order order) throws AcmeException, IOException {
     try {
       var unused = order.fetch();
     } catch (AcmeServerException e) {
-      if (!at.isRefused() || e.getType().toString().endsWith(":badNonce")) {
+      if (!isFinal(at, e)) {
         throw e;
       }
       return new Unknown(explain(e));
@@ -198,7 +206,7 @@ final class Authority implements Issuer {
         send(
             at -> {
               Challenge challenge =
-                  login(at.session, account).bindChallenge(URI.create(proof.challenge()).toURL());
+                  login(at, account).bindChallenge(URI.create(proof.challenge()).toURL());
               if (challenge.getStatus() == Status.PENDING) {
                 challenge.trigger();
               }
@@ -211,7 +219,7 @@ final class Authority implements Issuer {
     var unused =
         send(
             at -> {
-              Order order = login(at.session, account).bindOrder(URI.create(url).toURL());
+              Order order = login(at, account).bindOrder(URI.create(url).toURL());
               order.execute(key);
               return order;
             });
@@ -243,11 +251,35 @@ final class Authority implements Issuer {
     }
   }
 
-  private Login login(Session session, KeyPair key) throws AcmeException, IOException {
+  private Login login(AcmeSession at, KeyPair key) throws AcmeException, IOException {
     URL known = accounts.get(key.getPublic());
     if (known != null) {
-      return session.login(known, key);
+      return at.session.login(known, key);
     }
+    // An external account key may be valid only once, and only a new account needs it
+    // (RFC 8555, section 7.3.4).
+    boolean isExternal =
+        settings.eabKid() != null || at.session.getMetadata().isExternalAccountRequired();
+    Optional<Login> existing = isExternal ? existingLogin(at, key) : Optional.empty();
+    Login login = existing.isPresent() ? existing.get() : register(at.session, key);
+    accounts.put(key.getPublic(), login.getAccountLocation());
+    return login;
+  }
+
+  private static Optional<Login> existingLogin(AcmeSession at, KeyPair key) throws AcmeException {
+    try {
+      return Optional.of(
+          new AccountBuilder().useKeyPair(key).onlyExisting().createLogin(at.session));
+    } catch (AcmeServerException e) {
+      if (!isFinal(at, e)) {
+        throw e;
+      }
+      LOG.debug("The authority has no usable account for this key: {}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private Login register(Session session, KeyPair key) throws AcmeException, AccountRequired {
     AccountBuilder account = new AccountBuilder().useKeyPair(key).agreeToTermsOfService();
     if (settings.email() != null) {
       account.addEmail(settings.email());
@@ -256,11 +288,14 @@ final class Authority implements Issuer {
       // The library would choose by the length of the key, but all authorities take this one.
       account.withKeyIdentifier(settings.eabKid(), settings.eabHmacKey()).withMacAlgorithm("HS256");
     } else if (session.getMetadata().isExternalAccountRequired()) {
-      throw new IOException("this authority needs acme.eab-kid and acme.eab-hmac-key");
+      throw new AccountRequired();
     }
-    Login login = account.createLogin(session);
-    accounts.put(key.getPublic(), login.getAccountLocation());
-    return login;
+    return account.createLogin(session);
+  }
+
+  /// Whether the same request would be refused again.
+  private static boolean isFinal(AcmeSession at, AcmeServerException refusal) {
+    return at.isRefused() && !refusal.getType().toString().endsWith(":badNonce");
   }
 
   private static String reason(Optional<Problem> problem) {

@@ -11,13 +11,20 @@ import org.jspecify.annotations.Nullable;
 /// The requests to a certificate authority (RFC 8555). None of them waits for a change.
 interface Issuer {
   /// A request has failed. It may have had its effect all the same.
-  final class Failure extends IOException {
+  class Failure extends IOException {
     /// What the authority has asked for; not positive: nothing.
     final Duration pause;
 
     Failure(String why, Duration pause) {
       super(why);
       this.pause = pause;
+    }
+  }
+
+  /// The authority has no account for this key, and creates one only with external account binding.
+  final class AccountRequired extends Failure {
+    AccountRequired() {
+      super("this authority needs acme.eab-kid and acme.eab-hmac-key", Duration.ZERO);
     }
   }
 
@@ -49,6 +56,9 @@ interface Issuer {
   /// @return the URL of the new order
   String create(KeyPair account, @Nullable X509Certificate replaces)
       throws Failure, InterruptedException;
+
+  /// Looks for an existing account, and creates none.
+  boolean hasAccount(KeyPair account) throws Failure, InterruptedException;
 
   OrderState inspect(KeyPair account, String order) throws Failure, InterruptedException;
 

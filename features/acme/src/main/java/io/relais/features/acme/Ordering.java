@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,7 +85,15 @@ final class Ordering {
 
   Result advance(@Nullable Issued current)
       throws IOException, GeneralSecurityException, InterruptedException {
-    KeyPair account = account();
+    try {
+      return advance(account(), current);
+    } catch (Issuer.AccountRequired e) {
+      return advance(adoptStoredAccount().orElseThrow(() -> e), current);
+    }
+  }
+
+  private Result advance(KeyPair account, @Nullable Issued current)
+      throws IOException, GeneralSecurityException, InterruptedException {
     Order order = order(account, current);
     Issuer.OrderState state = issuer.inspect(account, order.url);
     boolean mayBeSigned = order.proof == null && order.waitingSince != null;
@@ -110,7 +119,7 @@ final class Ordering {
   }
 
   private KeyPair account() throws GeneralSecurityException {
-    String name = AcmeDocuments.idOf(settings.directory() + " " + settings.eabKid());
+    String name = accountName();
     Keys.Stored stored = documents.accounts.get(name);
     if (stored == null) {
       var unused =
@@ -120,6 +129,23 @@ final class Ordering {
       documents.accounts.put(name, Keys.Stored.generate(KeyType.EC));
     }
     return requireNonNull(documents.accounts.get(name)).pair(KeyType.EC);
+  }
+
+  /// An account is stored under a hash of its `eab-kid`. After that setting has been removed, only
+  /// the authority can tell which of the stored keys is registered there.
+  private Optional<KeyPair> adoptStoredAccount()
+      throws IOException, GeneralSecurityException, InterruptedException {
+    for (Keys.Stored stored : documents.accounts.all().values()) {
+      if (!stored.isMissing() && issuer.hasAccount(stored.pair(KeyType.EC))) {
+        documents.accounts.put(accountName(), stored);
+        return Optional.of(stored.pair(KeyType.EC));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private String accountName() {
+    return AcmeDocuments.idOf(settings.directory() + " " + settings.eabKid());
   }
 
   private Order order(KeyPair account, @Nullable Issued current)

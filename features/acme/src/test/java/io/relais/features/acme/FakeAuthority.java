@@ -86,6 +86,12 @@ final class FakeAuthority implements Issuer, Solver {
   }
 
   @Override
+  public boolean hasAccount(KeyPair account) throws Failure, InterruptedException {
+    on("hasAccount");
+    return accounts.contains(account.getPublic());
+  }
+
+  @Override
   public OrderState inspect(KeyPair account, String url) throws Failure, InterruptedException {
     on("inspect");
     Order order = orders.get(url);

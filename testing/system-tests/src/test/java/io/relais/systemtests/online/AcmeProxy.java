@@ -27,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 final class AcmeProxy implements AutoCloseable {
   volatile boolean failsDownloads;
   final AtomicBoolean revokesOne = new AtomicBoolean();
+  final AtomicBoolean dropsOneOrder = new AtomicBoolean();
   final List<String> askedAbout = new CopyOnWriteArrayList<>();
   final List<String> replaced = new CopyOnWriteArrayList<>();
 
@@ -52,7 +53,9 @@ final class AcmeProxy implements AutoCloseable {
     String path = exchange.getRequestURI().getPath();
     String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
     exchange.getResponseHeaders().set("Content-Type", "application/json");
-    if (path.startsWith("/certZ/") && failsDownloads) {
+    if (path.equals("/order-plz") && dropsOneOrder.getAndSet(false)) {
+      throw new IOException("The proxy closes the connection");
+    } else if (path.startsWith("/certZ/") && failsDownloads) {
       reply(exchange, 503, "{}");
     } else if (path.startsWith("/ari/")) {
 

@@ -200,6 +200,35 @@ class AcmeTest {
   }
 
   @Test
+  void the_stored_account_renews_without_the_external_account_key_and_survives_a_lost_connection()
+      throws IOException {
+    try (var pebble = new Pebble(folder, USUAL_LIFE, true);
+        var proxy = pebble.proxy()) {
+      String directory = "acme.directory=" + proxy.url() + "/dir";
+      try (var relais = EmbeddedRelais.start(settings(pebble, directory))) {
+        Api api = Api.ready(relais);
+        assertThat(alarm(api)).contains("needs acme.eab-kid");
+        relais.restart(
+            settings(
+                pebble, directory, "acme.eab-kid=kid-1", "acme.eab-hmac-key=" + Pebble.EAB_KEY));
+        X509Certificate first = awaited(pebble, relais.listener(0), DOMAIN);
+
+        relais.restart(settings(pebble, directory));
+        proxy.dropsOneOrder.set(true);
+        api.on(relais).post("/api/v1/acme/renew", "").is(200);
+
+        Api restarted = api.on(relais);
+        await()
+            .atMost(PATIENCE)
+            .failFast(() -> restarted.get("/api/v1/alarms").body().contains("acme-failing"))
+            .until(() -> pebble.issued() == 2);
+        awaited(pebble, relais.listener(0), DOMAIN, first);
+        assertThat(proxy.dropsOneOrder).isFalse();
+      }
+    }
+  }
+
+  @Test
   void an_alarm_says_why_the_authority_refuses_and_a_restart_tries_again() throws IOException {
     try (var pebble = new Pebble(folder, USUAL_LIFE, false);
         var relais = EmbeddedRelais.start(settings(pebble, "acme.bind=127.0.0.1:0"))) {
