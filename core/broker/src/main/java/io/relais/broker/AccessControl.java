@@ -67,15 +67,37 @@ public final class AccessControl {
     this.desk = desk;
   }
 
-  /// Replaces the access rules.
+  /// Replaces the access rules. They apply to all clients at once. The other policies have not
+  /// changed, so they are not asked about subscriptions and wills again.
   public void setRules(Rules next) {
+    List<NamedPolicy> before = policies();
     rules.policy().setRules(next);
-    askPoliciesAgain();
+    if (before.equals(policies())) {
+      eachConnection(connection -> connection.admission().onPolicy());
+    } else { // the application's own rules have become one of the other policies, or the reverse
+      askPoliciesAgain();
+    }
   }
 
-  /// Checks all clients and their subscriptions.
+  /// Checks whether each client may stay connected, and starts a paced recheck of all subscriptions
+  /// and wills.
   public void askPoliciesAgain() {
-    eachConnection(one -> one.admission().onPolicy());
+    eachConnection(connection -> connection.admission().onPolicy());
+    recheck(null);
+  }
+
+  /// Starts a paced recheck of subscriptions and wills.
+  ///
+  /// @param username whose clients to check; null: all clients
+  public void recheck(@Nullable String username) {
+    eachConnection(
+        connection -> {
+          Session session = connection.session();
+          if (session != null && (username == null || username.equals(session.username()))) {
+            session.onPolicy();
+            session.requestRecheck(username != null);
+          }
+        });
   }
 
   /// Sets the policies of plugins. Call it before a listener opens.

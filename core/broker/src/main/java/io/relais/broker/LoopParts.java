@@ -26,7 +26,8 @@ record LoopParts(
     Timeline timeline,
     MessageTraces traces,
     PublishTracing tracing,
-    DeviceMemory devices) {
+    DeviceMemory devices,
+    SessionRecheck.Queues rechecks) {
 
   /// @param connectionCount counts the connections of all loops
   static LoopParts of(
@@ -58,7 +59,8 @@ record LoopParts(
         timeline,
         traces,
         tracing,
-        new DeviceMemory(node.memoryBytes(), loops));
+        new DeviceMemory(node.memoryBytes(), loops),
+        new SessionRecheck.Queues(loops, loop::nowMillis));
   }
 
   /// The share of one loop in a limit of the node, rounded up.

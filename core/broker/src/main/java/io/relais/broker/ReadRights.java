@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.broker.access.BackgroundCheck;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Policy.Verdict;
@@ -23,11 +24,22 @@ import org.slf4j.LoggerFactory;
 /// made the subscriptions of a resumed session, and permissions change.
 ///
 /// Access rules answer at once, so they are asked for each message. Other policies may take time,
-/// so [#review] asks them for each subscription. One that they refuse stays, and gets nothing.
+/// so [#review] asks them for each subscription. A refused subscription stays, and gets nothing
+/// until a [SessionRecheck] allows it.
 ///
 /// Owner: the session's loop. Any thread may call [#holdsBack].
 final class ReadRights {
   private static final Logger LOG = LoggerFactory.getLogger(ReadRights.class);
+
+  /// Which subscriptions a review asks about, and why.
+  enum Scope {
+    /// All of them, while the client waits for its session.
+    RESUME,
+    /// All of them, in the background.
+    RECHECK,
+    /// Only the refused ones, in the background. If a policy fails, they stay refused.
+    REFUSED
+  }
 
   private final SessionStatus session;
   private final ConnectionControl connection;
@@ -47,6 +59,14 @@ final class ReadRights {
 
   void end() {
     review = null;
+  }
+
+  /// The policies may have changed, so a running review starts again.
+  void onPolicy() {
+    askedTopic = null;
+    if (review != null) {
+      review.isOutdated = true;
+    }
   }
 
   // ---- messages
@@ -105,6 +125,7 @@ final class ReadRights {
     askOthers(
         topic,
         qos,
+        false,
         verdict -> {
           if (verdict == Verdict.FAILED) {
             fail();
@@ -116,10 +137,14 @@ final class ReadRights {
         });
   }
 
-  private void askOthers(String filter, int qos, Consumer<Verdict> then) {
+  private void askOthers(String filter, int qos, boolean isBackground, Consumer<Verdict> then) {
     Consumer<Verdict> later =
         verdict -> session.loop().eventLoop().execute(() -> then.accept(verdict));
-    Verdict verdict = session.otherPolicies().maySubscribe(session.client(), filter, qos, later);
+    Verdict verdict =
+        session
+            .otherPolicies()
+            .maySubscribe(
+                session.client(), filter, qos, isBackground ? new BackgroundCheck(later) : later);
     if (verdict != Verdict.LATER) {
       later.accept(verdict);
     }
@@ -137,6 +162,15 @@ final class ReadRights {
 
   boolean refuses(SubscriptionFilter filter) {
     return refused.contains(filter) || session.isForeign(filter.filter());
+  }
+
+  boolean hasRefusals() {
+    return !refused.isEmpty();
+  }
+
+  /// Whether the result of a review is in use.
+  boolean isReviewed() {
+    return allowed != null;
   }
 
   /// The policies have allowed a SUBSCRIBE.
@@ -168,42 +202,51 @@ final class ReadRights {
     }
   }
 
-  /// Asks the other policies about all subscriptions. If one fails, the connection ends. A review
-  /// that is running stands for this one.
+  /// Asks the other policies about subscriptions. If a policy fails, the connection ends, except
+  /// with [Scope#REFUSED]. Only one review may run at a time.
   ///
-  /// @param then runs when their answers hold
-  void review(Supplier<List<StoredSubscription>> subscriptions, Runnable then) {
-    askedTopic = null;
-    if (review != null) {
-      review.isOutdated = true;
-    } else if (session.hasOtherPolicies() || allowed != null) {
-      review = new Review(subscriptions, then);
+  /// @param done gets true when the answers apply, and false after a failure or the session's end
+  void review(
+      Supplier<List<StoredSubscription>> subscriptions, Scope scope, Consumer<Boolean> done) {
+    assert review == null;
+    if (session.hasOtherPolicies() || isReviewed()) {
+      review = new Review(subscriptions, scope, done);
       review.askNext();
     } else {
-      then.run();
+      done.accept(true);
     }
   }
 
   private final class Review {
     private final Supplier<List<StoredSubscription>> subscriptions;
-    private final Runnable then;
+    private final Scope scope;
+    private final Consumer<Boolean> done;
     private final Iterator<StoredSubscription> left;
     private final Set<SubscriptionFilter> denied = new HashSet<>();
     private boolean isOutdated;
 
-    Review(Supplier<List<StoredSubscription>> subscriptions, Runnable then) {
+    Review(Supplier<List<StoredSubscription>> subscriptions, Scope scope, Consumer<Boolean> done) {
       this.subscriptions = subscriptions;
-      this.then = then;
-      this.left = subscriptions.get().iterator();
+      this.scope = scope;
+      this.done = done;
+      this.left =
+          subscriptions.get().stream()
+              .filter(stored -> scope != Scope.REFUSED || refused.contains(stored.filter()))
+              .toList()
+              .iterator();
     }
 
     void askNext() {
       if (isOutdated) {
         review = null;
-        review(subscriptions, then);
+        review(subscriptions, scope, done);
       } else if (left.hasNext()) {
         StoredSubscription next = left.next();
-        askOthers(next.filter().filter(), next.qos(), verdict -> onVerdict(next.filter(), verdict));
+        askOthers(
+            next.filter().filter(),
+            next.qos(),
+            scope != Scope.RESUME,
+            verdict -> onVerdict(next.filter(), verdict));
       } else {
         finish();
       }
@@ -211,31 +254,45 @@ final class ReadRights {
 
     private void onVerdict(SubscriptionFilter filter, Verdict verdict) {
       if (review != this) {
+        done.accept(false);
         return;
       }
-      if (verdict == Verdict.FAILED) {
+      if (verdict == Verdict.FAILED && scope != Scope.REFUSED) {
+        review = null;
         fail();
+        done.accept(false);
         return;
       }
       if (verdict != Verdict.ALLOW) {
-        denied.add(filter);
-        connection
-            .trace()
-            .note("gets nothing for '" + filter.text() + "': a policy does not allow it");
+        deny(filter);
       }
       askNext();
     }
 
+    private void deny(SubscriptionFilter filter) {
+      denied.add(filter);
+      if (!refused.contains(filter)) {
+        connection
+            .trace()
+            .note("gets nothing for '" + filter.text() + "': a policy does not allow it");
+      }
+    }
+
     private void finish() {
       var filters = new TopicTree<Integer>();
-      subscriptions.get().stream()
-          .filter(one -> !denied.contains(one.filter()))
-          .forEach(one -> count(filters, one.filter(), 1));
-      refused = denied;
+      Set<SubscriptionFilter> stillRefused = new HashSet<>();
+      for (StoredSubscription stored : subscriptions.get()) { // some may have ended meanwhile
+        if (denied.contains(stored.filter())) {
+          stillRefused.add(stored.filter());
+        } else {
+          count(filters, stored.filter(), 1);
+        }
+      }
+      refused = stillRefused;
       allowed = denied.isEmpty() && !session.isPersistent() ? null : filters;
       isLimitedToAllowed = !denied.isEmpty();
       review = null;
-      then.run();
+      done.accept(true);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.relais.broker;
 
 import io.relais.broker.access.Client;
-import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.broker.device.DeviceMemory;
@@ -46,11 +45,9 @@ final class Session {
   private final Outbound outbound;
   private final SessionSubscriptions subscriptions;
   private final SocketAddress address;
-  private final @Nullable WillTopic will;
-  private volatile boolean isWillDenied;
-
-  /// The topic and options of the will, to check the access rules again.
-  private record WillTopic(String topic, int qos, boolean retain) {}
+  private final @Nullable WillRights will;
+  private final SessionRecheck.Queues rechecks;
+  private @Nullable SessionRecheck recheck; // created when it is first needed
 
   Session(
       Services services,
@@ -71,7 +68,8 @@ final class Session {
     this.connection = connection;
     this.address = client.address();
     Packet.Will said = connect.will();
-    this.will = said == null ? null : new WillTopic(said.topic(), said.qos(), said.retain());
+    this.will = said == null ? null : new WillRights(said);
+    this.rechecks = parts.rechecks();
     this.bridge = connect.bridge();
     this.unnamed = connect.clientId().isEmpty();
     this.expirySeconds = expirySeconds;
@@ -193,9 +191,10 @@ final class Session {
   void onReauthenticated(Client as) {
     status.onReauthenticated(as);
     onPolicy();
+    requestRecheck(true);
   }
 
-  /// The access rules may have changed.
+  /// The access rules may have changed. Other policies are asked by [#requestRecheck].
   void onPolicy() {
     assert loop().inEventLoop();
     status.onPolicy();
@@ -203,9 +202,29 @@ final class Session {
     inbound.onRewrites(); // which may depend on the client's name
 
     subscriptions.onPolicy();
-    if (status.hasOtherPolicies()) {
-      var unused = mayPublishWill(); // now, because the end of the connection cannot wait for them
+  }
+
+  /// The policies other than the access rules may have changed. Call [#onPolicy] first.
+  ///
+  /// @param isUrgent whether the change concerns this user, and not all clients
+  void requestRecheck(boolean isUrgent) {
+    if (status.hasOtherPolicies() || recheck != null || outbound.rights().isReviewed()) {
+      recheck().request(isUrgent);
     }
+  }
+
+  private SessionRecheck recheck() {
+    if (recheck == null) {
+      recheck =
+          new SessionRecheck(
+              status,
+              outbound.rights(),
+              will,
+              subscriptions::all,
+              subscriptions::updateGroups,
+              rechecks);
+    }
+    return recheck;
   }
 
   /// The details that operators can see.
@@ -260,7 +279,16 @@ final class Session {
   /// See [ReadRights#review]. It comes before [#open].
   void review(Outcome.Claimed claimed, Runnable then) {
     status.onClaimed(claimed.epoch()); // so that a takeover is noticed meanwhile
-    outbound.rights().review(claimed::subscriptions, then);
+    outbound
+        .rights()
+        .review(
+            claimed::subscriptions,
+            ReadRights.Scope.RESUME,
+            isDecided -> {
+              if (isDecided) {
+                then.run();
+              }
+            });
   }
 
   /// Continues a session that the store has.
@@ -272,6 +300,9 @@ final class Session {
     subscriptions.open(claimed);
     status.open();
     outbound.retained().goOn(claimed, subscriptions::has);
+    if (recheck != null || outbound.rights().hasRefusals()) {
+      recheck().scheduleRetry();
+    }
   }
 
   /// Starts a session that the store does not need to know.
@@ -287,11 +318,15 @@ final class Session {
   void end(Command.Parting parting, long newExpirySeconds, Runnable ended) {
     assert loop().inEventLoop();
     boolean claimed = status.isOpen() && status.epoch() != 0;
-    boolean withoutWill = parting != Command.Parting.GOODBYE && !mayPublishWill();
+    boolean withoutWill =
+        parting != Command.Parting.GOODBYE && will != null && !will.mayPublish(status);
     if (withoutWill) {
       status.loop().counters().increment(Counter.PUBLISH_REFUSED);
     }
     status.end();
+    if (recheck != null) {
+      recheck.leaveQueues();
+    }
     Map<SubscriptionFilter, List<Message>> unsent = outbound.end();
     subscriptions.end();
     // Only now, so that the group cannot choose this session again.
@@ -314,26 +349,6 @@ final class Session {
               outcome -> ended.run());
     } else if (!holdsExclusives) {
       ended.run();
-    }
-  }
-
-  /// Checks the will again, because the rules may have changed since the client connected. If the
-  /// policy cannot answer at once, its last answer counts.
-  private boolean mayPublishWill() {
-    if (will != null) {
-      onWillVerdict(
-          status
-              .policy()
-              .mayPublish(
-                  status.client(), will.topic(), will.qos(), will.retain(), this::onWillVerdict));
-    }
-    return !isWillDenied;
-  }
-
-  /// Any thread.
-  private void onWillVerdict(Policy.Verdict verdict) {
-    if (verdict == Policy.Verdict.ALLOW || verdict == Policy.Verdict.DENY) {
-      isWillDenied = verdict == Policy.Verdict.DENY;
     }
   }
 }

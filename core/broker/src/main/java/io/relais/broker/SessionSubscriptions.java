@@ -120,7 +120,13 @@ final class SessionSubscriptions {
   /// The access rules may have changed.
   void onPolicy() {
     outbound.rights().checkDelivery(byFilter.keySet().stream().anyMatch(this::needsChecks));
-    outbound.rights().review(this::all, () -> byFilter.values().forEach(this::joinOrLeave));
+    outbound.rights().onPolicy();
+    updateGroups();
+  }
+
+  /// Joins or leaves shared groups, according to the current permissions.
+  void updateGroups() {
+    byFilter.values().forEach(this::joinOrLeave);
   }
 
   /// A member that may not have its subscription would take messages from its group, and drop them.

@@ -180,6 +180,9 @@ final class SubscribeRequest {
                   refuse(places.get(i), made.get(i), refused(wanted.get(i).filter()));
                 }
               }
+              if (policyVersion != session.status().policyVersion()) {
+                session.requestRecheck(true); // an earlier recheck did not include these filters
+              }
               done.accept(suback());
             });
   }

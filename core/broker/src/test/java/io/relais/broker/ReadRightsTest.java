@@ -2,28 +2,38 @@ package io.relais.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.access.BackgroundCheck;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.Records;
 import io.relais.storage.StoredSubscription;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ReadRightsTest {
+  private static final Packet.Will WILL =
+      new Packet.Will("will", new byte[0], 0, false, Properties.NONE);
+
   private final OneLoop node = new OneLoop();
   private final OneLoop.Connected client =
       node.connect("c", ProtocolVersion.MQTT_5, true, Properties.NONE);
   private final ReadRights rights = client.outbound.rights();
   private final ArrayDeque<Consumer<Verdict>> questions = new ArrayDeque<>();
+  private final SessionRecheck.Queues queues =
+      new SessionRecheck.Queues(RecheckQueue.SLOTS, () -> 0);
   private int finished;
 
   @BeforeEach
@@ -40,7 +50,8 @@ class ReadRightsTest {
               @Override
               public Verdict mayPublish(
                   Client who, String topic, int qos, boolean retain, Consumer<Verdict> later) {
-                return Verdict.ALLOW;
+                questions.add(later);
+                return Verdict.LATER;
               }
 
               @Override
@@ -67,12 +78,29 @@ class ReadRightsTest {
   }
 
   private void review(String... filters) {
+    rights.review(
+        subscriptions(filters),
+        ReadRights.Scope.RECHECK,
+        isDecided -> finished += isDecided ? 1 : 0);
+    node.runTasks();
+  }
+
+  private SessionRecheck recheck(String... filters) {
+    return new SessionRecheck(
+        client.session, rights, null, subscriptions(filters), () -> finished++, queues);
+  }
+
+  private void passRetryTime() {
+    node.pass(SessionRecheck.RETRY_MILLIS);
+    node.runTasks();
+  }
+
+  private static Supplier<List<StoredSubscription>> subscriptions(String... filters) {
     var all =
         Stream.of(filters)
             .map(one -> new StoredSubscription(Records.filter(one), 1, false, false, 0, 0))
             .toList();
-    rights.review(() -> all, () -> finished++);
-    node.runTasks();
+    return () -> all;
   }
 
   private void answer(Verdict... verdicts) {
@@ -96,7 +124,7 @@ class ReadRightsTest {
   @Test
   void a_change_during_a_review_begins_it_again() {
     review("a");
-    review("a");
+    rights.onPolicy();
     answer(Verdict.ALLOW);
     assertThat(finished).isZero();
 
@@ -114,6 +142,81 @@ class ReadRightsTest {
     answer(Verdict.ALLOW);
 
     assertThat(rights.ofQueued("a", true)).isEqualTo(Verdict.ALLOW);
+  }
+
+  @Test
+  void only_a_denied_subscription_is_retried_until_it_is_allowed_even_through_a_failure() {
+    recheck("a", "b").request(false);
+    answer(Verdict.ALLOW, Verdict.DENY);
+
+    passRetryTime();
+    answer(Verdict.FAILED);
+    assertThat(Stream.of("a", "b").filter(rights::holdsBack)).containsExactly("b");
+    passRetryTime();
+    answer(Verdict.ALLOW);
+    passRetryTime();
+
+    assertThat(rights.holdsBack("b")).isFalse();
+    assertThat(questions).isEmpty();
+    assertThat(client.connection.endedWith).isNull();
+  }
+
+  @Test
+  void a_denied_will_is_retried_and_the_last_decision_counts_at_the_end() {
+    var will = new WillRights(WILL);
+    new SessionRecheck(client.session, rights, will, List::of, () -> {}, queues).request(false);
+    answer(Verdict.DENY);
+    assertThat(will.mayPublish(client.session)).isFalse();
+    assertThat(questions.remove()).isEqualTo(BackgroundCheck.CACHE_ONLY);
+
+    passRetryTime();
+    answer(Verdict.ALLOW);
+
+    assertThat(will.mayPublish(client.session)).isTrue();
+  }
+
+  @Test
+  void a_request_during_a_recheck_causes_one_more() {
+    SessionRecheck recheck = recheck("a");
+    recheck.request(false);
+
+    recheck.request(true);
+    recheck.request(false);
+    answer(Verdict.ALLOW, Verdict.DENY);
+
+    assertThat(questions).isEmpty();
+    assertThat(rights.holdsBack("a")).isTrue();
+  }
+
+  @Test
+  void an_urgent_recheck_and_a_retry_do_not_wait_for_the_recheck_of_all_clients() {
+    queues.bulk().add(_ -> {}); // occupies the only slot
+    SessionRecheck recheck = recheck("a");
+    recheck.request(false);
+    assertThat(questions).isEmpty();
+
+    recheck.request(true);
+    answer(Verdict.DENY);
+    assertThat(rights.holdsBack("a")).isTrue();
+
+    passRetryTime();
+    answer(Verdict.ALLOW);
+    assertThat(rights.holdsBack("a")).isFalse();
+  }
+
+  @Test
+  void a_session_that_ends_during_its_recheck_frees_the_slot_and_is_not_retried() {
+    recheck("a").request(false);
+    var next = new AtomicBoolean();
+    queues.bulk().add(_ -> next.set(true));
+
+    client.session.end();
+    rights.end();
+    answer(Verdict.DENY);
+    passRetryTime();
+
+    assertThat(next).isTrue();
+    assertThat(questions).isEmpty();
   }
 
   @Test

@@ -1,0 +1,140 @@
+package io.relais.broker;
+
+import io.relais.broker.access.Policy.Verdict;
+import io.relais.storage.StoredSubscription;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the will and the subscriptions of a connected client again, with the policies that may
+/// take time. Whatever they deny is retried every [#RETRY_MILLIS], because a policy does not report
+/// that a permission has returned.
+///
+/// Owner: the session's loop.
+final class SessionRecheck implements RecheckQueue.Recheck {
+  static final long RETRY_MILLIS = 5_000;
+
+  /// The queues of a loop. They are separate so that nothing waits for the recheck of all clients,
+  /// which can take long.
+  record Queues(RecheckQueue bulk, RecheckQueue urgent, RecheckQueue retries) {
+    Queues(int loops, LongSupplier millis) {
+      this(
+          new RecheckQueue(loops, millis),
+          new RecheckQueue(loops, millis),
+          new RecheckQueue(loops, millis));
+    }
+  }
+
+  private final SessionStatus session;
+  private final ReadRights rights;
+  private final @Nullable WillRights will;
+  private final Supplier<List<StoredSubscription>> subscriptions;
+  private final Runnable onReviewed;
+  private final Queues queues;
+  private boolean isRequested; // otherwise only denials are retried
+  private boolean isRunning;
+  private boolean isWillAllowed = true;
+  private @Nullable RecheckQueue next; // for a request that came during a recheck
+  private @Nullable Future<?> retry;
+
+  /// @param onReviewed runs when the decisions about the subscriptions apply
+  SessionRecheck(
+      SessionStatus session,
+      ReadRights rights,
+      @Nullable WillRights will,
+      Supplier<List<StoredSubscription>> subscriptions,
+      Runnable onReviewed,
+      Queues queues) {
+    this.session = session;
+    this.rights = rights;
+    this.will = will;
+    this.subscriptions = subscriptions;
+    this.onReviewed = onReviewed;
+    this.queues = queues;
+  }
+
+  void request(boolean isUrgent) {
+    isRequested = true;
+    RecheckQueue queue = isUrgent ? queues.urgent : queues.bulk;
+    if (!isRunning) {
+      queue.add(this);
+    } else if (next == null || isUrgent) {
+      next = queue;
+    }
+  }
+
+  @Override
+  public void run(Consumer<Boolean> done) {
+    leaveQueues();
+    isRunning = true;
+    boolean isComplete = isRequested;
+    isRequested = false;
+    if (will == null || isWillAllowed && !isComplete) {
+      review(isComplete, done);
+      return;
+    }
+    will.recheck(
+        session,
+        verdict -> {
+          isWillAllowed = verdict == Verdict.ALLOW;
+          review(isComplete, isDecided -> done.accept(isDecided && verdict != Verdict.FAILED));
+        });
+  }
+
+  private void review(boolean isComplete, Consumer<Boolean> done) {
+    if (!session.isOpen()) { // it has ended, or is reviewed before it opens
+      finish(done, true);
+      return;
+    }
+    rights.review(
+        subscriptions,
+        isComplete ? ReadRights.Scope.RECHECK : ReadRights.Scope.REFUSED,
+        isDecided -> {
+          if (isDecided && session.isOpen()) {
+            onReviewed.run();
+          }
+          finish(done, isDecided);
+        });
+  }
+
+  private void finish(Consumer<Boolean> done, boolean isDecided) {
+    isRunning = false;
+    RecheckQueue queue = next;
+    next = null;
+    if (queue != null) {
+      queue.add(this);
+    } else {
+      scheduleRetry();
+    }
+    done.accept(isDecided);
+  }
+
+  /// Does nothing unless something is denied.
+  void scheduleRetry() {
+    if (retry == null
+        && !isRunning
+        && session.isOpen()
+        && (!isWillAllowed || rights.hasRefusals())) {
+      retry =
+          session
+              .loop()
+              .eventLoop()
+              .schedule(() -> queues.retries.add(this), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /// Cancels what is waiting. A running recheck continues.
+  void leaveQueues() {
+    queues.bulk.remove(this);
+    queues.urgent.remove(this);
+    queues.retries.remove(this);
+    if (retry != null) {
+      retry.cancel(false);
+      retry = null;
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.relais.broker;
+
+import io.relais.broker.access.BackgroundCheck;
+import io.relais.broker.access.Policy;
+import io.relais.broker.access.Policy.Verdict;
+import io.relais.protocol.Packet;
+import java.util.function.Consumer;
+
+/// Whether a client may still publish its will. The end of a connection cannot wait for a policy,
+/// so this remembers the last decision of the policies that may take time.
+///
+/// Owner: the session's loop.
+final class WillRights {
+  private final String topic;
+  private final int qos;
+  private final boolean retain;
+  private boolean isDenied;
+
+  WillRights(Packet.Will will) {
+    topic = will.topic();
+    qos = will.qos();
+    retain = will.retain();
+  }
+
+  /// Asks the policies other than the access rules.
+  ///
+  /// @param then runs later, on the loop
+  void recheck(SessionStatus session, Consumer<Verdict> then) {
+    var later =
+        new BackgroundCheck(
+            verdict ->
+                session
+                    .loop()
+                    .eventLoop()
+                    .execute(
+                        () -> {
+                          remember(verdict);
+                          then.accept(verdict);
+                        }));
+    Verdict verdict = ask(session.otherPolicies(), session, later);
+    if (verdict != Verdict.LATER) {
+      later.accept(verdict);
+    }
+  }
+
+  /// Called at the end of the connection. If a policy cannot answer at once, the last decision
+  /// counts.
+  boolean mayPublish(SessionStatus session) {
+    remember(ask(session.policy(), session, BackgroundCheck.CACHE_ONLY));
+    return !isDenied;
+  }
+
+  private Verdict ask(Policy policy, SessionStatus session, BackgroundCheck later) {
+    return policy.mayPublish(session.client(), topic, qos, retain, later);
+  }
+
+  private void remember(Verdict verdict) {
+    if (verdict == Verdict.ALLOW || verdict == Verdict.DENY) {
+      isDenied = verdict == Verdict.DENY;
+    }
+  }
+}
