@@ -11,6 +11,7 @@ import io.relais.connectors.permissions.SourcesPolicy;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Meters;
 import io.relais.node.feature.Trouble;
+import io.relais.rest.NodeAnswers;
 import io.relais.rest.NodeRpc;
 import io.relais.rest.Operations;
 import io.relais.server.config.AuthorizationConfiguration;
@@ -19,6 +20,8 @@ import io.relais.server.config.RuleEffect;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Runs `authorization.sources`. It is part of the kernel, so that no missing jar can switch them
 /// off.
@@ -76,31 +79,55 @@ final class PermissionsFeature implements Feature {
 
   private void addTo(Operations operations) {
     ApiParts api = context.node().api();
-    var clearing =
+    var clearAll =
         api.questions()
-            .define("clear permissions", Boolean.class, Boolean.class, unused -> clear());
+            .define("clear permissions", Boolean.class, Boolean.class, unused -> clear(null));
+    // A separate question, because a node of 1.1.0 would ignore a new field and clear everything.
+    var clearUser =
+        api.questions()
+            .define("clear permissions of user", String.class, Boolean.class, this::clear);
     operations
         .delete(
             "/api/v1/authorization/cache",
             Role.OPERATOR,
-            "Forget the answers of authorization.sources, and check all subscriptions again")
+            "Clear the cache of authorization.sources, and recheck subscriptions and wills")
+        .query("username", String.class, "Only for this user")
         .does(
             call -> {
-              clear();
-              api.audit().note(call, null, null);
-              List<String> missing = clearing.askOthers(true, NodeRpc.PATIENTLY).missing();
-              if (missing != null) {
-                throw ApiException.unavailable(
-                    "These nodes did not answer, and may keep their answers: "
-                        + String.join(", ", missing));
+              String username = call.query("username");
+              if (username != null && username.isEmpty()) {
+                throw ApiException.invalid(
+                    "username", "is empty; name a user, or leave it out to clear the whole cache");
               }
+              clear(username);
+              api.audit().note(call, null, username == null ? null : Map.of("username", username));
+              requireAllNodes(
+                  username == null
+                      ? clearAll.askOthers(true, NodeRpc.PATIENTLY)
+                      : clearUser.askOthers(username, NodeRpc.PATIENTLY));
             });
   }
 
-  private boolean clear() {
-    sources.forEach(CachedPermissions::clear);
-    context.broker().access().askPoliciesAgain();
+  /// @param username null: all users
+  private boolean clear(@Nullable String username) {
+    sources.forEach(username == null ? CachedPermissions::clear : source -> source.clear(username));
+    context.broker().access().recheck(username);
     return true;
+  }
+
+  private static void requireAllNodes(NodeAnswers<?> answers) {
+    List<String> missing = answers.missing();
+    if (missing != null) {
+      boolean hasOlderNode =
+          answers.refused().values().stream().anyMatch(error -> error.problem().status() == 404);
+      throw ApiException.unavailable(
+          "These nodes may still use their cached permissions: %s. %s"
+              .formatted(
+                  String.join(", ", missing),
+                  hasOlderNode
+                      ? "A node of an older version can only clear its whole cache; repeat the request without username"
+                      : "Repeat the request when they are reachable"));
+    }
   }
 
   private List<Trouble> troubles() {

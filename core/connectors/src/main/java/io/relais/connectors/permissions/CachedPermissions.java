@@ -1,58 +1,58 @@
 package io.relais.connectors.permissions;
 
-import io.relais.broker.access.FairBudget;
-import io.relais.connectors.Remote;
 import io.relais.runtime.Clock;
-import io.relais.runtime.Interval;
-import java.io.IOException;
+import io.relais.runtime.TokenBucket;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Asks one source on other threads, and remembers its answers. Clients with the same question wait
-/// for one answer.
+/// Caches the responses of one source. Clients with the same question wait for one response.
 ///
-/// Owner: any thread. Limits: the bytes of answers, beyond which the oldest go; and the bytes of
-/// questions that wait, beyond which they fail.
+/// Owner: any thread. Limits: the bytes of responses, beyond which the oldest are evicted; the rate
+/// of [#refresh]; and [#CLEARED_USERS_MAX], beyond which the whole cache is cleared.
 public final class CachedPermissions {
-  static final long WAITING_BYTES_MAX = 32 << 20;
-  private static final Logger LOG = LoggerFactory.getLogger(CachedPermissions.class);
+  static final int CLEARED_USERS_MAX = 10_000;
+  static final int REPEATED_REFRESHES_PER_SECOND = 10;
+  private static final Duration REFRESH_PAUSE = Duration.ofSeconds(1);
   private static final Duration FAILURES_KEPT = Duration.ofSeconds(1);
-  private static final Duration PROBLEM_SHOWN = Duration.ofMinutes(1);
 
-  /// @param timeout how long a question may wait for a thread
+  /// @param timeout see [PermissionRequests]
   public record Limits(Duration cacheTime, long cacheBytes, Duration timeout) {}
-
-  private record Failed(String why, long atNanos) {}
 
   private static final class Cached {
     final CompletableFuture<Permissions> answer = new CompletableFuture<>();
+    final long generation; // when the request was made
+    final boolean isRefreshed; // whether it has replaced an entry that had not expired
+    volatile long answeredNanos; // set before the answer
     volatile long untilNanos; // set before the answer
+    volatile @Nullable CompletableFuture<Boolean> refresh;
     long bytes;
+
+    Cached(long generation, boolean isRefreshed) {
+      this.generation = generation;
+      this.isRefreshed = isRefreshed;
+    }
   }
 
-  private final String name;
-  private final PermissionSource source;
+  private final PermissionRequests requests;
   private final List<String> dependsOn;
   private final Limits limits;
-  private final BiPredicate<String, Runnable> threads;
   private final Clock clock;
-  private final Interval warnings;
+  private final TokenBucket repeatedRefreshes; // under its own lock
   private final Map<List<String>, Cached> entries = new ConcurrentHashMap<>();
   private final LinkedHashMap<List<String>, Cached> byAge = new LinkedHashMap<>(); // under the lock
   private long bytes; // under the lock
-  private final FairBudget waiting = new FairBudget(WAITING_BYTES_MAX);
-  private final AtomicLong requests = new AtomicLong();
-  private final AtomicLong failures = new AtomicLong();
-  private volatile @Nullable Failed last;
+
+  // Each clear begins a new generation. A cache key need not contain the user name, so the entries
+  // of a user cannot be listed. Instead, the user ignores all entries of earlier generations.
+  private volatile long generation;
+  private volatile long clearedGeneration;
+  private final Map<String, Long> clearedUsers = new ConcurrentHashMap<>();
 
   /// @param threads runs a task for a tenant or an address, or returns false
   public CachedPermissions(
@@ -61,80 +61,119 @@ public final class CachedPermissions {
       Limits limits,
       BiPredicate<String, Runnable> threads,
       Clock clock) {
-    this.name = name;
-    this.source = source;
+    this.requests = new PermissionRequests(name, source, limits.timeout, threads, clock);
     this.dependsOn = source.dependsOn();
     this.limits = limits;
-    this.threads = threads;
     this.clock = clock;
-    this.warnings = new Interval(clock, Duration.ofSeconds(10));
+    this.repeatedRefreshes = TokenBucket.perSecond(clock, REPEATED_REFRESHES_PER_SECOND);
   }
 
-  /// Does not wait.
-  CompletableFuture<Permissions> ask(TopicQuestion question) {
-    List<String> key = dependsOn.stream().map(question::value).toList();
-    long now = clock.nanos();
-    Cached known = entries.get(key);
-    if (known != null && (!known.answer.isDone() || now - known.untilNanos < 0)) {
+  /// Returns the cached response, or requests it. Does not wait.
+  CompletableFuture<Permissions> ask(TopicQuestion question, boolean isBackground) {
+    List<String> key = key(question);
+    Cached known = validEntry(key, question);
+    if (known != null) {
       return known.answer;
     }
-    var fresh = new Cached();
-    fresh.bytes = 300 + key.stream().mapToLong(text -> 50 + 2L * text.length()).sum();
-    String party = party(question);
-    if (!waiting.take(party, fresh.bytes)) {
-      return CompletableFuture.failedFuture(noted("too many clients wait for it"));
+    var fresh = new Cached(generation, false);
+    CompletableFuture<Permissions> response = requests.submit(question, bytes(key), isBackground);
+    if (response.isCompletedExceptionally()) {
+      return response; // the queue is full
     }
     entries.put(key, fresh);
-    if (!threads.test(party, () -> fetch(question, key, fresh, now))) {
-      fresh.answer.completeExceptionally(new IOException("the node is stopping"));
-    }
+    var unused = response.whenComplete((result, failure) -> complete(key, fresh, result, failure));
     return fresh.answer;
   }
 
-  private void fetch(TopicQuestion question, List<String> key, Cached entry, long askedNanos) {
-    waiting.giveBack(party(question), entry.bytes);
-    try {
-      if (clock.nanos() - askedNanos > limits.timeout.toNanos()) {
-        throw new IOException("it answers too slowly for this many clients");
+  /// @return null if the response is neither cached nor requested
+  @Nullable CompletableFuture<Permissions> peek(TopicQuestion question) {
+    Cached known = validEntry(key(question), question);
+    return known == null ? null : known.answer;
+  }
+
+  /// Requests a cached response again, because it would deny something. The old response stays in
+  /// use meanwhile, and until it expires if the request fails.
+  ///
+  /// The first refresh of an entry is always allowed. Further ones are limited, so that clients
+  /// which keep being denied cannot flood the source.
+  ///
+  /// @return completes when the request has ended; null if no refresh is allowed now
+  @Nullable CompletableFuture<?> refresh(TopicQuestion question) {
+    List<String> key = key(question);
+    Cached old = validEntry(key, question);
+    if (old == null
+        || !old.answer.isDone()
+        || old.isRefreshed && clock.nanos() - old.answeredNanos < REFRESH_PAUSE.toNanos()) {
+      return null;
+    }
+    CompletableFuture<Boolean> ended;
+    synchronized (repeatedRefreshes) {
+      ended = old.refresh;
+      if (ended != null) {
+        return ended.isDone() ? null : ended;
       }
-      requests.incrementAndGet();
-      Permissions answer = source.fetch(question);
-      entry.bytes += answer.bytes();
-      keep(key, entry, limits.cacheTime);
-      entry.answer.complete(answer);
-    } catch (IOException | RuntimeException e) {
-      IOException failure = noted(Remote.oneLine(String.valueOf(e.getMessage())));
-      if (warnings.tryStart()) {
-        LOG.warn(
-            "{} gives no decision about {}: {}",
-            name,
-            Remote.oneLine(question.client().clientId()),
-            failure.getMessage());
+      if (old.isRefreshed && !repeatedRefreshes.take()) {
+        return null;
       }
-      keep(key, entry, FAILURES_KEPT);
+      ended = new CompletableFuture<>();
+      old.refresh = ended;
+    }
+    replace(key, old, question, ended);
+    return ended;
+  }
+
+  private void replace(
+      List<String> key, Cached old, TopicQuestion question, CompletableFuture<Boolean> ended) {
+    var fresh = new Cached(generation, true);
+    var unused =
+        requests
+            .submit(question, bytes(key), false)
+            .whenComplete(
+                (result, failure) -> {
+                  if (result != null && entries.replace(key, old, fresh)) {
+                    complete(key, fresh, result, null);
+                  }
+                  ended.complete(true);
+                });
+  }
+
+  private List<String> key(TopicQuestion question) {
+    return dependsOn.stream().map(question::value).toList();
+  }
+
+  private static long bytes(List<String> key) {
+    return 300 + key.stream().mapToLong(text -> 50 + 2L * text.length()).sum();
+  }
+
+  private @Nullable Cached validEntry(List<String> key, TopicQuestion question) {
+    Cached entry = entries.get(key);
+    return entry != null
+            && entry.generation >= clearedUsers.getOrDefault(question.value("username"), 0L)
+            && entry.generation >= clearedGeneration
+            && (!entry.answer.isDone() || clock.nanos() - entry.untilNanos < 0)
+        ? entry
+        : null;
+  }
+
+  private void complete(
+      List<String> key, Cached entry, @Nullable Permissions result, @Nullable Throwable failure) {
+    if (result == null) {
+      keep(key, entry, 0, FAILURES_KEPT);
       entry.answer.completeExceptionally(failure);
+    } else {
+      keep(key, entry, result.bytes(), limits.cacheTime);
+      entry.answer.complete(result);
     }
   }
 
-  /// Tenants take turns, and so do the addresses of other clients.
-  private static String party(TopicQuestion question) {
-    return question.client().mount() == null
-        ? question.client().network()
-        : question.value("mountpoint");
-  }
-
-  private IOException noted(String why) {
-    failures.incrementAndGet();
-    last = new Failed(why, clock.nanos());
-    return new IOException(why);
-  }
-
-  private synchronized void keep(List<String> key, Cached entry, Duration time) {
+  private synchronized void keep(List<String> key, Cached entry, long answerBytes, Duration time) {
     long now = clock.nanos();
+    entry.answeredNanos = now;
     entry.untilNanos = now + time.toNanos();
     if (entries.get(key) != entry) {
-      return; // it was asked before a clear
+      return; // it was requested before a clear
     }
+    entry.bytes = bytes(key) + answerBytes;
     Cached before = byAge.putLast(key, entry);
     bytes += entry.bytes - (before == null ? 0 : before.bytes);
     while (!byAge.isEmpty()
@@ -146,28 +185,47 @@ public final class CachedPermissions {
   }
 
   public synchronized void clear() {
+    clearedGeneration = nextGeneration();
+    clearedUsers.clear();
     entries.clear();
     byAge.clear();
     bytes = 0;
   }
 
+  /// No response that was requested before this call is used for this user again.
+  public synchronized void clear(String username) {
+    clearedUsers.put(username, nextGeneration());
+    if (clearedUsers.size() > CLEARED_USERS_MAX) {
+      long oldest =
+          entries.values().stream().mapToLong(entry -> entry.generation).min().orElse(generation);
+      clearedGeneration = Math.max(clearedGeneration, oldest);
+      clearedUsers.values().removeIf(cleared -> cleared <= oldest);
+    }
+    if (clearedUsers.size() > CLEARED_USERS_MAX) {
+      clear();
+    }
+  }
+
+  private synchronized long nextGeneration() {
+    long next = generation + 1;
+    generation = next;
+    return next;
+  }
+
   public String name() {
-    return name;
+    return requests.name();
   }
 
   public long requests() {
-    return requests.get();
+    return requests.sent();
   }
 
   public long failures() {
-    return failures.get();
+    return requests.failures();
   }
 
-  /// Why it has failed within the last minute, or null.
+  /// Why the source has failed within the last minute, or null.
   public @Nullable String problem() {
-    Failed failed = last;
-    return failed != null && clock.nanos() - failed.atNanos < PROBLEM_SHOWN.toNanos()
-        ? failed.why
-        : null;
+    return requests.problem();
   }
 }

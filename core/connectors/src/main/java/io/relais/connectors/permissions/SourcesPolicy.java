@@ -1,16 +1,23 @@
 package io.relais.connectors.permissions;
 
+import io.relais.broker.access.BackgroundCheck;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.NamedPolicy;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.protocol.DelayedTopic;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// Asks the sources in their order, until one allows or denies. If one fails, there is no decision:
 /// the next one might allow what it would have denied.
+///
+/// A permission may be newer than the cache. So before a waiting client is denied, the cached
+/// responses that led to the denial are refreshed.
 ///
 /// @param noMatch holds if all of them ignore a question
 public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMatch)
@@ -23,56 +30,104 @@ public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMa
   @Override
   public Verdict mayPublish(
       Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
-    return ask(0, new TopicQuestion(client, true, DelayedTopic.inner(topic), qos, retain), later);
+    return ask(new TopicQuestion(client, true, DelayedTopic.inner(topic), qos, retain), later);
   }
 
   @Override
   public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
-    return ask(0, new TopicQuestion(client, false, filter, qos, false), later);
+    return ask(new TopicQuestion(client, false, filter, qos, false), later);
   }
 
-  private Verdict ask(int index, TopicQuestion question, Consumer<Verdict> later) {
-    if (question.client().grant().rules() != null) {
-      return told("the acl of its login, in place of authorization.sources,", Verdict.ALLOW, later);
-    }
-    if (index == sources.size()) {
-      return told("no source has a rule for it, and authorization.no-match", noMatch, later);
-    }
-    CompletableFuture<Permissions> answer = sources.get(index).ask(question);
-    if (answer.isDone()) {
-      return decide(index, answer, question, later);
-    }
-    var unused =
-        answer.whenComplete(
-            (result, failure) -> {
-              Verdict verdict = decide(index, answer, question, later);
-              if (verdict != Verdict.LATER) {
-                later.accept(verdict);
-              }
-            });
-    return Verdict.LATER;
+  private Verdict ask(TopicQuestion question, Consumer<Verdict> later) {
+    var lookup = new Lookup(question, later);
+    return question.client().grant().rules() != null
+        ? lookup.decidedBy(
+            "the acl of its login, in place of authorization.sources,", Verdict.ALLOW)
+        : lookup.ask(0);
   }
 
-  private Verdict decide(
-      int index,
-      CompletableFuture<Permissions> answer,
-      TopicQuestion question,
-      Consumer<Verdict> later) {
-    String name = sources.get(index).name();
-    if (answer.isCompletedExceptionally()) {
-      return told(name + " (" + answer.exceptionNow().getMessage() + ")", Verdict.FAILED, later);
-    }
-    return switch (answer.resultNow().decide(question)) {
-      case ALLOW -> told(name, Verdict.ALLOW, later);
-      case DENY -> told(name, Verdict.DENY, later);
-      case IGNORE -> ask(index + 1, question, later);
-    };
-  }
+  /// One question on its way through the sources.
+  ///
+  /// Owner: one thread after the other.
+  private final class Lookup {
+    private final TopicQuestion question;
+    private final Consumer<Verdict> later;
+    private final boolean isBackground;
+    private boolean mayRefresh;
+    private int cachedSources; // a bit for each source whose response came from its cache
 
-  private static Verdict told(String source, Verdict verdict, Consumer<Verdict> later) {
-    if (later instanceof NamedPolicy.Asker asker) {
-      asker.source().accept(source);
+    Lookup(TopicQuestion question, Consumer<Verdict> later) {
+      this.question = question;
+      this.later = later;
+      isBackground = later instanceof BackgroundCheck;
+      mayRefresh = !isBackground;
     }
-    return verdict;
+
+    Verdict ask(int index) {
+      if (index == sources.size()) {
+        return conclude("no source has a rule for it, and authorization.no-match", noMatch);
+      }
+      CachedPermissions source = sources.get(index);
+      CompletableFuture<Permissions> cached = source.peek(question);
+      if (cached != null && cached.isDone()) {
+        cachedSources |= 1 << index;
+        return decide(index, cached);
+      }
+      if (BackgroundCheck.CACHE_ONLY.equals(later)) {
+        return Verdict.FAILED;
+      }
+      CompletableFuture<Permissions> response = source.ask(question, isBackground);
+      return after(response, () -> decide(index, response));
+    }
+
+    private Verdict decide(int index, CompletableFuture<Permissions> response) {
+      String name = sources.get(index).name();
+      if (response.isCompletedExceptionally()) {
+        return decidedBy(name + " (" + response.exceptionNow().getMessage() + ")", Verdict.FAILED);
+      }
+      return switch (response.resultNow().decide(question)) {
+        case ALLOW -> conclude(name, Verdict.ALLOW);
+        case DENY -> conclude(name, Verdict.DENY);
+        case IGNORE -> ask(index + 1);
+      };
+    }
+
+    private Verdict conclude(String source, Verdict verdict) {
+      if (verdict != Verdict.DENY || !mayRefresh) {
+        return decidedBy(source, verdict);
+      }
+      mayRefresh = false;
+      CompletableFuture<?>[] refreshes =
+          IntStream.range(0, sources.size())
+              .filter(index -> (cachedSources & (1 << index)) != 0)
+              .mapToObj(index -> sources.get(index).refresh(question))
+              .filter(Objects::nonNull)
+              .toArray(CompletableFuture<?>[]::new);
+      return refreshes.length == 0
+          ? decidedBy(source, verdict)
+          : after(CompletableFuture.allOf(refreshes), () -> ask(0));
+    }
+
+    private Verdict after(CompletableFuture<?> awaited, Supplier<Verdict> next) {
+      if (awaited.isDone()) {
+        return next.get();
+      }
+      var unused =
+          awaited.whenComplete(
+              (result, failure) -> {
+                Verdict verdict = next.get();
+                if (verdict != Verdict.LATER) {
+                  later.accept(verdict);
+                }
+              });
+      return Verdict.LATER;
+    }
+
+    Verdict decidedBy(String source, Verdict verdict) {
+      if (later instanceof NamedPolicy.Asker asker) {
+        asker.source().accept(source);
+      }
+      return verdict;
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.relais.connectors.permissions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.broker.access.BackgroundCheck;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.connectors.permissions.Permissions.Decision;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,11 +33,11 @@ class SourcesPolicyTest {
   private final List<Verdict> late = new ArrayList<>();
   private final Map<String, Permissions> answers =
       new HashMap<>(Map.of("first", Decision.IGNORE, "second", Decision.ALLOW));
-  private final CachedPermissions first = source("first");
+  private final CachedPermissions first = source("first", 1_000);
   private final SourcesPolicy policy =
-      new SourcesPolicy(List.of(first, source("second")), Verdict.DENY);
+      new SourcesPolicy(List.of(first, source("second", 1_000)), Verdict.DENY);
 
-  private CachedPermissions source(String name) {
+  private CachedPermissions source(String name, long cacheBytes) {
     var source =
         new PermissionSource() {
           @Override
@@ -55,7 +57,7 @@ class SourcesPolicyTest {
     return new CachedPermissions(
         name,
         source,
-        new CachedPermissions.Limits(Duration.ofMinutes(1), 1_000, Duration.ofSeconds(5)),
+        new CachedPermissions.Limits(Duration.ofMinutes(1), cacheBytes, Duration.ofSeconds(5)),
         (_, task) -> tasks.add(task),
         clock);
   }
@@ -112,16 +114,122 @@ class SourcesPolicyTest {
   }
 
   @Test
-  void questions_fail_if_too_many_wait_or_they_wait_too_long() {
+  void questions_fail_if_too_many_wait_or_the_source_is_silent_for_its_timeout() {
     String large = "x".repeat(60_000);
     assertThat(IntStream.range(0, 300).mapToObj(i -> ask(large + i)))
         .startsWith(Verdict.LATER)
         .endsWith(Verdict.FAILED);
+
     clock.advance(Duration.ofSeconds(6));
     work();
+
     assertThat(late).containsOnly(Verdict.FAILED);
     assertThat(first.requests()).isZero();
     assertThat(answer(large)).isEqualTo(Verdict.ALLOW);
+  }
+
+  private void workAt40RequestsPerSecond() {
+    while (!tasks.isEmpty()) {
+      clock.advance(Duration.ofMillis(25));
+      tasks.poll().run();
+    }
+  }
+
+  @Test
+  void time_in_the_queue_of_a_responding_source_is_no_timeout_but_ends_after_a_minute() {
+    answers.put("first", Decision.ALLOW);
+    IntStream.range(0, 2_500).forEach(i -> ask("t" + i));
+
+    workAt40RequestsPerSecond();
+
+    assertThat(late.subList(0, 2_400)).containsOnly(Verdict.ALLOW);
+    assertThat(late.subList(2_400, 2_500)).containsOnly(Verdict.FAILED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"first, DENY", "first, IGNORE", "second, IGNORE"})
+  void a_cached_denial_is_refreshed_before_it_applies(String granting, Decision before) {
+    answers.putAll(Map.of("first", before, "second", Decision.IGNORE));
+    assertThat(answer("t")).isEqualTo(Verdict.DENY);
+    assertThat(first.requests()).isOne();
+
+    answers.put(granting, Decision.ALLOW);
+
+    assertThat(answer("t")).isEqualTo(Verdict.ALLOW);
+    assertThat(ask("t")).isEqualTo(Verdict.ALLOW);
+  }
+
+  @Test
+  void a_client_that_keeps_being_denied_causes_one_request_per_second() {
+    answers.put("first", Decision.DENY);
+    answer("t");
+
+    for (int i = 0; i < 1_000; i++) {
+      ask("t");
+      work();
+      clock.advance(Duration.ofMillis(10));
+    }
+
+    assertThat(first.requests()).isEqualTo(1 + 10);
+  }
+
+  @Test
+  void many_denied_clients_share_a_limit_that_spares_the_first_refresh() {
+    answers.put("first", Decision.DENY);
+    var roomy = new SourcesPolicy(List.of(source("first", 1 << 20)), Verdict.DENY);
+    for (int round = 0; round < 4; round++) {
+      IntStream.range(0, 100).forEach(i -> roomy.mayPublish(ANN, "t" + i, 1, false, late::add));
+      work();
+      clock.advance(Duration.ofSeconds(1));
+    }
+
+    assertThat(roomy.sources().getFirst().requests())
+        .isEqualTo(100 + 100 + 2 * CachedPermissions.REPEATED_REFRESHES_PER_SECOND);
+  }
+
+  @Test
+  void a_background_check_accepts_a_cached_denial_and_a_will_causes_no_request() {
+    answers.put("first", Decision.DENY);
+    answer("t");
+
+    assertThat(policy.mayPublish(ANN, "t", 1, false, new BackgroundCheck(late::add)))
+        .isEqualTo(Verdict.DENY);
+    assertThat(policy.mayPublish(ANN, "other", 1, false, BackgroundCheck.CACHE_ONLY))
+        .isEqualTo(Verdict.FAILED);
+    assertThat(tasks).isEmpty();
+  }
+
+  @Test
+  void clearing_a_user_affects_shared_entries_and_running_requests_but_no_other_user() {
+    answer("t");
+    ask("running");
+
+    first.clear("ann");
+    work();
+
+    assertThat(policy.mayPublish(ANN.withUsername("bob"), "t", 1, false, late::add))
+        .isEqualTo(Verdict.ALLOW);
+    assertThat(Stream.of("t", "running").map(this::ask)).containsOnly(Verdict.LATER);
+  }
+
+  @Test
+  void a_cleared_user_stays_cleared_however_many_users_follow() {
+    answer("t");
+
+    first.clear("ann");
+    IntStream.range(0, CachedPermissions.CLEARED_USERS_MAX).forEach(i -> first.clear("u" + i));
+
+    assertThat(ask("t")).isEqualTo(Verdict.LATER);
+  }
+
+  @Test
+  void a_denial_stands_if_its_refresh_fails() {
+    answers.put("first", Decision.DENY);
+    answer("t");
+    answers.remove("first");
+
+    assertThat(answer("t")).isEqualTo(Verdict.DENY);
+    assertThat(ask("t")).isEqualTo(Verdict.DENY);
   }
 
   @ParameterizedTest
