@@ -1,5 +1,7 @@
 package io.relais.broker.access;
 
+import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The filter of an access rule for one client, with its names inserted. These names are compared
@@ -34,6 +36,15 @@ public final class FilterPattern {
       wild[i] = levels[i].equals(ONE) || levels[i].equals(REST);
     }
     return new FilterPattern(levels, wild);
+  }
+
+  /// @param isWildcard for each level; the other levels are compared literally
+  public static FilterPattern ofLevels(List<String> levels, IntPredicate isWildcard) {
+    boolean[] wild = new boolean[levels.size()];
+    for (int i = 0; i < wild.length; i++) {
+      wild[i] = isWildcard.test(i);
+    }
+    return new FilterPattern(levels.toArray(String[]::new), wild);
   }
 
   /// @return null if the filter cannot match anything for this client

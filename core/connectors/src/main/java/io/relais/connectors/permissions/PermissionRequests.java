@@ -108,6 +108,10 @@ final class PermissionRequests {
     sent.incrementAndGet();
     Permissions response = source.fetch(question);
     lastResponseNanos = clock.nanos();
+    response
+        .problem()
+        .ifPresent(
+            problem -> warn("{} has an invalid row for {}: {}", question, Remote.oneLine(problem)));
     return response;
   }
 

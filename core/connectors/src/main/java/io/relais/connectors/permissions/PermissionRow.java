@@ -2,106 +2,199 @@ package io.relais.connectors.permissions;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.broker.access.Client;
-import io.relais.broker.access.FilterPattern;
-import io.relais.protocol.Topics;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.relais.broker.access.AddressRange;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A rule from a database, as EMQX and mosquitto-go-auth write it.
 ///
+/// A row with a [#problem] does not lock its user out of other topics. An allow row then allows
+/// nothing. Any other row denies whatever its valid columns match.
+///
 /// Owner: immutable.
 public final class PermissionRow {
-  private static final String EXACT = "eq ";
-  private static final String MOUNT_POINT = "${mountpoint}";
+  /// The columns that Relais reads, besides the topics.
+  public static final List<String> COLUMNS =
+      List.of(
+          "permission",
+          "action",
+          "qos",
+          "retain",
+          "clientid_re",
+          "username_re",
+          "ipaddr",
+          "zone",
+          "zone_re",
+          "listener",
+          "listener_re");
+
+  private static final int REGEX_BYTES = 2_000;
 
   private final boolean allows;
-  private final String action;
-  private final String qos;
-  private final String retain;
-  private final boolean isExact;
-  private final boolean isWithinMount;
-  private final String filter;
-  private final @Nullable FilterPattern forAll;
+  private final List<RowTopic> topics;
+  private final List<Predicate<TopicQuestion>> conditions = new ArrayList<>();
+  private @Nullable String problem;
+  private long bytes = 250;
 
+  /// As in release 1.1.0.
+  ///
   /// @param qos like `1` or `0,1`; null: all
   /// @param retain null: both
-  /// @throws IllegalArgumentException with what is wrong. To skip the row could allow what it
-  ///   denies
+  /// @throws IllegalArgumentException if the row has a problem
   public PermissionRow(
       @Nullable String permission,
       @Nullable String action,
       @Nullable String topic,
       @Nullable String qos,
       @Nullable String retain) {
-    this.allows = checked("permission", permission, "allow|deny", "allow or deny").equals("allow");
-    this.action = checked("action", action, "publish|subscribe|all", "publish, subscribe or all");
-    this.qos = checked("qos", qos, "[012, {}\\[\\]]*", "0, 1, 2 or a list of them");
-    this.retain =
-        switch (checked("retain", retain, "|all|0|1|t|f|true|false", "true or false")) {
-          case "1", "t", "true" -> "true";
-          case "0", "f", "false" -> "false";
-          default -> "";
-        };
-    String text = requireNonNullElse(topic, "");
-    isWithinMount = text.startsWith(MOUNT_POINT);
-    text = text.substring(isWithinMount ? MOUNT_POINT.length() : 0);
-    isExact = text.startsWith(EXACT);
-    filter =
-        isExact
-            ? text.substring(EXACT.length())
-            : text.replace("${username}", "%u").replace("${clientid}", "%c");
-    if (Topics.problemWithFilter(filter) != null || !isExact && filter.contains("${")) {
-      throw wrong("topic", text, "a filter, in which ${username} and ${clientid} can stand");
+    this(
+        Map.of(
+            "permission", requireNonNullElse(permission, ""),
+            "action", requireNonNullElse(action, ""),
+            "qos", requireNonNullElse(qos, ""),
+            "retain", requireNonNullElse(retain, "")),
+        List.of(requireNonNullElse(topic, "")));
+    if (problem != null) {
+      throw new IllegalArgumentException(problem);
     }
-    forAll = FilterPattern.namesClients(filter) ? null : FilterPattern.of(filter);
+  }
+
+  /// @param columns values by the names in [#COLUMNS]; an empty value is like a missing one
+  public PermissionRow(Map<String, String> columns, List<String> filters) {
+    allows = word(columns, "permission", "allow|deny", "allow or deny").equals("allow");
+    readAction(columns);
+    readClientConditions(columns);
+    List<RowTopic> parsed = new ArrayList<>();
+    for (String filter : filters) {
+      var topic = new RowTopic(filter, allows);
+      if (!topic.isValid()) {
+        noteProblem("topic", filter, "a topic filter");
+      }
+      parsed.add(topic);
+      bytes += topic.bytes();
+    }
+    topics = List.copyOf(parsed);
   }
 
   public static PermissionRow allowing(@Nullable String topic) {
-    return new PermissionRow("allow", "all", topic, null, null);
+    return new PermissionRow(
+        Map.of("permission", "allow", "action", "all"), List.of(requireNonNullElse(topic, "")));
   }
 
-  private static String checked(String name, @Nullable String given, String pattern, String right) {
-    String value = requireNonNullElse(given, "").strip().toLowerCase(Locale.ROOT);
-    if (!value.matches(pattern)) {
-      throw wrong(name, value, right);
+  private void readAction(Map<String, String> columns) {
+    String action =
+        word(columns, "action", "pub|publish|sub|subscribe|all", "publish, subscribe or all");
+    if (action.startsWith("pub") || action.startsWith("sub")) {
+      boolean isPublish = action.startsWith("pub");
+      conditions.add(question -> question.isPublish() == isPublish);
     }
-    return value;
+    String qos = word(columns, "qos", "[012, \"{}\\[\\]]*", "0, 1, 2 or a list of them");
+    if (!qos.isEmpty()) {
+      conditions.add(question -> qos.indexOf('0' + question.qos()) >= 0);
+    }
+    String retain =
+        action.startsWith("sub")
+            ? ""
+            : word(columns, "retain", "|all|0|1|t|f|true|false", "true, false or all");
+    if (!retain.isEmpty() && !retain.equals("all")) {
+      boolean isRetained = retain.equals("1") || retain.startsWith("t");
+      conditions.add(question -> !question.isPublish() || question.retain() == isRetained);
+    }
   }
 
-  private static IllegalArgumentException wrong(String name, String value, String right) {
-    return new IllegalArgumentException(
-        "a rule has the %s '%.100s'; it must be %s".formatted(name, value, right));
+  private void readClientConditions(Map<String, String> columns) {
+    readRegex(columns, "clientid_re", question -> question.client().ownId());
+    readRegex(columns, "username_re", question -> question.client().username());
+    String addresses = columns.getOrDefault("ipaddr", "");
+    if (!addresses.isEmpty()) {
+      try {
+        AddressRange range = AddressRange.parse(addresses.strip());
+        conditions.add(question -> range.contains(question.client().address()));
+      } catch (IllegalArgumentException e) {
+        noteProblem("ipaddr", addresses, "an address, or a range like 10.0.0.0/8");
+      }
+    }
+    if (allows) { // zones and listeners have other names in EMQX, which must not lift a denial
+      for (String name : List.of("zone", "listener")) {
+        String wanted = columns.getOrDefault(name, "");
+        if (!wanted.isEmpty()) {
+          conditions.add(question -> wanted.equals(question.value(name)));
+        }
+        readRegex(columns, name + "_re", question -> question.value(name));
+      }
+    }
   }
 
-  boolean allows() {
+  /// RE2 needs linear time, whatever name a client chooses.
+  private void readRegex(
+      Map<String, String> columns, String name, Function<TopicQuestion, @Nullable String> subject) {
+    String regex = columns.getOrDefault(name, "");
+    if (regex.isEmpty()) {
+      return;
+    }
+    try {
+      Pattern pattern = Pattern.compile(regex);
+      bytes += REGEX_BYTES + 100L * regex.length();
+      conditions.add(
+          question -> {
+            String text = subject.apply(question);
+            return text != null && pattern.matcher(text).find();
+          });
+    } catch (PatternSyntaxException e) {
+      noteProblem(name, regex, "a regular expression in RE2 syntax");
+    }
+  }
+
+  /// @return the value in lower case; empty if it is invalid
+  private String word(Map<String, String> columns, String name, String pattern, String expected) {
+    String value = columns.getOrDefault(name, "").strip().toLowerCase(Locale.ROOT);
+    if (value.matches(pattern)) {
+      return value;
+    }
+    noteProblem(name, value, expected);
+    return "";
+  }
+
+  private void noteProblem(String name, String value, String expected) {
+    if (problem == null) {
+      problem = "a rule has the %s '%.100s'; it must be %s".formatted(name, value, expected);
+    }
+  }
+
+  /// What is wrong with the row, or null.
+  @Nullable String problem() {
+    return problem;
+  }
+
+  public boolean allows() {
     return allows;
   }
 
   long bytes() {
-    return 250 + 4L * filter.length() + 50L * Topics.levels(filter);
+    return bytes;
   }
 
-  /// Messages are not checked one by one, so a row that denies a part of a filter denies all of it.
   boolean appliesTo(TopicQuestion question) {
-    if (!action.equals("all") && !action.equals(question.value("action"))
-        || !qos.isEmpty() && !qos.contains(question.value("qos"))
-        || question.isPublish() && !retain.isEmpty() && !retain.equals(question.value("retain"))) {
+    if (allows && problem != null) {
       return false;
     }
-    Client client = question.client();
-    String own =
-        client.mount() == null ? question.topic() : client.mount().unmounted(question.topic());
-    // EMQX writes rows without the mount point. One that denies must not lose its effect here.
-    return !isWithinMount && matches(question.topic(), client)
-        || (isWithinMount || !allows) && matches(own, client);
-  }
-
-  private boolean matches(String topic, Client client) {
-    if (isExact) {
-      return filter.equals(topic);
+    for (Predicate<TopicQuestion> condition : conditions) {
+      if (!condition.test(question)) {
+        return false;
+      }
     }
-    FilterPattern pattern = forAll != null ? forAll : FilterPattern.of(filter, client);
-    return pattern != null && (allows ? pattern.coversFilter(topic) : pattern.overlaps(topic));
+    for (RowTopic topic : topics) {
+      if (topic.matches(question)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

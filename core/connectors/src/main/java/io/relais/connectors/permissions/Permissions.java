@@ -1,6 +1,8 @@
 package io.relais.connectors.permissions;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What a source has answered.
 ///
@@ -19,6 +21,11 @@ public sealed interface Permissions {
 
   /// An estimate of its memory.
   long bytes();
+
+  /// What is wrong with its first invalid row.
+  default Optional<String> problem() {
+    return Optional.empty();
+  }
 
   /// The answer to a single question.
   enum Decision implements Permissions {
@@ -58,6 +65,11 @@ public sealed interface Permissions {
     public long bytes() {
       return rows.stream().mapToLong(PermissionRow::bytes).sum();
     }
+
+    @Override
+    public Optional<String> problem() {
+      return rows.stream().flatMap(row -> Stream.ofNullable(row.problem())).findFirst();
+    }
   }
 
   /// Allows what each of its parts allows: one for each of [TopicQuestion#accesses].
@@ -72,6 +84,11 @@ public sealed interface Permissions {
     @Override
     public long bytes() {
       return parts.stream().mapToLong(Rows::bytes).sum();
+    }
+
+    @Override
+    public Optional<String> problem() {
+      return parts.stream().flatMap(part -> part.problem().stream()).findFirst();
     }
   }
 }

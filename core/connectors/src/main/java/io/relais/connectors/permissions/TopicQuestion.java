@@ -2,9 +2,14 @@ package io.relais.connectors.permissions;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.broker.access.CertificateName;
 import io.relais.broker.access.Client;
 import java.net.InetSocketAddress;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -13,12 +18,28 @@ import java.util.stream.Stream;
 /// May this client publish to a topic, or subscribe to a filter?
 public record TopicQuestion(
     Client client, boolean isPublish, String topic, int qos, boolean retain) {
-  /// The placeholders that describe a client, as EMQX names them.
+  /// The basic placeholders that describe a client, as EMQX names them.
   public static final List<String> OF_CLIENT =
       List.of("username", "clientid", "peerhost", "cert_common_name", "mountpoint");
 
+  /// The default fields of an HTTP request.
   public static final List<String> ALL =
       Stream.concat(OF_CLIENT.stream(), Stream.of("topic", "action", "qos", "retain")).toList();
+
+  /// The placeholders that a query or a Redis key can contain.
+  public static final List<String> IN_QUERIES =
+      Stream.concat(OF_CLIENT.stream(), Stream.of("cert_subject", "peerport", "zone", "listener"))
+          .toList();
+
+  /// The placeholders that an HTTP request can contain.
+  public static final List<String> IN_REQUESTS =
+      Stream.of(ALL, IN_QUERIES, List.of("access", "proto_name", "cert_pem"))
+          .flatMap(List::stream)
+          .distinct()
+          .toList();
+
+  /// Relais has no zones, so all clients are in the default zone of EMQX.
+  static final String ZONE = "default";
 
   // The values of `acc` in mosquitto-go-auth.
   public static final int READ = 1;
@@ -40,9 +61,14 @@ public record TopicQuestion(
   }
 
   public String fill(String template) {
+    return fill(template, this::value);
+  }
+
+  /// @param values gives the text for the name of a placeholder
+  public static String fill(String template, UnaryOperator<String> values) {
     return PLACEHOLDER
         .matcher(template)
-        .replaceAll(one -> Matcher.quoteReplacement(value(one.group(1))));
+        .replaceAll(one -> Matcher.quoteReplacement(values.apply(one.group(1))));
   }
 
   /// Empty if the client has none.
@@ -56,12 +82,32 @@ public record TopicQuestion(
               : "";
       case "cert_common_name" -> requireNonNullElse(client.commonName(), "");
       case "mountpoint" -> client.mount() == null ? "" : client.mount().prefix();
+      case "cert_subject" ->
+          requireNonNullElse(CertificateName.SUBJECT.of(client.certificate()), "");
+      case "cert_pem" -> encodedCertificate();
+      case "peerport" ->
+          client.address() instanceof InetSocketAddress at ? Integer.toString(at.getPort()) : "";
+      case "zone" -> ZONE;
+      case "listener" -> client.listener();
+      case "proto_name" -> "mqtt";
+      case "access" -> isPublish ? "2" : "1";
       case "topic" -> topic;
       case "action" -> isPublish ? "publish" : "subscribe";
       case "qos" -> Integer.toString(qos);
       case "retain" -> Boolean.toString(retain);
       default -> throw new IllegalArgumentException("No placeholder: " + name);
     };
+  }
+
+  private String encodedCertificate() {
+    X509Certificate certificate = client.certificate();
+    try {
+      return certificate == null
+          ? ""
+          : Base64.getEncoder().encodeToString(certificate.getEncoded());
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException("A certificate that TLS has checked cannot be encoded", e);
+    }
   }
 
   /// Mosquitto asks about reading for each message. Relais asks once, for the whole filter.

@@ -247,7 +247,23 @@ class SourcesPolicyTest {
         "allow|all|a|0,2||true|a|IGNORE",
         "Allow|ALL|a|[1,2]|0|true|a|ALLOW",
         "deny|all|a||true|true|a|IGNORE",
-        "allow|all|#|||false|$SYS/#|IGNORE"
+        "allow|all|#|||false|$SYS/#|IGNORE",
+        "allow|pub|a|||true|a|ALLOW",
+        "allow|pub|a|||false|a|IGNORE",
+        "allow|sub|a||unused|false|a|ALLOW",
+        "allow|all|${zone}/${.username}|||true|default/ann|ALLOW",
+        "allow|all|a/${$}{username}|||true|a/${username}|ALLOW",
+        "allow|all|a/${other}|||true|a/${other}|ALLOW",
+        "allow|all|a/${other}|||true|a/b|IGNORE",
+        "allow|all|a/${cert_common_name}|||true|a/|IGNORE",
+        "allow|all|a/${client_attrs.site}|||true|a/b|IGNORE",
+        "allow|all|${clientid}|||false|a/+|IGNORE",
+        "deny|all|a/${cert_common_name}/c|||true|a/b/c|DENY",
+        "deny|all|a/x-${client_attrs.site}|||true|a/x-b|DENY",
+        "deny|all|a/${client_attrs.site}|||true|b/b|IGNORE",
+        "deny|all|${zone}/a|||true|other/a|DENY",
+        "deny|all|x/${clientid}|||false|x/a/+|DENY",
+        "deny|all|x/${clientid}|||true|x/a/b|IGNORE"
       })
   void a_row_applies_as_in_emqx(
       String permission,
@@ -264,12 +280,7 @@ class SourcesPolicyTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "no, all, a, permission",
-    "deny, pubsub, a, action",
-    "deny, all,, topic",
-    "deny, all, ${zone}/a, topic"
-  })
+  @CsvSource({"no, all, a, permission", "deny, pubsub, a, action", "deny, all,, topic"})
   void a_row_that_is_not_understood_is_not_skipped(
       String permission, String action, String filter, String wrong) {
     assertThatThrownBy(() -> new PermissionRow(permission, action, filter, null, null))

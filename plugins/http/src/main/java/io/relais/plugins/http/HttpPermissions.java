@@ -20,9 +20,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -32,6 +35,12 @@ import tools.jackson.databind.json.JsonMapper;
 /// Owner: any thread that may wait.
 final class HttpPermissions implements PermissionSource {
   private static final int ANSWER_BYTES_MAX = 64 * 1024;
+  private static final String FORM = "application/x-www-form-urlencoded";
+  private static final String RESULT = "result=";
+
+  /// Some servers decode `%2F` before they resolve `.` and `..` in a path.
+  private static final Pattern DOT_SEGMENT = Pattern.compile("[^?]*(/|%2F)\\.\\.?(/|%2F|\\?|$)");
+
   private static final JsonMapper ANSWERS =
       JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
@@ -60,39 +69,45 @@ final class HttpPermissions implements PermissionSource {
 
   @Override
   public List<String> dependsOn() {
-    return TopicQuestion.namesIn("${action}" + templates.values(), TopicQuestion.ALL).stream()
+    return TopicQuestion.namesIn(
+            "${action}" + settings.url() + templates.values(), TopicQuestion.IN_REQUESTS)
+        .stream()
         .distinct()
         .toList();
   }
 
   @Override
   public Permissions fetch(TopicQuestion question) throws IOException {
+    String url =
+        TopicQuestion.fill(
+            settings.url(),
+            name -> URLEncoder.encode(question.value(name), UTF_8).replace("+", "%20"));
+    if (settings.url().contains("${") && DOT_SEGMENT.matcher(url).lookingAt()) {
+      return Decision.DENY; // a client called `..` would choose another endpoint of the service
+    }
     Map<String, Object> fields = new LinkedHashMap<>();
     templates.forEach((name, template) -> fields.put(name, question.fill(template)));
     if (settings.format() == Format.EMQX) {
-      return ask(fields);
+      return ask(url, fields);
     }
     for (int access : question.accesses()) {
       fields.put("acc", access);
-      if (ask(fields) != Decision.ALLOW) {
+      if (ask(url, fields) != Decision.ALLOW) {
         return Decision.DENY;
       }
     }
     return Decision.ALLOW;
   }
 
-  private Decision ask(Map<String, Object> fields) throws IOException {
-    String url = settings.url();
+  private Decision ask(String endpoint, Map<String, Object> fields) throws IOException {
+    String url = endpoint;
     HttpRequest.Builder request = HttpRequest.newBuilder();
     switch (settings.encoding()) {
       case JSON ->
           request
               .header("Content-Type", "application/json")
               .POST(BodyPublishers.ofString(ANSWERS.writeValueAsString(fields)));
-      case FORM ->
-          request
-              .header("Content-Type", "application/x-www-form-urlencoded")
-              .POST(BodyPublishers.ofString(form(fields)));
+      case FORM -> request.header("Content-Type", FORM).POST(BodyPublishers.ofString(form(fields)));
       case QUERY -> url += (url.contains("?") ? "&" : "?") + form(fields);
     }
     for (HeaderKeys header : settings.headers()) {
@@ -107,7 +122,17 @@ final class HttpPermissions implements PermissionSource {
       HttpResponse<String> answer =
           WebService.fetchJson(
               http, URI.create(url), request, settings.timeout(), ANSWER_BYTES_MAX);
-      return read(settings.format(), answer.statusCode(), answer.body());
+      boolean isForm =
+          answer
+              .headers()
+              .firstValue("Content-Type")
+              .orElse("")
+              .toLowerCase(Locale.ROOT)
+              .startsWith(FORM);
+      return read(
+          settings.format(),
+          answer.statusCode(),
+          isForm && settings.format() == Format.EMQX ? formAsJson(answer.body()) : answer.body());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("the node is stopping", e);
@@ -122,6 +147,16 @@ final class HttpPermissions implements PermissionSource {
                     + "="
                     + URLEncoder.encode(one.getValue().toString(), UTF_8))
         .collect(Collectors.joining("&"));
+  }
+
+  /// EMQX accepts `result=allow` too. Without exactly one result, the body stays as it is.
+  private static String formAsJson(String body) {
+    List<String> results =
+        Stream.of(body.strip().split("&", -1)).filter(field -> field.startsWith(RESULT)).toList();
+    return results.size() == 1
+        ? ANSWERS.writeValueAsString(
+            Map.of("result", results.getFirst().substring(RESULT.length())))
+        : body;
   }
 
   static Decision read(Format format, int status, String body) throws IOException {

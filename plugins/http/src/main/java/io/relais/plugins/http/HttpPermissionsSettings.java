@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys of a web service that is asked about each topic.
 public record HttpPermissionsSettings(
-    @Key("URL of the service: `https`, or `http` on this machine.") String url,
+    @Key(
+            "URL of the service: `https`, or `http` on this machine. Its path and query can contain placeholders.")
+        String url,
     @Key(
             value =
                 "What the service expects and answers. Those of mosquitto-go-auth end with its `response_mode`.",
@@ -52,16 +54,17 @@ public record HttpPermissionsSettings(
   public HttpPermissionsSettings {
     var violations = new Violations();
     String problem =
-        url.contains("${")
-            ? "cannot have placeholders; use fields, with encoding: query"
-            : WebAddress.problem(url, insecure);
+        url.matches("(?s)[^/]*//[^/?]*\\$\\{.*")
+            ? "has a placeholder in its host or port; use placeholders only in the path and the query"
+            : WebAddress.problem(TopicQuestion.fill(url, unused -> "x"), insecure);
+    violations.parses("url", () -> TopicQuestion.namesIn(url, TopicQuestion.IN_REQUESTS));
     violations.require(problem == null, "url", String.valueOf(problem), "insecure");
     for (String field : fields) {
       violations.require(
           field.indexOf('=') > 0,
           "fields",
           "has '%s'; write NAME=VALUE, like user=${username}".formatted(field));
-      violations.parses("fields", () -> TopicQuestion.namesIn(field, TopicQuestion.ALL));
+      violations.parses("fields", () -> TopicQuestion.namesIn(field, TopicQuestion.IN_REQUESTS));
     }
     violations.range("timeout", timeout, Duration.ofMillis(10), Duration.ofMinutes(1));
     violations.throwIfAny();

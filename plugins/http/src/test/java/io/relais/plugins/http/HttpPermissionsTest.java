@@ -1,11 +1,14 @@
 package io.relais.plugins.http;
 
+import static io.relais.plugins.http.HttpPermissionsSettings.Encoding.JSON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.relais.broker.access.Client;
+import io.relais.connectors.permissions.PermissionSource;
 import io.relais.connectors.permissions.Permissions;
 import io.relais.connectors.permissions.TopicQuestion;
 import io.relais.plugins.http.HttpPermissionsSettings.Format;
@@ -15,10 +18,17 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpPermissionsTest {
+  private final List<String> asked = new CopyOnWriteArrayList<>();
+  private volatile String form = "";
+  private @Nullable HttpServer server;
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -71,39 +81,90 @@ class HttpPermissionsTest {
       })
   void requests(Format format, HttpPermissionsSettings.Encoding encoding, String expected)
       throws IOException {
-    List<String> asked = new CopyOnWriteArrayList<>();
-    HttpServer server =
-        HttpServer.create(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            0,
-            "/acl",
-            exchange -> {
-              asked.add(
-                  exchange.getRequestMethod()
-                      + " "
-                      + exchange.getRequestURI()
-                      + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-              exchange.sendResponseHeaders(204, -1);
-            });
-    server.start();
-    try (var source =
-        new HttpPermissionsSettings(
-                "http://127.0.0.1:" + server.getAddress().getPort() + "/acl",
-                format,
-                encoding,
-                List.of(),
-                List.of(),
-                null,
-                false,
-                Duration.ofSeconds(30))
-            .open()) {
+    try (var source = open("/acl", format, encoding)) {
       Client client =
           Client.unknown("${topic}", new InetSocketAddress("0.0.0.0", 0)).withUsername("a&b");
+
       assertThat(source.fetch(new TopicQuestion(client, false, "#", 1, false)))
           .isEqualTo(Permissions.Decision.ALLOW);
       assertThat(asked).anyMatch(one -> one.contains(expected));
       assertThat(source.dependsOn()).contains("username", "clientid", "topic", "action");
-    } finally {
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ann, ALLOW, POST /acl/ann?access=2&port=7{",
+    "a b/c?d, ALLOW, POST /acl/a%20b%2Fc%3Fd?",
+    ".., DENY, ''",
+    "a/../admin, DENY, ''"
+  })
+  void a_value_in_the_url_cannot_change_its_structure(
+      String username, Permissions.Decision expected, String request) throws IOException {
+    try (var source =
+        open("/acl/${username}?access=${access}&port=${peerport}", Format.EMQX, JSON)) {
+
+      assertThat(source.fetch(publishAs(username))).isEqualTo(expected);
+      assertThat(String.join("", asked)).startsWith(request);
+      assertThat(asked.isEmpty()).isEqualTo(request.isEmpty());
+      assertThat(source.dependsOn()).contains("peerport");
+    }
+  }
+
+  @Test
+  void a_placeholder_cannot_choose_the_host() {
+    assertThatThrownBy(() -> open("${username}/acl", Format.EMQX, JSON))
+        .hasMessageContaining("placeholder in its host or port");
+  }
+
+  @Test
+  void a_response_can_be_a_form() throws IOException {
+    form = "is_superuser=false&result=ignore";
+    try (var source = open("/acl", Format.EMQX, JSON)) {
+
+      assertThat(source.fetch(publishAs("ann"))).isEqualTo(Permissions.Decision.IGNORE);
+    }
+  }
+
+  private static TopicQuestion publishAs(String username) {
+    Client client = Client.unknown("c", new InetSocketAddress(7)).withUsername(username);
+    return new TopicQuestion(client, true, "t", 1, false);
+  }
+
+  private PermissionSource open(
+      String path, Format format, HttpPermissionsSettings.Encoding encoding) throws IOException {
+    var started =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/acl", this::respond);
+    server = started;
+    started.start();
+    return new HttpPermissionsSettings(
+            "http://127.0.0.1:" + started.getAddress().getPort() + path,
+            format,
+            encoding,
+            List.of(),
+            List.of(),
+            null,
+            false,
+            Duration.ofSeconds(30))
+        .open();
+  }
+
+  private void respond(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+      asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + body);
+      exchange.getResponseHeaders().set("Content-Type", "application/x-www-form-urlencoded");
+      exchange.sendResponseHeaders(form.isEmpty() ? 204 : 200, form.isEmpty() ? -1 : form.length());
+      if (!form.isEmpty()) {
+        exchange.getResponseBody().write(form.getBytes(UTF_8));
+      }
+    }
+  }
+
+  @AfterEach
+  void stopServer() {
+    if (server != null) {
       server.stop(0);
     }
   }

@@ -7,15 +7,19 @@ import io.relais.connectors.permissions.PermissionSource;
 import io.relais.connectors.permissions.Permissions;
 import io.relais.connectors.permissions.TopicQuestion;
 import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reads the topics that a client may use from Redis. They only allow.
+/// Reads the topics that a client may use from Redis.
 ///
 /// Owner: any thread that may wait.
 final class RedisPermissions implements PermissionSource {
@@ -34,7 +38,7 @@ final class RedisPermissions implements PermissionSource {
   public List<String> dependsOn() {
     return key == null
         ? List.of("username", "action")
-        : TopicQuestion.namesIn(key, TopicQuestion.OF_CLIENT);
+        : TopicQuestion.namesIn(key, TopicQuestion.IN_QUERIES);
   }
 
   @Override
@@ -55,6 +59,7 @@ final class RedisPermissions implements PermissionSource {
       return new Permissions.Rows(
           redis.hgetAll(own).entrySet().stream()
               .map(one -> row(one.getKey(), one.getValue()))
+              .sorted(Comparator.comparing(PermissionRow::allows)) // a hash has no order
               .toList());
     } catch (JedisException e) {
       throw remote.failure(e);
@@ -74,21 +79,26 @@ final class RedisPermissions implements PermissionSource {
             .toList());
   }
 
-  private static PermissionRow row(String topic, String value) {
+  /// EMQX reads only `action`, `qos` and `retain`. Other known fields can only restrict access, so
+  /// they apply too.
+  static PermissionRow row(String topic, String value) {
+    Map<String, String> columns = new HashMap<>(Map.of("permission", "allow"));
     if (!value.stripLeading().startsWith("{")) {
-      return new PermissionRow("allow", value, topic, null, null);
+      columns.put("action", value);
+      return new PermissionRow(columns, List.of(topic));
     }
-    JsonNode rule = JsonMapper.shared().readTree(value);
-    if (!List.of("action", "qos", "retain").containsAll(rule.propertyNames())) {
-      throw new IllegalArgumentException("a rule has other fields than action, qos and retain");
+    try {
+      JsonNode rule = JsonMapper.shared().readTree(value);
+      for (String name : PermissionRow.COLUMNS) {
+        if (rule.hasNonNull(name)) {
+          JsonNode field = rule.get(name);
+          columns.put(name, field.isString() ? field.stringValue() : field.toString());
+        }
+      }
+    } catch (JacksonException e) {
+      columns.put("action", value); // the row reports it as invalid, and allows nothing
     }
-    JsonNode qos = rule.path("qos");
-    return new PermissionRow(
-        "allow",
-        rule.path("action").asString(null),
-        topic,
-        qos.isArray() ? qos.toString() : qos.asString(null),
-        rule.path("retain").asString(null));
+    return new PermissionRow(columns, List.of(topic));
   }
 
   @Override

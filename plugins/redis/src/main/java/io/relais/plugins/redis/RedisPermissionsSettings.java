@@ -31,7 +31,7 @@ public record RedisPermissionsSettings(
   public RedisPermissionsSettings {
     var violations = new Violations();
     access.check(violations, Redis::url);
-    violations.parses("key", () -> TopicQuestion.namesIn(key, TopicQuestion.OF_CLIENT));
+    violations.parses("key", () -> TopicQuestion.namesIn(key, TopicQuestion.IN_QUERIES));
     violations.throwIfAny();
   }
 

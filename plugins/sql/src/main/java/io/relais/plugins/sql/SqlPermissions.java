@@ -1,19 +1,25 @@
 package io.relais.plugins.sql;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.relais.connectors.directory.Links;
 import io.relais.connectors.permissions.PermissionRow;
 import io.relais.connectors.permissions.PermissionSource;
 import io.relais.connectors.permissions.Permissions;
 import io.relais.connectors.permissions.TopicQuestion;
 import java.io.IOException;
+import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads the rules of a client with a query of EMQX, or its topics with one of mosquitto-go-auth.
 ///
@@ -38,8 +44,8 @@ final class SqlPermissions implements PermissionSource {
   static SqlQuery parse(String text) {
     if (text.contains("${")) {
       return new SqlQuery(
-          text.replaceAll("('?)\\$\\{\\w+}\\1", "?"),
-          TopicQuestion.namesIn(text, TopicQuestion.OF_CLIENT));
+          text.replaceAll("(['\"]?)\\$\\{\\w+}\\1", "?"),
+          TopicQuestion.namesIn(text, TopicQuestion.IN_QUERIES));
     }
     List<String> numbered =
         NUMBERED
@@ -110,24 +116,42 @@ final class SqlPermissions implements PermissionSource {
     List<String> columns = SqlServer.columns(rows);
     if (isOfGoAuth
         ? columns.size() != 1
-        : !columns.containsAll(List.of("permission", "action", "topic"))) {
+        : !columns.containsAll(List.of("permission", "action"))
+            || !columns.contains("topic") && !columns.contains("topics")) {
       throw new SQLException(
           "the query returns the columns %s, but it must return %s"
-              .formatted(columns, isOfGoAuth ? "only the topic" : "permission, action and topic"));
+              .formatted(
+                  columns,
+                  isOfGoAuth ? "only the topic" : "permission, action, and topic or topics"));
     }
     List<PermissionRow> all = new ArrayList<>();
     while (rows.next()) {
-      all.add(
-          isOfGoAuth
-              ? PermissionRow.allowing(rows.getString(1))
-              : new PermissionRow(
-                  rows.getString("permission"),
-                  rows.getString("action"),
-                  rows.getString("topic"),
-                  columns.contains("qos") ? rows.getString("qos") : null,
-                  columns.contains("retain") ? rows.getString("retain") : null));
+      all.add(isOfGoAuth ? PermissionRow.allowing(rows.getString(1)) : row(rows, columns));
     }
     return new Permissions.Rows(all);
+  }
+
+  private static PermissionRow row(ResultSet row, List<String> columns) throws SQLException {
+    Map<String, String> values = new HashMap<>();
+    for (String name : PermissionRow.COLUMNS) {
+      if (columns.contains(name)) {
+        values.put(name, requireNonNullElse(row.getString(name), ""));
+      }
+    }
+    return new PermissionRow(values, topics(row, columns));
+  }
+
+  /// A missing topic is returned as an empty one, which the row reports as invalid.
+  private static List<String> topics(ResultSet row, List<String> columns) throws SQLException {
+    String topic = columns.contains("topic") ? row.getString("topic") : null;
+    if (topic == null
+        && columns.contains("topics")
+        && row.getObject("topics") instanceof Array array
+        && array.getArray() instanceof Object[] topics) {
+      Permissions.requireFew(topics.length);
+      return Stream.of(topics).map(entry -> entry instanceof String text ? text : "").toList();
+    }
+    return List.of(requireNonNullElse(topic, ""));
   }
 
   @Override

@@ -11,6 +11,7 @@ class SqlPermissionsTest {
   @ParameterizedTest
   @CsvSource({
     "a = '${username}' AND b = ${peerhost}, username, peerhost",
+    "a = \"${cert_subject}\" AND b = ${peerport}, cert_subject, peerport",
     "a = $2 AND b = $1, acc, username",
     "a = ? AND b = ?, username, acc"
   })

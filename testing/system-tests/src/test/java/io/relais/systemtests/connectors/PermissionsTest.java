@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.args.ClientType;
+import redis.clients.jedis.params.ClientKillParams;
 
 /// In each database, a client may use its own topics, and read the news.
 @Tag("servers")
@@ -75,6 +77,7 @@ class PermissionsTest {
       checkSql(
           "postgresql://127.0.0.1:" + server.port() + "/postgres",
           OF_EMQX + " AND inet '127.0.0.1' = ${peerhost}",
+          "SELECT 'allow' AS permission, 'all' AS action, ARRAY['#'] AS topics, '^admin' AS clientid_re UNION ALL SELECT permission, left(action, 3), ARRAY['certs/' || chr(36) || '{cert_common_name}', topic], '^me' FROM acl WHERE username = ${username}",
           "SELECT topic FROM acl WHERE rw & $2 > 0 AND username = $1");
     }
   }
@@ -100,7 +103,14 @@ class PermissionsTest {
       redis.hset(
           "mqtt_acl:",
           Map.of(
-              "own/${clientid}/#", "all", "news", "{\"action\": \"subscribe\", \"qos\": [1, 2]}"));
+              "own/${clientid}/#",
+              "all",
+              "news",
+              "{\"action\": \"sub\", \"qos\": [\"1\", 2], \"note\": \"x\"}",
+              "certs/${cert_common_name}",
+              "pub",
+              "own/#",
+              "{broken"));
       redis.sadd("common:sacls", "#");
       redis.sadd("common:rwacls", "own/%c/#");
       redis.sadd(":racls", "news");
@@ -118,6 +128,7 @@ class PermissionsTest {
                 .clients()
                 .connected(MQTT_5, how -> how.id("me2").will("own/me2/will", "x", 0, false));
         redis.hdel("mqtt_acl:", "own/${clientid}/#");
+        redis.clientKill(new ClientKillParams().type(ClientType.NORMAL)); // the pool is now stale
         api.delete("/api/v1/authorization/cache").is(204);
         assertThat(leaving.sendPublish("own/me2/a", "x", 1, 1).expect(Packet.Puback.class).reason())
             .isEqualTo(ReasonCode.NOT_AUTHORIZED);
