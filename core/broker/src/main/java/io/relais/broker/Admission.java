@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.access.Authentication;
+import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Ban;
 import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
@@ -16,6 +17,7 @@ import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ReasonCode;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,8 @@ final class Admission {
   private static final String BANNED = "this client is banned";
   private static final String MAY_NOT_CONNECT = "this client may not connect under this client id";
   private static final String OTHER_TENANT = "its tenant has changed";
+  private static final String UNCHECKED_MEMBER =
+      "its user name may belong to a tenant, but there are no users to check it against";
   private static final String USER_REMOVED = "its user was removed";
 
   private final LiveRules rules;
@@ -102,11 +106,28 @@ final class Admission {
         loop.counters().increment(Counter.DENIED_CONNECTS);
         life().refuse(reason, why);
       }
+      case Tenancy.Placed placed when placed.tenant() == null && mayBeUncheckedMember(client) -> {
+        loop.counters().increment(Counter.DENIED_CONNECTS);
+        life().refuse(ReasonCode.NOT_AUTHORIZED, UNCHECKED_MEMBER);
+      }
       case Tenancy.Placed placed -> {
         tenant = placed.tenant();
         onPlaced(placed.client());
       }
     }
+  }
+
+  /// A node without users ignores user names. When the last user or source of users is removed,
+  /// that would turn the clients of tenants into anonymous clients, which see all tenants.
+  private boolean mayBeUncheckedMember(Client who) {
+    if (who.username() != null
+        || login == null
+        || login.givenName() == null
+        || !rules.tenancy().settings().recorded().includeLogins()) {
+      return false;
+    }
+    List<AuthenticationSource> sources = authentication.sourcesOf(who.listener());
+    return !sources.isEmpty() && sources.stream().noneMatch(AuthenticationSource::isConfigured);
   }
 
   private void onPlaced(Client known) {

@@ -1,8 +1,12 @@
 package io.relais.node;
 
+import io.relais.broker.AccessControl;
 import io.relais.broker.access.Rule;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.ApiException;
+import io.relais.broker.tenant.Tenant;
+import io.relais.broker.tenant.TenantSettings;
+import io.relais.node.tenant.MountHandover;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.node.tenant.UnprefixedRules;
 import io.relais.server.config.Configuration;
@@ -13,10 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks what a valid change would do to stored data and to the members of tenants.
 record ChangeReview(
-    RunningConfiguration running, TenantMembers members, AccessRules rules, Features features) {
+    RunningConfiguration running,
+    TenantMembers members,
+    AccessRules rules,
+    Features features,
+    AccessControl access) {
   private static final int WARNINGS_MAX = 100;
 
-  /// @throws ApiException if known users would lose their tenant, unless that is allowed
+  /// @throws ApiException if known users would lose their tenant, unless that is allowed, or if a
+  ///   tenant would get the data of another
   TenantMembers.Plan review(Configuration next, boolean allowsOrphans) {
     return review(next, Map.of(), null, allowsOrphans);
   }
@@ -32,7 +41,10 @@ record ChangeReview(
       boolean allowsOrphans) {
     Configuration current = running.configuration();
     TenantMembers.Plan plan = members.plan(current, next, changedUsers, allowsOrphans);
-    List<String> warnings = new ArrayList<>(DataWarnings.of(current, next));
+    List<TenantSettings> withData =
+        access.tenancy().all().stream().filter(Tenant::hasData).map(Tenant::settings).toList();
+    MountHandover.check(withData, TenantsFeature.tenants(next, false));
+    List<String> warnings = new ArrayList<>(DataWarnings.of(current, next, withData));
     features
         .all(Feature.class)
         .forEach(feature -> warnings.addAll(feature.dataWarnings(current, next)));

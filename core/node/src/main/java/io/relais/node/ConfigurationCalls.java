@@ -69,7 +69,12 @@ public final class ConfigurationCalls {
                     Revisions.COLLECTION, ConfigurationRevision.class, this::replaceSecrets));
     this.audit = audit;
     this.review =
-        new ChangeReview(running, node.tenantMembers(), node.controls().rules(), node.features());
+        new ChangeReview(
+            running,
+            node.tenantMembers(),
+            node.controls().rules(),
+            node.features(),
+            broker.access());
     broker.documentChanges().follow(Revisions.COLLECTION, this::refresh);
   }
 

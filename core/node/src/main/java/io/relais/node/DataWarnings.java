@@ -2,10 +2,11 @@ package io.relais.node;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.relais.broker.tenant.TenantSettings;
+import io.relais.protocol.Mount;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.QueueConfiguration;
 import io.relais.server.config.StreamConfiguration;
-import io.relais.server.config.TenantConfiguration;
 import io.relais.spi.Units;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,20 +18,20 @@ import java.util.Set;
 ///
 /// Owner: one comparison.
 final class DataWarnings {
-  private final Configuration from;
   private final Configuration to;
   private final List<String> warnings = new ArrayList<>();
 
-  private DataWarnings(Configuration from, Configuration to) {
-    this.from = from;
+  private DataWarnings(Configuration to) {
     this.to = to;
   }
 
-  static List<String> of(Configuration from, Configuration to) {
-    var comparison = new DataWarnings(from, to);
+  /// @param tenantsWithData those of `from` that have sessions, queues or stored messages
+  static List<String> of(
+      Configuration from, Configuration to, List<TenantSettings> tenantsWithData) {
+    var comparison = new DataWarnings(to);
     from.streams().forEach(comparison::compareStream);
     from.queues().forEach(comparison::compareQueue);
-    comparison.compareTenants();
+    comparison.compareTenants(tenantsWithData);
     return comparison.warnings;
   }
 
@@ -55,26 +56,17 @@ final class DataWarnings {
     }
   }
 
-  private void compareTenants() {
-    Set<String> kept =
-        to.tenants().entrySet().stream()
-            .map(tenant -> mountPoint(tenant.getKey(), tenant.getValue()))
-            .collect(toSet());
-    from.tenants()
-        .forEach(
-            (name, tenant) -> {
-              String mountPoint = mountPoint(name, tenant);
-              if (!kept.contains(mountPoint)) {
-                warnings.add(
-                    ("The sessions, queues and retained messages of the tenant %1$s stay under %2$s,"
-                            + " where no tenant can reach them. To keep them in a renamed tenant,"
-                            + " give it mount-point: %2$s")
-                        .formatted(name, mountPoint));
-              }
-            });
-  }
-
-  private static String mountPoint(String name, TenantConfiguration tenant) {
-    return tenant.settings(name).mount().prefix();
+  private void compareTenants(List<TenantSettings> tenantsWithData) {
+    Set<Mount> kept =
+        TenantsFeature.tenants(to, false).stream().map(TenantSettings::mount).collect(toSet());
+    for (TenantSettings tenant : tenantsWithData) {
+      if (!kept.contains(tenant.mount())) {
+        warnings.add(
+            ("The sessions, queues and retained messages of the tenant %1$s stay under %2$s, and"
+                    + " the next tenant with that mount point gets them. To keep them in a renamed"
+                    + " tenant, give it mount-point: %2$s")
+                .formatted(tenant.name(), tenant.mount().prefix()));
+      }
+    }
   }
 }

@@ -70,13 +70,13 @@ final class TenantAlarms {
   }
 
   private static String mixedMessage(Client client) {
-    return ("The listener %s serves tenants, and has admitted the client '%s' of %s without a"
+    return ("The listener %s serves tenants, but has admitted the client '%s' (%s) without a"
             + " tenant, so that client can read all tenants. Set tenants-only: true on the listener"
             + " to refuse such clients, or false if you intend this")
         .formatted(
             client.listener(),
             client.clientId(),
-            client.username() == null ? "no user" : "the user '" + client.username() + "'");
+            client.username() == null ? "anonymous" : "user '" + client.username() + "'");
   }
 
   private Map<Integer, String> ruleWarnings(Tenancy tenancy) {

@@ -28,13 +28,17 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Puts the section `tenants` in force, and shows what each tenant uses.
 final class TenantsFeature implements Feature {
   static final ChangedDefault<Boolean> EVICTION =
       new ChangedDefault<>("limits.tenant-eviction", Generation.AFTER_1_1, false, true);
 
-  private static final String REFUSES = "the tenant is at this limit, and gets refusals";
+  private static final Logger LOG = LoggerFactory.getLogger(TenantsFeature.class);
+  private static final String REFUSES =
+      "the tenant has reached this limit, so Relais refuses its requests";
 
   private final AccessControl access;
   private final Store store;
@@ -47,6 +51,12 @@ final class TenantsFeature implements Feature {
     members = node.tenantMembers();
     members.record(context.configuration());
     follow(context.configuration()).join();
+    int former = members.former(context.configuration()).size();
+    if (former > 0) {
+      LOG.warn(
+          "Former members of tenants are locked out: {}. 'relais ctl tenants former' lists them",
+          former);
+    }
     context.broker().documentChanges().follow(TenantMembers.COLLECTION, access::recheckTenants);
     context.routes(
         operations ->

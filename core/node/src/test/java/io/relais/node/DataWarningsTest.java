@@ -22,7 +22,9 @@ class DataWarningsTest {
     "tenants.a.users=u, tenants.b.mount-point=a/,"
   })
   void a_change_warns_only_if_it_deletes_or_strands_data(String from, String to, String warning) {
-    List<String> warnings = DataWarnings.of(configuration(from), configuration(to));
+    Configuration before = configuration(from);
+    List<String> warnings =
+        DataWarnings.of(before, configuration(to), TenantsFeature.tenants(before, false));
 
     if (warning == null) {
       assertThat(warnings).isEmpty();

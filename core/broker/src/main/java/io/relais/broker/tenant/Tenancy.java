@@ -41,6 +41,11 @@ public final class Tenancy {
 
     /// The name of the member's last tenant, or null. Called on loops, so it must not block.
     @Nullable String tenantOf(TenantMember member);
+
+    /// Whether there is a user or a group among them.
+    default boolean includeLogins() {
+      return false;
+    }
   }
 
   public static final Tenancy NONE =
@@ -191,7 +196,8 @@ public final class Tenancy {
       if (last != null && (tenant == null || !last.equals(tenant.settings().name()))) {
         return new Refused(
             ReasonCode.NOT_AUTHORIZED,
-            member + " has lost its tenant (see 'relais ctl tenants former')");
+            member
+                + " has lost its tenant, or this node lacks it (see 'relais ctl tenants former')");
       }
     }
     return null;

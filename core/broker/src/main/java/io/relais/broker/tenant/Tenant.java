@@ -111,6 +111,11 @@ public final class Tenant {
         || stored.isConnected(clientId);
   }
 
+  /// Whether it has sessions, queues or stored messages.
+  public boolean hasData() {
+    return stored.bytes() > 0 || stored.sessions() > 0 || stored.queues() > 0;
+  }
+
   public boolean isFull() {
     long limit = settings.storedBytes();
     return limit > 0 && stored.bytes() - (settings.evicts() ? stored.offlineBytes() : 0) >= limit;
@@ -152,8 +157,9 @@ public final class Tenant {
     if (!settings.evicts() || limit == 0) {
       return 0;
     }
-    long excess = usedBytes() + messageBytes - limit;
-    long available = stored.offlineBytes() - evictingBytes.get();
+    long evicting = evictingBytes.get();
+    long excess = submittedBytes.get() + stored.bytes() - evicting + messageBytes - limit;
+    long available = stored.offlineBytes() - evicting;
     if (excess <= 0 || excess > available) {
       return 0;
     }
@@ -167,17 +173,15 @@ public final class Tenant {
     add(Count.EVICTED_MESSAGES, messages);
   }
 
-  private long usedBytes() {
-    return submittedBytes.get() + stored.bytes() - evictingBytes.get();
-  }
-
   /// Counts a message for the store until [#onStored].
   ///
   /// @return why there is no room for it, or null
   public @Nullable String submit(int bytes, boolean isExempt) {
     long limit = settings.storedBytes();
     submittedBytes.addAndGet(bytes);
-    if (limit > 0 && !isExempt && usedBytes() > limit) {
+    // Another loop may have used the planned room. The next message then evicts for both.
+    long evictable = settings.evicts() ? stored.offlineBytes() : 0;
+    if (limit > 0 && !isExempt && submittedBytes.get() + stored.bytes() - evictable > limit) {
       onStored(bytes);
       return refusal(Count.REFUSED_MESSAGES, limit, "stored-bytes");
     }

@@ -1,5 +1,6 @@
 package io.relais.node.tenant;
 
+import static java.util.Objects.requireNonNullElse;
 import static java.util.stream.Collectors.joining;
 
 import io.relais.api.FormerMember;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -70,6 +72,14 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
   public @Nullable String tenantOf(TenantMember member) {
     Entry entry = entries.get(id(member));
     return entry == null ? null : entry.tenant;
+  }
+
+  @Override
+  public boolean includeLogins() {
+    NavigableSet<String> ids = entries.ids();
+    return Stream.of(TenantMember.user(""), TenantMember.group(""))
+        .map(TenantMembers::id)
+        .anyMatch(prefix -> requireNonNullElse(ids.ceiling(prefix), "").startsWith(prefix));
   }
 
   private static String id(TenantMember member) {
@@ -141,7 +151,9 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
           }
         });
     if (!change.orphans.isEmpty()) {
-      throw ApiException.invalid("tenants", refusal(change.orphans));
+      throw ApiException.invalid(
+          "tenants",
+          "would lose users, and leave them without a tenant: " + refusal(change.orphans));
     }
     all.putAll(change.unprotected);
     return new Plan(missingRecords(all), change.warnings());
@@ -159,7 +171,9 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     public @Nullable String problem(String username, List<String> groups) {
       change.add(username, groups);
       String tenant = change.orphans.remove(username);
-      return tenant == null ? null : refusal(new TreeMap<>(Map.of(username, tenant)));
+      return tenant == null
+          ? null
+          : "would leave a user without a tenant: " + refusal(Map.of(username, tenant));
     }
 
     /// Call this after [#problem], and before the user is stored.
@@ -176,11 +190,10 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return new GroupChanges(current, allowsOrphans);
   }
 
-  private static String refusal(SortedMap<String, String> orphans) {
-    return ("would leave %s without a tenant: %s. Delete such users, or give them another tenant."
+  private static String refusal(Map<String, String> orphans) {
+    return ("%s. Delete such users, or give them another tenant."
             + " To lock them out instead, repeat the change with --allow-orphans (in the API, %s)")
         .formatted(
-            orphans.size() == 1 ? "1 user" : orphans.size() + " users",
             firstOf(
                 orphans.entrySet().stream()
                     .map(user -> user.getKey() + " of " + user.getValue())
@@ -263,12 +276,19 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
   /// The recorded members that have no tenant in a configuration, by ID.
   public NavigableMap<String, FormerMember> former(Configuration current) {
     SortedMap<String, Entry> recorded = entries.all();
-    membersIn(current).keySet().forEach(member -> recorded.remove(id(member)));
+    Map<TenantMember, String> members = membersIn(current);
+    members.keySet().forEach(member -> recorded.remove(id(member)));
     NavigableMap<String, FormerMember> former = new TreeMap<>();
     recorded.forEach(
         (id, entry) -> {
           String[] kindAndName = id.split("/", 2);
-          former.put(id, new FormerMember(entry.tenant, kindAndName[0], kindAndName[1]));
+          String name = kindAndName[1];
+          boolean hasTenantByGroup =
+              id.equals(id(TenantMember.user(name)))
+                  && Change.tenantOf(name, users.groups().apply(name), members::get) != null;
+          if (!hasTenantByGroup) {
+            former.put(id, new FormerMember(entry.tenant, kindAndName[0], name));
+          }
         });
     return former;
   }

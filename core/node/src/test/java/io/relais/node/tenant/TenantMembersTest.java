@@ -52,7 +52,7 @@ class TenantMembersTest {
   @Test
   void a_tenant_can_be_removed_only_together_with_its_known_users() {
     assertThatThrownBy(() -> members.plan(ACME, NONE, Map.of(), false))
-        .hasMessageContaining("1 user without a tenant: ann of acme");
+        .hasMessageContaining("without a tenant: ann of acme");
 
     TenantMembers.Plan plan =
         members.plan(ACME, NONE, Collections.singletonMap("ann", null), false);
@@ -91,6 +91,7 @@ class TenantMembersTest {
     changes.recordIfOrphaned("ann");
 
     assertThat(members.tenantOf(TenantMember.user("ann"))).isEqualTo("acme");
+    assertThat(members.former(ACME)).as("she has the tenant through her group").isEmpty();
   }
 
   @Test

@@ -61,6 +61,17 @@ public final class WebhooksFeature implements Feature, EntryTester {
   }
 
   @Override
+  public List<String> dataWarnings(Configuration from, Configuration to) {
+    return to.webhooks().stream()
+        .filter(webhook -> webhook.tenant() != null && !to.tenants().containsKey(webhook.tenant()))
+        .map(
+            webhook ->
+                "The webhook %s sends nothing, because its tenant %s does not exist"
+                    .formatted(webhook.name(), webhook.tenant()))
+        .toList();
+  }
+
+  @Override
   public @Nullable String test(Object entry) throws IOException, InterruptedException {
     return entry instanceof WebhookConfiguration keys
         ? Webhooks.make(List.of(keys), Map.of(), clock).getFirst().test()

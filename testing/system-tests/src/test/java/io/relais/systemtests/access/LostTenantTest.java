@@ -1,12 +1,15 @@
 package io.relais.systemtests.access;
 
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.access.HostingNode.CONFIGURATION;
 import static io.relais.systemtests.access.HostingNode.LISTENER;
 import static io.relais.systemtests.access.HostingNode.user;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.protocol.ReasonCode;
 import io.relais.server.config.InvalidConfiguration;
+import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,6 +73,34 @@ class LostTenantTest {
         .isEqualTo(Api.json("[{'tenant':'acme','kind':'group','name':'acme'}]"));
     node.api().post("/api/v1/tenants/acme/release", "").is(200);
     assertThat(node.readBy("token-acme")).containsExactly("acme", "globex");
+  }
+
+  @Test
+  void the_mount_point_of_a_tenant_with_data_cannot_go_to_another_customer() throws IOException {
+    node.apply("", ANN, ACME + ", 'globex': {'groups': ['globex']}").is(200);
+    String takesOver = "'acme': {'groups': ['acme'], 'mount-point': 'globex/'}";
+
+    assertThat(node.apply("", ANN, takesOver).is(400).body())
+        .contains("would get the sessions and messages of the tenant globex");
+    node.apply("", ANN, "'renamed': {'groups': ['acme'], 'mount-point': 'acme/'}").is(200);
+
+    assertThat(node.readBy("ann")).containsExactly("acme");
+  }
+
+  @Test
+  void a_customer_does_not_become_anonymous_when_the_last_user_is_removed() {
+    try (var relais = EmbeddedRelais.start("tenants.acme.groups=acme");
+        Api api = Api.ready(relais)) {
+      api.put("/api/v1/declaration", Api.json("{'users': {" + ANN + "}}")).is(200);
+      api.put("/api/v1/declaration", "{}").is(200);
+
+      relais
+          .clients()
+          .open(MQTT_5)
+          .sendConnect("pump", how -> how.username("ann").password("her old password"))
+          .expectRefused(ReasonCode.NOT_AUTHORIZED);
+      relais.clients().connected(MQTT_5);
+    }
   }
 
   @Test

@@ -66,6 +66,11 @@ final class TenantsCommand implements Callable<Integer> {
     Map<String, String> query = member == null ? Map.of() : Map.of("member", member);
     String path = ApiClient.path("/api/v1/tenants/{}/release", query, tenant);
     return asked.run(
-        api -> asked.print(api.call("POST", path, null, JsonNode.class), MEMBER_COLUMNS));
+        api -> {
+          asked.print(api.call("POST", path, null, JsonNode.class), MEMBER_COLUMNS);
+          asked.warn(
+              "these members are released. Their clients now see all tenants, unless their user,"
+                  + " a group or their listener is still a former member");
+        });
   }
 }

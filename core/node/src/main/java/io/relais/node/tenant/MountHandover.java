@@ -1,0 +1,41 @@
+package io.relais.node.tenant;
+
+import io.relais.broker.control.ApiException;
+import io.relais.broker.tenant.TenantSettings;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+
+/// Refuses a change that would give the stored data of one customer to another. Data belongs to a
+/// mount point, so a tenant that takes over the mount point of another also gets its data.
+public final class MountHandover {
+  private MountHandover() {}
+
+  /// A tenant with another name counts as the same customer if it keeps at least one member.
+  ///
+  /// @param withData the current tenants that have sessions, queues or stored messages
+  /// @throws ApiException for the first tenant that would get the data of another customer
+  public static void check(List<TenantSettings> withData, List<TenantSettings> next) {
+    for (TenantSettings owner : withData) {
+      String prefix = owner.mount().prefix();
+      for (TenantSettings heir : next) {
+        String other = heir.mount().prefix();
+        if ((prefix.startsWith(other) || other.startsWith(prefix))
+            && !isSameCustomer(owner, heir)) {
+          throw ApiException.invalid(
+              "tenants." + heir.name(),
+              ("would get the sessions and messages of the tenant %s, because its mount point is %s."
+                      + " Choose another mount-point, or delete that data first")
+                  .formatted(owner.name(), other));
+        }
+      }
+    }
+  }
+
+  private static boolean isSameCustomer(TenantSettings before, TenantSettings after) {
+    return before.name().equals(after.name())
+        || !Collections.disjoint(Set.copyOf(before.users()), after.users())
+        || !Collections.disjoint(before.groups(), after.groups())
+        || !Collections.disjoint(before.listeners(), after.listeners());
+  }
+}
