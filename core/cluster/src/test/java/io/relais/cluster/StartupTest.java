@@ -91,7 +91,7 @@ class StartupTest {
 
   private static void run(Startup startup) throws IOException, InterruptedException {
     for (int i = 0; i < 10; i++) {
-      var unused = startup.step();
+      var _ = startup.step();
     }
   }
 
