@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -109,19 +110,34 @@ public final class DeclaredChangeHeader {
             call -> {
               Map<String, ?> before = snapshot.get();
               Object response = handler.handle(call);
-              Map<String, ?> after = snapshot.get();
-              Set<String> changed = new HashSet<>(before.keySet());
-              changed.addAll(after.keySet());
-              changed.removeIf(entry -> Objects.equals(before.get(entry), after.get(entry)));
-              setHeader(call, section, changed);
+              setHeader(call, section, changedEntries(before, snapshot.get()));
               return response;
             });
   }
 
+  /// The entries that were added, removed or given another value.
+  static Set<String> changedEntries(Map<String, ?> before, Map<String, ?> after) {
+    Set<String> changed = new HashSet<>(before.keySet());
+    changed.addAll(after.keySet());
+    changed.removeIf(entry -> Objects.equals(before.get(entry), after.get(entry)));
+    return changed;
+  }
+
   private void setHeader(Call call, String section, Collection<String> changedEntries) {
+    String value =
+        headerValue(
+            section, changedEntries, entry -> Declarations.isDeclared(store, section, entry));
+    if (!value.isEmpty()) {
+      call.exchange().getResponseHeaders().set(ApiClient.DECLARED_HEADER, value);
+    }
+  }
+
+  /// @return empty if none of the entries is declared
+  static String headerValue(
+      String section, Collection<String> changedEntries, Predicate<String> isDeclared) {
     var header = new StringJoiner(", ");
     for (String entry : new TreeSet<>(changedEntries)) {
-      if (Declarations.isDeclared(store, section, entry)) {
+      if (isDeclared.test(entry)) {
         String id = entry.isEmpty() ? section : ApiClient.path(section + "/{}", Map.of(), entry);
         if (header.length() + id.length() > HEADER_CHARS_MAX) {
           header.add("...");
@@ -130,8 +146,6 @@ public final class DeclaredChangeHeader {
         header.add(id);
       }
     }
-    if (header.length() > 0) {
-      call.exchange().getResponseHeaders().set(ApiClient.DECLARED_HEADER, header.toString());
-    }
+    return header.toString();
   }
 }

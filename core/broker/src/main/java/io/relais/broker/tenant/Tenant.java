@@ -118,7 +118,11 @@ public final class Tenant {
 
   public boolean isFull() {
     long limit = settings.storedBytes();
-    return limit > 0 && stored.bytes() - (settings.evicts() ? stored.offlineBytes() : 0) >= limit;
+    return limit > 0 && unevictableBytes() >= limit;
+  }
+
+  private long unevictableBytes() {
+    return stored.bytes() - (settings.evicts() ? stored.offlineBytes() : 0);
   }
 
   public synchronized void leave(String clientId) {
@@ -180,8 +184,7 @@ public final class Tenant {
     long limit = settings.storedBytes();
     submittedBytes.addAndGet(bytes);
     // Another loop may have used the planned room. The next message then evicts for both.
-    long evictable = settings.evicts() ? stored.offlineBytes() : 0;
-    if (limit > 0 && !isExempt && submittedBytes.get() + stored.bytes() - evictable > limit) {
+    if (limit > 0 && !isExempt && submittedBytes.get() + unevictableBytes() > limit) {
       onStored(bytes);
       return refusal(Count.REFUSED_MESSAGES, limit, "stored-bytes");
     }
