@@ -6,14 +6,13 @@ import io.relais.server.config.HistoryConfiguration;
 import io.relais.server.config.TelemetryConfiguration;
 import io.relais.server.config.TelemetryRuleConfiguration;
 import io.relais.spi.Units;
+import io.relais.telemetry.rule.Rule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Says which backlogs and points a change of the data rules deletes.
 final class RuleWarnings {
-  private static final String HISTORY = "history";
-
   private RuleWarnings() {}
 
   static List<String> of(TelemetryConfiguration from, TelemetryConfiguration to) {
@@ -22,7 +21,7 @@ final class RuleWarnings {
         .forEach(
             (name, before) -> {
               TelemetryRuleConfiguration after = to.rules().get(name);
-              boolean hadHistory = before.to().contains(HISTORY);
+              boolean hadHistory = before.to().contains(Rule.HISTORY);
               if (after == null) {
                 warnings.add(
                     "Removing or renaming the data rule %s deletes its backlog%s"
