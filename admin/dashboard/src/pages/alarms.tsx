@@ -43,9 +43,9 @@ export default function Alarms() {
         label={t().frame.pages.alarms}
         of={[
           { key: "active", title: words.active, view: () => <Active /> },
-          { key: "set", title: t().home.setAlarms, view: () => <SetAlarms /> },
+          { key: "set", title: t().notifications.setAlarms, view: () => <SetAlarms /> },
           { key: "history", title: words.historyTab, view: () => <Past /> },
-          ...(may("administrator") ? [{ key: "channels", title: t().home.channels, view: () => <Channels /> }] : []),
+          ...(may("administrator") ? [{ key: "channels", title: t().notifications.channels, view: () => <Channels /> }] : []),
         ]}
       />
     </Page>

@@ -20,7 +20,7 @@ export function called(of: Alarm): string {
 
 /** An alarm on a value in the words of who made it. */
 export function headline(of: Alarm): string {
-  const words = t().home;
+  const words = t().notifications;
   const { watch } = of;
   if (!watch) {
     return called(of);
@@ -31,7 +31,7 @@ export function headline(of: Alarm): string {
 }
 
 export function AlarmActions({ of, onChange }: { of: Alarm; onChange: () => void }): JSX.Element {
-  const words = t().home;
+  const words = t().notifications;
   const path = { id: of.id };
   const change = useAction(async (seconds?: number) => {
     await (seconds === undefined
@@ -45,7 +45,7 @@ export function AlarmActions({ of, onChange }: { of: Alarm; onChange: () => void
       {of.mutedUntil && <Badge>{words.mutedUntil(dateTime(of.mutedUntil))}</Badge>}
       {of.watch && (
         <Button small icon={ChartLine} href={addressOf({ charts: [of.watch.series] })}>
-          {words.kinds.chart}
+          {t().boards.kinds.chart}
         </Button>
       )}
       {may("operator") && !of.acknowledgedBy && !of.clearedAt && (

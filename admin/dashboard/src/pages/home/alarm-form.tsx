@@ -94,7 +94,7 @@ function firstDraft({ value: now, binary, deviceClass }: DiscoveredDeviceEntity)
 }
 
 function proposedName(device: string, entity: DiscoveredDeviceEntity, kind: AlarmDraft["kind"]): string {
-  const { names } = t().home;
+  const { names } = t().notifications;
   if (kind === "silence") {
     return `${device} ${names.silence}`;
   }
@@ -110,7 +110,7 @@ function proposedName(device: string, entity: DiscoveredDeviceEntity, kind: Alar
 async function addAlarm({ measurement, field, tags }: StoredField, alarm: RuleDefinitionCondition): Promise<void> {
   const rule = (await allRules(undefined, { name: measurement })).find((one) => one.name === measurement)?.definition;
   if (!rule || rule.alarms?.some((one) => one.name === alarm.name)) {
-    throw conflict(rule ? t().home.taken : t().home.notStored);
+    throw conflict(rule ? t().notifications.taken : t().home.notStored);
   }
   const alarms = [...(rule.alarms ?? []), { ...alarm, field, tags }];
   await call("PUT /rules/{name}", { path: { name: measurement }, body: { ...rule, alarms } });
@@ -120,7 +120,7 @@ type Props = { device: DiscoveredDevice; entity: DiscoveredDeviceEntity; onClose
 
 /** A new alarm, filled in from a value of a device. */
 export function AlarmDialog({ device, entity, onClose }: Props): JSX.Element {
-  const words = t().home;
+  const words = t().notifications;
   const [draft, setDraft] = useState(() => firstDraft(entity));
   const [ownName, setOwnName] = useState<string | null>(null);
   const set = (part: Partial<AlarmDraft>): void =>

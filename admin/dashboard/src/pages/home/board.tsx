@@ -19,7 +19,7 @@ import { REFRESH_MILLIS, Tiles } from "./tiles";
 import "./home.css";
 
 export default function BoardPage({ name = "" }: Record<string, string>): JSX.Element {
-  const words = t().home;
+  const words = t().boards;
   const path = { name };
   const asked = useAsked((signal) => call("GET /boards/{name}", { path, signal }), [name], REFRESH_MILLIS);
   const [isEditing, setEditing] = useState(false);
@@ -91,7 +91,7 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
 }
 
 function Sharing({ name, isShared, onChange }: { name: string; isShared: boolean; onChange: () => void }): JSX.Element {
-  const words = t().home;
+  const words = t().boards;
   const [token, setToken] = useState<string | null>(null);
   const link = token && `${location.origin}${ROOT}/wall#${token}`;
   const toggle = useAction(async () => {

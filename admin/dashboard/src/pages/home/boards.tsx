@@ -9,7 +9,7 @@ import { DeclaredBadge } from "../declared";
 import "./home.css";
 
 export default function Boards(): JSX.Element {
-  const words = t().home;
+  const words = t().boards;
   const boards = useAsked((signal) => call("GET /boards", { signal }), []);
   return (
     <Page title={t().frame.pages.boards}>

@@ -32,7 +32,7 @@ function blank(type: Kind): Channel {
 type Props = { of?: Channel; taken: readonly Channel[]; onSaved: (name: string) => void; onClose: () => void };
 
 export function ChannelDialog({ of, taken, onSaved, onClose }: Props): JSX.Element {
-  const words = t().home;
+  const words = t().notifications;
   const [name, setName] = useState(of?.name ?? (taken.length === 0 ? words.phone : ""));
   const [body, setBody] = useState(() => of ?? blank("ntfy"));
   const [trial, setTrial] = useState<ChannelTrial | null>(null);

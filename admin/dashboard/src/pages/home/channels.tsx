@@ -16,7 +16,7 @@ function useChannels(): Asked<Channel[]> {
 
 /** Who hears of an alarm. */
 export function ChannelChoice({ of, onChange }: { of: string[]; onChange: (names: string[]) => void }): JSX.Element {
-  const words = t().home;
+  const words = t().notifications;
   const channels = useChannels();
   const [isAdding, setAdding] = useState(false);
   const names = [...new Set([...(channels.data ?? []).map((one) => one.name ?? ""), ...of])];
@@ -46,7 +46,7 @@ export function ChannelChoice({ of, onChange }: { of: string[]; onChange: (names
 }
 
 export function Channels(): JSX.Element {
-  const words = t().home;
+  const words = t().notifications;
   const channels = useChannels();
   const [open, setOpen] = useState<{ of?: Channel } | null>(null);
   const remove = async (name: string): Promise<void> => {

@@ -26,7 +26,7 @@ type Props = {
 };
 
 export function Control({ of, device, entity, name, state, refresh }: Props): JSX.Element {
-  const words = t().home;
+  const words = t().values;
   const [sent, setSent] = useState<{ before: string; isLate: boolean } | null>(null);
   const [dragged, setDragged] = useState<number | null>(null);
   // A switch that repeats its old state has not obeyed.
@@ -104,7 +104,7 @@ export function Control({ of, device, entity, name, state, refresh }: Props): JS
 
 /** Nothing is cut here, because the end of a topic or payload can be what matters. */
 function Commands({ of }: { of: DeviceControl }): JSX.Element {
-  const words = t().home;
+  const words = t().values;
   const shown = (one: DeviceControlSent): JSX.Element => (
     <>
       <strong class="mono">{visible(one.topic)}</strong>

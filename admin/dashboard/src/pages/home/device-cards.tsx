@@ -44,7 +44,7 @@ function DeviceCard({ of, isCurrent }: { of: DiscoveredDevice; isCurrent: boolea
           <strong>
             <DeviceLink of={of} />
           </strong>
-          <span class="quiet small">{of.lastSeen ? <Ago of={of.lastSeen} /> : t().home.noValueYet}</span>
+          <span class="quiet small">{of.lastSeen ? <Ago of={of.lastSeen} /> : t().values.noValueYet}</span>
         </div>
         <p class="home-values">
           {shown.map((one) => (
@@ -91,7 +91,7 @@ export function NamedDevices(): JSX.Element {
   const devices = usePaged((page, signal) => call("GET /discovery/devices", { query: { ...page, ...wanted }, signal }), [filter], 3_000);
   // The node has put silent strangers last, so only the first ones need attention.
   const calm = devices.items.findIndex((one) => urgency(conditionOf(one)) === 0 && !one.detached);
-  const groups = grouped(devices.items, (one, index) => (calm < 0 || index < calm ? words.attention : (one.room ?? words.noRoom)));
+  const groups = grouped(devices.items, (one, index) => (calm < 0 || index < calm ? t().values.attention : (one.room ?? words.noRoom)));
   return (
     <>
       <div class="row">

@@ -73,7 +73,7 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
           {device.availability === "offline" && <Notice tone="warn">{words.oldValues}</Notice>}
           {device.availability === "unknown" && (
             <Notice>
-              {words.unknownText} <span lang="en">{cut(device.problem ?? "", 400)}</span>
+              {t().values.unknownText} <span lang="en">{cut(device.problem ?? "", 400)}</span>
             </Notice>
           )}
           {device.detached && <Notice tone="bad">{words.detached}</Notice>}
@@ -142,7 +142,7 @@ function EntityCard({ device, of, rules, refresh }: EntityProps): JSX.Element {
             {t().telemetry.addAlarm}
           </Button>
         )}
-        {history && <Button kind="plain" icon={ChartLine} label={t().home.kinds.chart} href={addressOf({ charts: [history] })} />}
+        {history && <Button kind="plain" icon={ChartLine} label={t().boards.kinds.chart} href={addressOf({ charts: [history] })} />}
         <AddToBoard of={tile} stored={mayStore ? (): Promise<StoredField> => storedField(device, of) : undefined} />
       </div>
       {isAdding && <AlarmDialog device={device} entity={of} onClose={() => setAdding(false)} />}
@@ -168,7 +168,7 @@ function About({ of }: { of: DiscoveredDevice }): JSX.Element {
     <Card title={t().common.details} actions={may("operator") && removal}>
       <Facts
         of={[
-          [t().common.state, <State tone={tone}>{words.statuses[of.availability === "online" ? "ok" : of.availability]}</State>],
+          [t().common.state, <State tone={tone}>{t().values.statuses[of.availability === "online" ? "ok" : of.availability]}</State>],
           [t().devices.lastSeen, <Ago of={of.lastSeen} />],
           [words.model, <Name of={of.model || null} />],
           !!clientId && [words.carrier, <A href={at("/clients/:clientId", { clientId })}>{cut(clientId)}</A>],

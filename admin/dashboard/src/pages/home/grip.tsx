@@ -36,8 +36,8 @@ export function Grip({ onStep, onDrop }: Props): JSX.Element {
     <button
       type="button"
       class="button button-icon home-grip"
-      aria-label={t().home.move}
-      title={t().home.move}
+      aria-label={t().boards.move}
+      title={t().boards.move}
       onPointerDown={(event) => {
         const tile = event.currentTarget.closest("li");
         drag.current = tile && { tile, x: event.pageX, y: event.pageY };

@@ -46,7 +46,7 @@ export function Leftovers(): JSX.Element {
           {ghosts.items.map((one) => (
             <div class="home-line" key={one.id}>
               <div>
-                <DeviceLink of={one} /> · {one.lastSeen ? <Ago of={one.lastSeen} /> : words.noValueYet}
+                <DeviceLink of={one} /> · {one.lastSeen ? <Ago of={one.lastSeen} /> : t().values.noValueYet}
               </div>
               {button(one.name, () => removeDevice(one))}
             </div>

@@ -5,7 +5,7 @@ import { cut } from "../../ui";
 
 /** The words for off and on, by the device classes of Home Assistant. */
 export function statesOf({ binary, deviceClass }: Pick<DiscoveredDeviceEntity, "binary" | "deviceClass">): string[] {
-  const { states } = t().home;
+  const { states } = t().values;
   const classes: [RegExp, string[]][] = [
     [/door|window|opening/, [states.closed, states.open]],
     [/motion|occupancy|presence|smoke|gas|vibration|tamper|carbon/, [states.clear, states.detected]],
@@ -19,7 +19,7 @@ export function statesOf({ binary, deviceClass }: Pick<DiscoveredDeviceEntity, "
 
 /** The states of a cover come in English. */
 export function translated(of: unknown, deviceClass: string | undefined): unknown {
-  return (deviceClass === "cover" ? Object.entries(t().home.states).find(([name]) => name === of)?.[1] : null) ?? of;
+  return (deviceClass === "cover" ? Object.entries(t().values.states).find(([name]) => name === of)?.[1] : null) ?? of;
 }
 
 /** A value as people read it. */

@@ -24,7 +24,7 @@ type SetAlarm = { rule: string; draft: AlarmDraft; unit: string; states: string[
 
 function alarmsOf(rule: TelemetryRule): SetAlarm[] {
   const { alarms, fields } = draftOf(rule.definition);
-  const { off, on } = t().home.states;
+  const { off, on } = t().values.states;
   return alarms.map((draft) => {
     const field = fields.find((one) => one.name === draft.field);
     const isBinary = field?.map.length === 2 && ["", "0.5"].includes(draft.above + draft.below);
@@ -36,7 +36,7 @@ function alarmsOf(rule: TelemetryRule): SetAlarm[] {
 async function replace({ rule: name, draft }: SetAlarm, by: RuleDefinitionCondition[]): Promise<void> {
   const rule = (await allRules(undefined, { name })).find((one) => one.name === name)?.definition;
   if (!rule?.alarms?.some((one) => one.name === draft.name)) {
-    throw conflict(t().home.alarmGone);
+    throw conflict(t().notifications.alarmGone);
   }
   await call("PUT /rules/{name}", { path: { name }, body: { ...rule, alarms: rule.alarms.flatMap((one) => (one.name === draft.name ? by : one)) } });
 }
@@ -50,7 +50,7 @@ function sentence({ draft, unit, states }: SetAlarm): string {
 
 /** The alarms that people have set, in all data rules. */
 export function SetAlarms(): JSX.Element {
-  const words = t().home;
+  const words = t().notifications;
   const rules = useAsked((signal) => allRules(signal), []);
   const active = useAsked((signal) => call("GET /alarms", { query: { limit: 1_000 }, signal }), [], 5_000);
   const [open, setOpen] = useState<SetAlarm | null>(null);
@@ -114,7 +114,7 @@ function Editing({ of, onClose }: { of: SetAlarm; onClose: () => void }): JSX.El
       <form class="form" onSubmit={submitting(() => alarms && saving.run(alarms))}>
         <DeclaredWarning kind="data-rules" name={of.rule} />
         <AlarmFields of={draft} states={of.states} set={set} />
-        <TextField label={t().home.alarmText} value={draft.name} onInput={(name) => set({ name })} required />
+        <TextField label={t().notifications.alarmText} value={draft.name} onInput={(name) => set({ name })} required />
         <ChannelChoice of={draft.channels} onChange={(channels) => set({ channels })} />
         {saving.failure && <Problem of={saving.failure} />}
         <FormActions onCancel={onClose} verb={t().common.save} busy={saving.busy} disabled={!alarms} />

@@ -48,7 +48,7 @@ export function Flags({ of }: { of: Condition }): JSX.Element {
       ))}
       {icon && (
         <p class={urgency(of) > 0 ? "home-flag" : "quiet small"}>
-          <Icon of={icon} /> {t().home.statuses[status]}
+          <Icon of={icon} /> {t().values.statuses[status]}
         </p>
       )}
     </>

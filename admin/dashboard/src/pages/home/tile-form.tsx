@@ -32,7 +32,7 @@ type DialogProps = {
 };
 
 export function TileDialog({ of, title, children, onSave, onClose }: DialogProps): JSX.Element {
-  const words = t().home;
+  const words = t().boards;
   const [tile, setTile] = useState(of);
   const [lines, setLines] = useState((of.thresholds ?? []).join("; "));
   const set = (part: Partial<BoardTile>): void => setTile({ ...tile, ...part });
@@ -62,7 +62,7 @@ export function TileDialog({ of, title, children, onSave, onClose }: DialogProps
             options={(["small", "medium", "wide", "large"] as const).map((one) => [one, words.sizes[one]] as const)}
             onChange={(size) => set({ size })}
           />
-          <TextField label={words.room} value={tile.room ?? ""} onInput={(room) => set({ room: room || null })} />
+          <TextField label={t().home.room} value={tile.room ?? ""} onInput={(room) => set({ room: room || null })} />
           <SelectField
             label={words.staleAfter}
             value={String(tile.staleSeconds ?? "")}
@@ -102,14 +102,14 @@ export function AddToBoard(props: AddProps): JSX.Element | null {
   const [isOpen, setOpen] = useState(false);
   return !may("operator") ? null : (
     <>
-      <Button kind="plain" icon={LayoutGrid} label={t().home.addToBoard} onClick={() => setOpen(true)} />
+      <Button kind="plain" icon={LayoutGrid} label={t().boards.addToBoard} onClick={() => setOpen(true)} />
       {isOpen && <Adding {...props} onClose={() => setOpen(false)} />}
     </>
   );
 }
 
 function Adding({ of, stored, onClose }: AddProps & { onClose: () => void }): JSX.Element | null {
-  const words = t().home;
+  const words = t().boards;
   const [chosen, setChosen] = useState<string | null>(null);
   const asked = useAsked(
     (signal) => Promise.all([call("GET /boards", { signal }), marksOf({ ...of, tags: of.tags ?? [] }, signal)]),

@@ -57,7 +57,7 @@ export function Tiles({ of, isCurrent, refresh, actions }: Props): JSX.Element {
   );
   return (
     <>
-      {troubled.length > 0 && section(t().home.attention, troubled)}
+      {troubled.length > 0 && section(t().values.attention, troubled)}
       <div class="home-rooms">{[...rooms].map(([title, members]) => section(title, members))}</div>
     </>
   );
@@ -97,7 +97,7 @@ function Latest({ tile, values: { latest, live }, condition }: Filled & { condit
       : [{ label: "", shown: reported, time: live?.updatedAt }];
   return (
     <>
-      {rows.length === 0 && !live?.control && <p class="quiet">{tile.measurement ? t().home.noValueYet : t().home.notStored}</p>}
+      {rows.length === 0 && !live?.control && <p class="quiet">{tile.measurement ? t().values.noValueYet : t().home.notStored}</p>}
       {rows.map(({ label, shown, time }) => (
         <div key={label}>
           <p class={isOld(condition) ? "home-value home-old" : "home-value"}>{reading(translated(shown, live?.deviceClass), tile.unit, states)}</p>

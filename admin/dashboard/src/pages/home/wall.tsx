@@ -29,8 +29,8 @@ export default function Wall(): JSX.Element {
   }, []);
   return (
     <main class="main">
-      <Page title={cut(values?.board.name ?? t().home.board)}>
-        {problem && <Notice tone="bad">{problem === "ended" ? t().home.linkEnded : t().frame.liveAbout.stale}</Notice>}
+      <Page title={cut(values?.board.name ?? t().boards.board)}>
+        {problem && <Notice tone="bad">{problem === "ended" ? t().boards.linkEnded : t().frame.liveAbout.stale}</Notice>}
         {values ? <Tiles of={values} isCurrent={!problem} /> : !problem && <Loading />}
       </Page>
     </main>

@@ -241,7 +241,7 @@ function Fields({ draft, change, fields }: Part) {
               value={one.offset}
               onInput={(offset) => set({ offset })}
             />
-            <TextField label={t().home.unit} value={one.unit} onInput={(unit) => set({ unit })} />
+            <TextField label={t().boards.unit} value={one.unit} onInput={(unit) => set({ unit })} />
             {typeof one.template === "string" && (
               <TextField label={t().home.template} mono lines={2} value={one.template} onInput={(template) => set({ template })} required />
             )}

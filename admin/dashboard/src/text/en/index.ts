@@ -1,4 +1,5 @@
 import { access } from "./access";
+import { boards } from "./boards";
 import { clients } from "./clients";
 import { common } from "./common";
 import { connectors } from "./connectors";
@@ -11,6 +12,7 @@ import { home } from "./home";
 import { learn } from "./learn";
 import { messages } from "./messages";
 import { nodes } from "./nodes";
+import { notifications } from "./notifications";
 import { overview } from "./overview";
 import { payloads } from "./payloads";
 import { queues } from "./queues";
@@ -18,6 +20,7 @@ import { start } from "./start";
 import { system } from "./system";
 import { telemetry } from "./telemetry";
 import { topics } from "./topics";
+import { values } from "./values";
 import { websocket } from "./websocket";
 
-export const en = { access, clients, common, connectors, declared, devices, diagnostics, entries, frame, home, learn, messages, nodes, overview, payloads, queues, start, system, telemetry, topics, websocket };
+export const en = { access, boards, clients, common, connectors, declared, devices, diagnostics, entries, frame, home, learn, messages, nodes, notifications, overview, payloads, queues, start, system, telemetry, topics, values, websocket };

@@ -1,0 +1,48 @@
+import type { Text } from "..";
+
+export const boards: Text["boards"] = {
+  board: "Tablero",
+  firstBoard: "Casa",
+  boardHint: "Un nombre nuevo crea un tablero nuevo.",
+  noBoards: "Aún no hay tableros",
+  howToAdd: "Pulse «Crear un tablero» en la página Dispositivos, o añada un valor o un gráfico desde su página.",
+  addToBoard: "Añadir a un tablero",
+  added: (board: string): string => `Añadido a ${board}.`,
+  title: "Título",
+  unit: "Unidad",
+  showAs: "Mostrar como",
+  kinds: {
+    value: "Último valor",
+    chart: "Gráfico",
+  },
+  thresholds: "Líneas de umbral",
+  thresholdsHint: "Por ejemplo -24; -12",
+  band: "Banda del mínimo al máximo",
+  editTile: "Editar la tarjeta",
+  removeTile: "Quitar la tarjeta",
+  removeBoard: "Eliminar el tablero",
+  removeBoardText: "Su enlace deja de valer. El historial se conserva.",
+  startPage: "Página de inicio",
+  link: "Enlace de solo lectura",
+  linkAbout: "Con un enlace, una tableta muestra este tablero sin cuenta. El enlace solo se ve una vez.",
+  makeLink: "Crear un enlace de solo lectura",
+  endLink: "Revocar el enlace",
+  linkEnded: "Este enlace es desconocido o fue revocado.",
+  makeBoard: "Crear un tablero",
+  makeBoardText:
+    "El tablero recibe los controles y valores principales de los dispositivos listados, por habitación. Conserva lo que ya tiene.",
+  lacksHistory: "Algunos valores no tienen historial. Hasta entonces solo los ven los operadores, y no un enlace.",
+  boardFull: "Un tablero tiene hasta 200 tarjetas, así que faltan algunos dispositivos.",
+  move: "Mover: arrastre o use las flechas",
+  size: "Tamaño",
+  sizes: {
+    small: "Pequeño",
+    medium: "Mediano",
+    wide: "Ancho",
+    large: "Grande",
+  },
+  staleAfter: "Marcar como antiguo tras",
+  qrCode: "Código QR del enlace",
+  localLink:
+    "Este enlace solo funciona en esta máquina. Para una tableta, abra Relais con su dirección de red y cree el enlace allí.",
+};
