@@ -23,6 +23,16 @@ export class Failure extends Error {
   }
 }
 
+/** A request that only reads fails after this time. */
+export const TIMEOUT_SECONDS = 30;
+
+/** The node has not responded within `TIMEOUT_SECONDS`. */
+export class Timeout extends Failure {
+  constructor() {
+    super(0, null);
+  }
+}
+
 type Options<K extends keyof Calls> = {
   path?: Record<Calls[K]["path"], string>;
   query?: Partial<Record<Calls[K]["query"], string | readonly string[] | number | boolean | null | undefined>>;
@@ -53,8 +63,7 @@ export function address<K extends keyof Calls>(name: K, options: Options<K> = {}
 
 /** Asks the API. A token that is over leads to the sign-in, and this to a `Failure` of status 401. */
 export async function call<K extends keyof Calls>(name: K, options: Options<K> = {}): Promise<Calls[K]["answer"]> {
-  const response = await send(name, options);
-  const answer: unknown = response.status === 204 ? undefined : await response.json();
+  const answer = await receive(name, options);
   noteMissing(answer);
   if (name === "GET /nodes") {
     members.value = (answer as Calls["GET /nodes"]["answer"]).items;
@@ -62,7 +71,26 @@ export async function call<K extends keyof Calls>(name: K, options: Options<K> =
   return answer as Calls[K]["answer"];
 }
 
-/** The same, for answers that are no JSON. */
+async function receive<K extends keyof Calls>(name: K, options: Options<K>): Promise<unknown> {
+  const deadline = new AbortController();
+  // A change has no timeout, because it could still take effect after the page has reported a failure.
+  const timer = name.startsWith("GET ") ? setTimeout(() => deadline.abort(), TIMEOUT_SECONDS * 1_000) : undefined;
+  try {
+    const signal = options.signal ? AbortSignal.any([options.signal, deadline.signal]) : deadline.signal;
+    const response = await send(name, { ...options, signal });
+    return response.status === 204 ? undefined : await response.json();
+  } catch (error) {
+    if (error instanceof Failure || options.signal?.aborted) {
+      throw error;
+    }
+    // Without a timeout, the body was cut off, or is a proxy's page instead of JSON.
+    throw deadline.signal.aborted ? new Timeout() : new Failure(0, null);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** The same as `call`, for answers that are no JSON. */
 export async function send<K extends keyof Calls>(name: K, options: Options<K> = {}): Promise<Response> {
   const headers: Record<string, string> = {};
   const token = options.token ?? session.value?.token;

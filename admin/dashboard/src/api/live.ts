@@ -39,13 +39,17 @@ export function followWhileSignedIn(): void {
           if (event === "metrics") {
             noteMissing(data);
             now.value = data as Overview;
+            if (liveState.value === "stale") {
+              returns.value++;
+            }
+            liveState.value = "live";
           }
         },
         onState(state) {
-          if (state === "live" && liveState.value === "stale") {
-            returns.value++;
+          // An open stream is not enough to be live: a proxy may hold back its events.
+          if (state !== "live") {
+            liveState.value = state;
           }
-          liveState.value = state;
         },
       });
     } else {

@@ -1,4 +1,4 @@
-import { Failure, send } from "./call";
+import { Failure, send, TIMEOUT_SECONDS } from "./call";
 import { EventLines } from "./events";
 import type { Calls } from "./types";
 
@@ -31,6 +31,7 @@ export function follow(options: StreamOptions): { close(): void } {
 
   async function once(): Promise<void> {
     abort = new AbortController();
+    timer = setTimeout(() => abort.abort(), TIMEOUT_SECONDS * 1_000);
     const response = await send(options.name, {
       path: options.path as never,
       query: options.query as never,

@@ -1,85 +1,96 @@
-import { useCallback, useEffect, useRef, useState } from "preact/hooks";
+import { computed, signal } from "@preact/signals";
+import { useCallback, useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Failure } from "./call";
-import { isExcused, returns } from "./live";
+import { awaySince, returns } from "./live";
+import { type Load, type Polled, Poller, type Staleness } from "./poller";
 
-/** What was asked for: nothing yet, an answer, or why there is none. An answer stays while it is asked for again. */
+/** The state of a request. The last data stays while it is refreshed. */
 export type Asked<T> = {
   data: T | undefined;
   failure: Failure | null;
   loading: boolean;
-  /** Asks again. */
+  /** Whether the data may no longer be true, because its refresh is slow or has failed. */
+  stale: boolean;
   refresh(): void;
 };
 
-function failureOf(error: unknown): Failure {
-  if (error instanceof Failure) {
-    return error;
-  }
-  throw error;
-}
+type PollerState = { readonly value: Polled<unknown> };
 
-/** Why there was no answer, and how often the node had come back until then. */
-type Failed = { failure: Failure; returns: number };
+/** The states of all pollers on the page. */
+const mounted = signal<readonly PollerState[]>([]);
 
-function failed(error: unknown): Failed {
-  return { failure: failureOf(error), returns: returns.peek() };
-}
+/** The staleness of the oldest data on the page; undefined while all data is current. */
+export const oldestStale = computed<Staleness | undefined>(
+  () => mounted.value.flatMap((state) => state.value.staleness ?? []).sort((a, b) => a.since - b.since)[0],
+);
 
-/** What is worth telling. */
-function standing(one: Failed | null): Failure | null {
-  return one && !(one.failure.status === 0 && isExcused(one.returns)) ? one.failure : null;
-}
-
-/** Asks when `asking` changes, when the node is back, and each `everyMillis` while the page can be seen. */
+/** Requests data when `asking` changes, when the node is back, and every `everyMillis` while the page is visible. */
 export function useAsked<T>(
   ask: (signal: AbortSignal) => Promise<T>,
   asking: readonly unknown[],
   everyMillis?: number,
 ): Asked<T> {
-  type State = { data: T | undefined; failed: Failed | null; loading: boolean };
-  const [state, setState] = useState<State>({ data: undefined, failed: null, loading: true });
-  const [turn, setTurn] = useState(0);
-  const refresh = useCallback(() => setTurn((before) => before + 1), []);
-  const asked = useRef<readonly unknown[]>(asking);
+  return usePoller<T>((signal) => ask(signal), asking, everyMillis).asked;
+}
+
+function usePoller<T>(
+  load: Load<T>,
+  asking: readonly unknown[],
+  everyMillis: number | undefined,
+): { poller: Poller<T>; asked: Asked<T> } {
+  const latestLoad = useRef(load);
+  latestLoad.current = load;
+  const poller = useMemo(
+    () =>
+      new Poller<T>(
+        (signal, previous) => latestLoad.current(signal, previous),
+        () => document.visibilityState === "visible",
+      ),
+    asking,
+  );
+  const latestPoller = useRef(poller);
+  latestPoller.current = poller;
+  const refresh = useCallback(() => latestPoller.current.refresh(), []);
+
+  useEffect(() => poller.setInterval(everyMillis), [poller, everyMillis]);
+  useEffect(() => poller.refresh(), [poller, returns.value]);
   useEffect(() => {
-    const abort = new AbortController();
-    const changed = asked.current.some((one, index) => one !== asking[index]);
-    asked.current = asking;
-    // Of another thing than before: what is shown is not it.
-    setState((before) => (changed ? { data: undefined, failed: null, loading: true } : { ...before, loading: true }));
-    ask(abort.signal).then(
-      (data) => !abort.signal.aborted && setState({ data, failed: null, loading: false }),
-      (error) =>
-        !abort.signal.aborted && setState((before) => ({ data: before.data, failed: failed(error), loading: false })),
-    );
-    return () => abort.abort();
-  }, [...asking, turn, returns.value]);
-  useEffect(() => {
-    if (everyMillis === undefined) {
-      return undefined;
-    }
-    const timer = setInterval(() => document.visibilityState === "visible" && refresh(), everyMillis);
-    return () => clearInterval(timer);
-  }, [everyMillis]);
-  return { data: state.data, failure: standing(state.failed), loading: state.loading, refresh };
+    const poll = (): void => poller.poll();
+    document.addEventListener("visibilitychange", poll);
+    mounted.value = [...mounted.peek(), poller.state];
+    return (): void => {
+      poller.stop();
+      document.removeEventListener("visibilitychange", poll);
+      mounted.value = mounted.peek().filter((state) => state !== poller.state);
+    };
+  }, [poller]);
+
+  const { data, failure, loading, staleness } = poller.state.value;
+  const isAway = awaySince.value !== undefined;
+  // The frame reports an unreachable node once for the whole page. When the node is back, that failure is obsolete.
+  const returnsAtFailure = useMemo(() => returns.peek(), [failure]);
+  const isExcused = failure?.status === 0 && (isAway || returnsAtFailure !== returns.value);
+  const stale = staleness !== null || isAway;
+  return { poller, asked: { data, failure: isExcused ? null : failure, loading, stale, refresh } };
 }
 
 export type Page<T> = { items: T[]; next?: string | null };
 
 export type Paged<T> = Omit<Asked<T[]>, "data"> & {
   items: readonly T[];
-  /** Whether there was an answer yet. */
+  /** Whether a response has arrived. */
   known: boolean;
-  /** Whether the API has more. */
+  /** Whether the API has more items. */
   hasMore: boolean;
-  /** Asks for the next page, if there is one; while something is under way, behind it. */
+  /** Requests the next page, if there is one, after the request in flight. */
   more(): void;
 };
 
 const PAGE = 100;
 const PAGE_MAX = 1_000;
-/** So many rows are asked for again when a list is refreshed; those behind them are left as they were. */
+/** A refresh keeps at most this many rows. */
 const REFRESHED_MAX = 5_000;
+const NO_ITEMS: readonly never[] = [];
 
 /** A list of the API, page by page. */
 export function usePaged<T>(
@@ -87,102 +98,27 @@ export function usePaged<T>(
   asking: readonly unknown[],
   everyMillis?: number,
 ): Paged<T> {
-  type State = { items: readonly T[]; next: string | null; known: boolean; failed: Failed | null; loading: boolean };
-  const [state, setState] = useState<State>({ items: [], next: null, known: false, failed: null, loading: true });
-  const [turn, setTurn] = useState(0);
-  const refresh = useCallback(() => setTurn((before) => before + 1), []);
-  const asked = useRef<readonly unknown[]>(asking);
-  const current = useRef(state);
-  current.current = state;
-  const abort = useRef(new AbortController());
-  /** The next page was asked for while something was under way. */
-  const moreWanted = useRef(false);
-
-  useEffect(() => {
-    abort.current.abort();
-    const mine = (abort.current = new AbortController());
-    const changed = asked.current.some((one, index) => one !== asking[index]);
-    asked.current = asking;
-    moreWanted.current &&= !changed;
-    setState((before) =>
-      changed
-        ? { items: [], next: null, known: false, failed: null, loading: true }
-        : { ...before, loading: true },
-    );
-    const wanted = changed ? PAGE : Math.min(Math.max(PAGE, current.current.items.length), REFRESHED_MAX);
-    all(ask, wanted, mine.signal).then(
-      (page) => {
-        if (!mine.signal.aborted) {
-          setState({ items: page.items, next: page.next ?? null, known: true, failed: null, loading: false });
-        }
-      },
-      (error) => {
-        if (!mine.signal.aborted) {
-          setState((before) => ({ ...before, failed: failed(error), loading: false }));
-        }
-      },
-    );
-    return () => mine.abort();
-  }, [...asking, turn, returns.value]);
-
-  useEffect(() => {
-    if (everyMillis === undefined) {
-      return undefined;
-    }
-    const timer = setInterval(
-      () => document.visibilityState === "visible" && !current.current.loading && refresh(),
-      everyMillis,
-    );
-    return () => clearInterval(timer);
-  }, [everyMillis]);
-
-  const more = useCallback(() => {
-    const { next, loading } = current.current;
-    if (next === null) {
-      return;
-    }
-    if (loading) {
-      moreWanted.current = true; // whoever came to the end meanwhile gets it then
-      return;
-    }
-    const mine = abort.current;
-    setState((before) => ({ ...before, loading: true }));
-    ask({ limit: PAGE, cursor: next }, mine.signal).then(
-      (page) => {
-        if (!mine.signal.aborted) {
-          setState((before) => ({
-            ...before,
-            items: [...before.items, ...page.items],
-            next: page.next ?? null,
-            failed: null,
-            loading: false,
-          }));
-        }
-      },
-      (error) => {
-        if (!mine.signal.aborted) {
-          setState((before) => ({ ...before, failed: failed(error), loading: false }));
-        }
-      },
-    );
-  }, asking);
-
-  useEffect(() => {
-    if (!state.loading && moreWanted.current) {
-      moreWanted.current = false;
-      more();
-    }
-  }, [state.loading]);
-
-  return {
-    items: state.items,
-    known: state.known,
-    failure: standing(state.failed),
-    loading: state.loading,
-    hasMore: state.next !== null,
-    more,
-    refresh,
-  };
+  const { poller, asked } = usePoller<Page<T>>(
+    (signal, previous) => all(ask, Math.min(Math.max(PAGE, previous?.items.length ?? 0), REFRESHED_MAX), signal),
+    asking,
+    everyMillis,
+  );
+  const more = useMemo(() => {
+    const loadNextPage: Load<Page<T>> = async (signal, previous = { items: [] }) => {
+      if (!previous.next) {
+        return previous;
+      }
+      const page = await ask({ limit: PAGE, cursor: previous.next }, signal);
+      return { items: [...previous.items, ...page.items], next: page.next ?? null };
+    };
+    return (): void => {
+      if (poller.state.peek().data?.next) {
+        poller.refresh(loadNextPage);
+      }
+    };
+  }, [poller]);
+  const { data, ...state } = asked;
+  return { ...state, items: data?.items ?? NO_ITEMS, known: data !== undefined, hasMore: !!data?.next, more };
 }
 
 /** The first `wanted` items, by as few calls as the API allows. */
@@ -201,6 +137,13 @@ export async function all<T>(
       return { items, next: cursor ?? null };
     }
   }
+}
+
+function failureOf(error: unknown): Failure {
+  if (error instanceof Failure) {
+    return error;
+  }
+  throw error;
 }
 
 /** Does something that changes the broker: whether it is under way, and why it failed. */

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useState } from "preact/hooks";
-import { Bell, CircleUserRound, KeyRound, LogOut, Menu as MenuIcon, Search, X } from "lucide";
+import { Bell, CircleUserRound, KeyRound, LogOut, Menu as MenuIcon, MonitorOff, Search, X } from "lucide";
 import { call } from "../api/call";
 import { ownNode } from "../api/cluster";
 import { awaySince, liveState, now } from "../api/live";
@@ -9,8 +9,7 @@ import { useAsked } from "../api/use";
 import { GROUPS } from "../pages";
 import { match, route } from "../route";
 import { t } from "../text";
-import { time } from "../text/format";
-import { A, Button, Dialog, Icon, Menu, MenuItem, Name, Notice, toast } from "../ui";
+import { A, Button, confirm, Dialog, Icon, Menu, MenuItem, Name, toast } from "../ui";
 import { LanguageMenu, ThemeMenu } from "./Choices";
 import { ClusterNotice } from "./ClusterNotice";
 import { Mark } from "./Mark";
@@ -19,6 +18,7 @@ import { Palette } from "./Palette";
 import { SampleNotice } from "./SampleNotice";
 import { PasswordForm, signOut } from "./SignIn";
 import { entriesOf, entryOf, Siblings } from "./Siblings";
+import { isStale, StaleNotice } from "./StaleNotice";
 import { useStartBoard } from "./start-board";
 
 /** Navigation and top bar around a page. */
@@ -97,8 +97,8 @@ export function Frame({ children }: { children: ComponentChildren }) {
             <Account />
           </div>
         </header>
-        <main id="content" class="main" tabIndex={-1}>
-          <Stale />
+        <main id="content" class={isStale() ? "main is-stale" : "main"} tabIndex={-1}>
+          <StaleNotice />
           {ownNode.value !== null && awaySince.value === undefined && <ClusterNotice />}
           <SampleNotice />
           <Siblings />
@@ -117,7 +117,7 @@ function isAt(page: string, path: string): boolean {
 
 function LiveState() {
   const words = t().frame;
-  const state = liveState.value;
+  const state = isStale() ? "stale" : liveState.value;
   const tone = state === "live" ? "good" : state === "connecting" ? "warn" : "bad";
   return (
     <span class="live" title={words.liveAbout[state]} role="status">
@@ -132,20 +132,14 @@ function LiveState() {
   );
 }
 
-/** Says it in full when what is shown is not the present any more. */
-function Stale() {
-  const words = t().frame;
-  const since = awaySince.value;
-  return since === undefined ? null : <Notice tone="warn">{words.staleSince(time(since))}</Notice>;
-}
-
 function AlarmBell() {
   const words = t().frame;
   const alarms = useAsked((signal) => call("GET /alarms", { query: { limit: 100 }, signal }), [], 10_000);
   const count = alarms.data?.items.filter((one) => !one.acknowledgedBy && !one.mutedUntil).length ?? 0;
+  const withoutAlarms = alarms.data && !alarms.stale ? words.noAlarms : words.pages.alarms;
   return (
     <span class="bell">
-      <Button kind="plain" icon={Bell} href="/alarms" label={count === 0 ? words.noAlarms : words.alarms(count)} />
+      <Button kind="plain" icon={Bell} href="/alarms" label={count === 0 ? withoutAlarms : words.alarms(count)} />
       {count > 0 && (
         <span class="bell-count num" aria-hidden="true">
           {count}
@@ -178,6 +172,23 @@ function Account() {
             >
               {words.changePassword}
             </MenuItem>
+            {!who?.singleSignOn && (
+              <MenuItem
+                icon={MonitorOff}
+                onClick={() => {
+                  close();
+                  void confirm({
+                    title: words.signOutOthers,
+                    text: words.signOutOthersText,
+                    verb: words.signOutOthers,
+                    done: words.signedOutOthers,
+                    act: () => call("DELETE /session/others"),
+                  });
+                }}
+              >
+                {words.signOutOthers}
+              </MenuItem>
+            )}
             <MenuItem
               icon={LogOut}
               onClick={async () => {

@@ -4,7 +4,7 @@ import { ended, forget, keep, session } from "../api/session";
 import { leaveForProvider } from "../api/single-sign-on";
 import { useAction, useAsked } from "../api/use";
 import { t } from "../text";
-import { Button, Notice, Problem, TextField, toast } from "../ui";
+import { Button, CheckField, Notice, Problem, TextField, toast } from "../ui";
 import { LanguageMenu, ThemeMenu } from "./Choices";
 import { Mark } from "./Mark";
 
@@ -18,10 +18,11 @@ export function SignIn() {
   const words = t().frame;
   const [username, setUsername] = useState("");
   const [password, setPassword] = useState("");
+  const [stays, setStays] = useState(false);
   const signIn = useAction(async () => {
-    const made = await call("POST /session", { body: { username, password } });
+    const made = await call("POST /session", { body: { username, password, ...(stays && { staySignedIn: true }) } });
     firstPassword = made.passwordChangeRequired ? password : "";
-    keep({ ...made, username });
+    keep({ ...made, username, persistent: stays && !made.passwordChangeRequired });
   });
   const leave = useAction(async () => {
     await leaveForProvider();
@@ -75,6 +76,7 @@ export function SignIn() {
           autocomplete="current-password"
           required
         />
+        {!first.data?.known && <CheckField label={words.staySignedIn} checked={stays} onChange={setStays} />}
         <Button kind={first.data?.singleSignOn ? undefined : "primary"} type="submit" busy={signIn.busy}>
           {words.signIn}
         </Button>

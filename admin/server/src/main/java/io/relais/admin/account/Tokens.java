@@ -1,6 +1,7 @@
 package io.relais.admin.account;
 
 import io.relais.api.Role;
+import io.relais.api.Session;
 import io.relais.broker.Administration;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentCollection;
@@ -38,7 +39,13 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread. The hashes are in the state. Limits: [BearerTokens#SESSIONS_MAX] sessions for
 /// each account, and as many that are not stored. A new one then ends the oldest.
 public final class Tokens {
-  public static final Duration LIFE = Duration.ofHours(24);
+  private static final Duration LIFE = Duration.ofHours(24);
+
+  /// The life of a session whose user has chosen to stay signed in.
+  private static final Duration LONG_LIFE = Duration.ofDays(30);
+
+  /// Long sessions expire last, so without this limit they could crowd out all others.
+  private static final int LONG_SESSIONS_MAX = 20;
 
   private static final int KEY_ID_BYTES = 8;
   private static final String KEY_PREFIX = "rk_";
@@ -157,16 +164,20 @@ public final class Tokens {
     return new Caller(Caller.KEY + key.name(), key.role(), "", false, key.expiresAt(), scopes, id);
   }
 
-  /// @param passwordHash what the password was compared with
-  /// @return the token
-  public String open(String account, boolean first, String passwordHash, Instant now) {
+  /// @param staySignedIn ignored for the first password, and for a session that cannot be stored,
+  ///   because other nodes could not revoke it
+  public Session open(
+      String account, Accounts.Stored stored, boolean first, boolean staySignedIn, Instant now) {
     String token = BearerTokens.random();
     String id = BearerTokens.hash(token);
-    var session = new StoredSession(account, first, now.plus(LIFE));
-    if (!store.hasQuorum()) {
+    String passwordHash = stored.passwordHash();
+    boolean canStore = store.hasQuorum();
+    boolean isLong = staySignedIn && !first && canStore;
+    var session = new StoredSession(account, first, now.plus(isLong ? LONG_LIFE : LIFE));
+    if (!canStore) {
       holdHere(id, new Unkept(session, passwordHash));
     } else {
-      makeRoom(account, now);
+      makeRoom(account, isLong, now);
       sessions.put(id, session);
       // A change of the password ends only the sessions that are stored before it.
       if (!passwordHash.equals(accounts.passwordHash(account))) {
@@ -174,7 +185,7 @@ public final class Tokens {
         throw ApiException.unauthorized("The password has just changed; sign in again");
       }
     }
-    return token;
+    return new Session(token, session.expiresAt(), stored.role(), first);
   }
 
   private synchronized void holdHere(String id, Unkept session) {
@@ -189,7 +200,7 @@ public final class Tokens {
   }
 
   /// Removes expired sessions, and the oldest ones of this account if there are too many.
-  private void makeRoom(String account, Instant now) {
+  private void makeRoom(String account, boolean isLong, Instant now) {
     NavigableMap<Instant, String> own = new TreeMap<>();
     for (String id : List.copyOf(sessions.ids())) {
       StoredSession session = sessions.get(id);
@@ -199,6 +210,10 @@ public final class Tokens {
         own.put(session.expiresAt(), id);
       }
     }
+    NavigableMap<Instant, String> longSessions = own.tailMap(now.plus(LIFE), false);
+    while (isLong && longSessions.size() >= LONG_SESSIONS_MAX) {
+      sessions.drop(longSessions.pollFirstEntry().getValue());
+    }
     while (own.size() >= BearerTokens.SESSIONS_MAX) {
       sessions.drop(own.pollFirstEntry().getValue());
     }
@@ -206,7 +221,11 @@ public final class Tokens {
 
   /// The account has changed its password by this session, so it is a normal one now.
   public void settle(String tokenId, String account, Instant now) {
-    sessions.put(tokenId, new StoredSession(account, false, now.plus(LIFE)));
+    StoredSession before = sessions.get(tokenId);
+    Instant renewed = now.plus(LIFE);
+    Instant expiresAt =
+        before != null && before.expiresAt().isAfter(renewed) ? before.expiresAt() : renewed;
+    sessions.put(tokenId, new StoredSession(account, false, expiresAt));
     unkept.remove(tokenId);
   }
 

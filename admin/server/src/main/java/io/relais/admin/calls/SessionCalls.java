@@ -80,6 +80,9 @@ public final class SessionCalls {
         .delete("/api/v1/session", Role.VIEWER, "Sign out")
         .changes(Operation.Change.SHARED_IF_POSSIBLE)
         .by(this::signOut);
+    operations
+        .delete("/api/v1/session/others", Role.VIEWER, "End all other sessions of your account")
+        .by(this::signOutOthers);
   }
 
   private Session signIn(Call call) {
@@ -111,8 +114,7 @@ public final class SessionCalls {
     if (account == null) {
       throw ApiException.unauthorized("Wrong account or password");
     }
-    String token = tokens.open(username, first, account.passwordHash(), now);
-    return new Session(token, now.plus(Tokens.LIFE), account.role(), first);
+    return tokens.open(username, account, first, Boolean.TRUE.equals(given.staySignedIn()), now);
   }
 
   /// Failures count for one password, so a new one works at once.
@@ -187,6 +189,16 @@ public final class SessionCalls {
       throw ApiException.forbidden("To delete a key, use DELETE /api/v1/keys/{id}");
     }
     tokens.close(call.caller().tokenId());
+    return null;
+  }
+
+  private @Nullable Object signOutOthers(Call call) {
+    Caller caller = call.caller();
+    if (caller.tokenId().isEmpty() || tokens.providerOf(caller.tokenId()) != null) {
+      throw ApiException.forbidden("Only a session of a local account can end its other sessions");
+    }
+    tokens.closeOthers(caller.name(), caller.tokenId());
+    audit.note(call, null, null);
     return null;
   }
 }

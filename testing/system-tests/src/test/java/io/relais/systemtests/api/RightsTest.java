@@ -31,6 +31,7 @@ class RightsTest {
       """
       GET session | viewer | session:read
       DELETE session | viewer | session:write
+      DELETE session/others | viewer | session:write
       PUT session/password | viewer | session:write
       GET discovery/devices | viewer | discovery:read
       GET discovery/devices/{device} | viewer | discovery:read

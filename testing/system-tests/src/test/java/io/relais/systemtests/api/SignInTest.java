@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,8 @@ class SignInTest {
   private static final String FIRST = "/api/v1/session/first";
   private static final String LIVE = "/api/v1/metrics/live";
   private static final String PASSWORD_PATH = "/api/v1/session/password";
+  private static final String STAY_SIGNED_IN =
+      json("{'username': 'admin', 'password': '" + PASSWORD + "', 'staySignedIn': true}");
 
   @Test
   void a_fresh_node_lets_admin_in_only_to_set_a_password() {
@@ -256,6 +259,51 @@ class SignInTest {
       api.as("x").get("/api/v1/nodes").is(401);
       api.as(null).get("/api/v1/nodes").is(401);
     }
+  }
+
+  @Test
+  void a_session_that_stays_signed_in_lasts_30_days_and_can_be_revoked_from_another() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais)) {
+      Api.addAccount(relais, "ann", Role.VIEWER);
+      Api ann = api.as(api.post(SESSION, signIn("ann", PASSWORD)).text("token"));
+      Api phone = api.as(api.post(SESSION, STAY_SIGNED_IN).text("token"));
+      assertThat(remainingLife(api)).isBetween(Duration.ofHours(23), Duration.ofHours(24));
+      assertThat(remainingLife(phone)).isBetween(Duration.ofDays(29), Duration.ofDays(30));
+      String key = api.post("/api/v1/keys", json("{'name': 'k', 'role': 'viewer'}")).text("key");
+      api.as(key).delete(SESSION + "/others").is(403);
+
+      api.delete(SESSION + "/others").is(204);
+
+      phone.get(SESSION).is(401);
+      api.get(SESSION).is(200);
+      ann.get(SESSION).is(200);
+    }
+  }
+
+  @Test
+  void long_sessions_do_not_crowd_out_short_ones_and_survive_their_own_change_of_password() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais)) {
+      List<Api> phones = new ArrayList<>();
+      for (int i = 0; i < 55; i++) {
+        phones.add(api.as(api.post(SESSION, STAY_SIGNED_IN).text("token")));
+      }
+      api.get(SESSION).is(200);
+      assertThat(phones).filteredOn(phone -> phone.get(SESSION).status() == 200).hasSize(20);
+
+      phones
+          .getLast()
+          .put(PASSWORD_PATH, json("{'current': '" + PASSWORD + "', 'new': 'another password'}"))
+          .is(204);
+
+      assertThat(remainingLife(phones.getLast())).isGreaterThan(Duration.ofDays(29));
+    }
+  }
+
+  private static Duration remainingLife(Api session) {
+    Instant expiresAt = Instant.parse(session.get(SESSION).is(200).text("expiresAt"));
+    return Duration.between(Instant.now(), expiresAt);
   }
 
   @Test

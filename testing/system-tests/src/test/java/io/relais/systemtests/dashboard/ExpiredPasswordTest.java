@@ -69,7 +69,7 @@ class ExpiredPasswordTest {
                       .contains("has expired", "relais store reset-password"));
       visitor.signIn("admin", "public");
 
-      assertThat(form).containsText("The password public has expired");
+      assertThat(form).containsText("The default password has expired");
       assertThat(form).containsText("relais store reset-password");
       assertThat(form).not().containsText("Wrong");
       relais.process().kill();

@@ -43,7 +43,7 @@ class RestartTest {
         api.get("/api/v1/nodes").is(200);
       }
       assertThat(visitor.page().locator(".live")).containsText("Stale");
-      assertThat(visitor.page().locator("main .notice")).containsText("has not answered since");
+      assertThat(visitor.page().locator("main .notice")).containsText("has been unreachable since");
 
       // A page that was not open yet.
       visitor.page().locator(".nav-item[href='/clients']").click();

@@ -92,6 +92,33 @@ class SignInTest {
     }
   }
 
+  @Test
+  void only_a_user_who_chose_to_stay_signed_in_is_remembered_and_only_until_signing_out() {
+    try (Api _ = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).expecting(fault -> fault.contains("status of 401"))) {
+      reopenBrowser(visitor.signedIn());
+      visitor.page().getByLabel("Stay signed in").check();
+      visitor.signIn("admin", Api.PASSWORD);
+      assertThat(visitor.heading("Overview")).isVisible();
+
+      reopenBrowser(visitor);
+
+      assertThat(visitor.heading("Overview")).isVisible();
+      org.assertj.core.api.Assertions.assertThat(visitor.page().context().cookies()).isEmpty();
+      visitor.button("Account").click();
+      visitor.button("Sign out").click();
+      assertThat(visitor.heading("Sign in")).isVisible();
+      org.assertj.core.api.Assertions.assertThat(visitor.page().context().storageState())
+          .doesNotContain("token");
+    }
+  }
+
+  /// A browser that closes loses its session storage, and keeps its local storage.
+  private static void reopenBrowser(Visitor visitor) {
+    visitor.page().evaluate("sessionStorage.clear()");
+    visitor.page().reload();
+  }
+
   private static com.microsoft.playwright.Page.GetByLabelOptions exact() {
     return new com.microsoft.playwright.Page.GetByLabelOptions().setExact(true);
   }

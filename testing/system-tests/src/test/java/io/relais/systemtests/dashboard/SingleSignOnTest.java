@@ -105,7 +105,7 @@ class SingleSignOnTest {
     try (Visitor visitor = atProvider("/")) {
       var alert = visitor.page().getByRole(AriaRole.ALERT);
       visitor.page().getByText("[ Cancel ]").click();
-      assertThat(alert).containsText("The provider has not signed you in");
+      assertThat(alert).containsText("The identity provider refused the sign-in");
       assertThat(alert).containsText("must be assigned to the client");
 
       visitor.go("/sso");
