@@ -8,7 +8,15 @@ import { CheckField, Dialog, FormActions, Loading, Notice, Problem, SelectField,
 import { DeclaredWarning } from "../declared";
 import { isPlain, KeyFields } from "../entry/fields";
 import { FileLines } from "../entry/file-lines";
-import { type Entry, withValue, yaml } from "../entry/values";
+import { edited, type Entry, withValue, yaml } from "../entry/values";
+import {
+  INFLUX_VERSIONS,
+  INFLUXDB,
+  influxKeys,
+  influxVersion,
+  isBasicInfluxKey,
+  withInfluxVersion,
+} from "./influx-versions";
 import { allKeys, allSinks } from "./shared";
 
 export type SavedSink = { name: string; keys: Entry };
@@ -56,19 +64,23 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
   const words = t().telemetry;
   const [name, setName] = useState(saved?.name ?? "");
   const [taken, setTaken] = useState<string | null>(null);
-  const [chosen, setChosen] = useState(saved?.keys.type);
-  const [values, setValues] = useState<Entry>(saved?.keys ?? {});
+  const [values, setValues] = useState<Entry>(withInfluxVersion(saved?.keys ?? {}));
   const [hasSecret, setHasSecret] = useState(false);
   const [wantedSecret, setWantedSecret] = useState("");
   const [checked, setChecked] = useState<string | null>(null);
-  const type = types.find((one) => one.name === chosen) ?? types[0]!;
-  const secrets = type.keys.filter((one) => one.secret);
+  const type = types.find((one) => one.name === values.type) ?? types[0]!;
+  const isInflux = type.name === INFLUXDB;
+  const version = isInflux ? influxVersion(values) : undefined;
+  const needsVersion = isInflux && !version;
+  const keys = version ? influxKeys(type.keys, version) : needsVersion ? [] : type.keys;
+  const secrets = keys.filter((one) => one.secret);
   const secret = hasSecret ? (secrets.find((one) => one.key === wantedSecret) ?? secrets[0]) : undefined;
-  const offered = type.keys.filter((one) => !(hasSecret && one.secret));
-  const first = offered.filter(isPlain).filter((one) => one.required || one.example || one.secret || one.key === "username");
+  const offered = keys.filter((one) => !(hasSecret && one.secret));
+  const fields = offered.filter((one) => !(isInflux && one.key === "version"));
+  const first = fields.filter((one) => isPlain(one) && (version ? isBasicInfluxKey(one, version) : isBasicKey(one)));
   const given = offered.filter((one) => values[one.key]);
   const isForFile = !!secret || type.keys.some((one) => one.setBy === "file" && (one.required || given.includes(one)));
-  const entries = (keys: PluginKey[]) => ({ type: type.name, ...Object.fromEntries(keys.map(({ key }) => [key, values[key]])) });
+  const entries = (sent: PluginKey[]) => ({ type: type.name, ...Object.fromEntries(sent.map(({ key }) => [key, values[key]])) });
   const inFile = [...new Set([...secrets.filter((one) => one.required), ...(secret ? [secret] : [])])];
   const whole = { ...entries(given), ...Object.fromEntries(inFile.map((one) => placeFor(one, type, name))) };
   const lines = yaml({ telemetry: { sinks: { [name]: whole } } });
@@ -90,8 +102,9 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
     onSaved(name);
     onClose();
   });
-  const labels = { ...words.sinkKeys, url: t().system.url, username: t().common.username, format: words.format };
-  const hints = { ...keyHints(`sinks.${type.name}`), ...words.sinkHints, format: "" };
+  const { sinkKeys, sinkHints, influx } = t().connectors;
+  const labels = { ...sinkKeys, url: t().system.url, username: t().common.username, format: words.format };
+  const hints = { ...keyHints(`sinks.${type.name}`), ...sinkHints, ...(version && influx.hints[version]), format: "" };
   return (
     <form
       class="form"
@@ -116,10 +129,21 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
           label={words.type}
           value={type.name}
           options={types.map((one) => [one.name, one.title])}
-          onChange={setChosen}
+          onChange={(chosen) => setValues(edited(values, "type", chosen))}
         />
       </div>
-      <KeyFields keys={offered} first={first} words={{ labels, hints }} entry={values} onChange={setValues} />
+      {isInflux && (
+        <SelectField
+          label={influx.version}
+          value={version ?? ""}
+          options={[
+            ...(needsVersion ? [["", influx.selectVersion] as const] : []),
+            ...INFLUX_VERSIONS.map((option) => [option, influx.versions[option]] as const),
+          ]}
+          onChange={(chosen) => setValues(withValue(values, "version", chosen))}
+        />
+      )}
+      <KeyFields keys={fields} first={first} words={{ labels, hints }} entry={values} onChange={setValues} />
       {secrets.length > 0 && <CheckField label={words.hasSecret} checked={hasSecret} onChange={setHasSecret} />}
       {secret && secrets.length > 1 && (
         <SelectField
@@ -138,11 +162,17 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
             onCancel={onClose}
             verb={isForFile ? words.showLines : saved ? t().common.save : t().common.add}
             busy={saving.busy}
+            disabled={needsVersion}
           />
         </>
       )}
     </form>
   );
+}
+
+/** Whether the form shows a plugin's setting outside of "Advanced". */
+function isBasicKey(setting: PluginKey): boolean {
+  return setting.required || !!setting.example || setting.secret || setting.key === "username";
 }
 
 /** A secret goes into a file of its own, if the type has a key for that. */

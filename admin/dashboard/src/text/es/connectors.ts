@@ -39,4 +39,48 @@ export const connectors: typeof English = {
     howTo:
       "Una fuente lee un topic de Kafka, una cola de RabbitMQ o un flujo de Redis, y publica mensajes MQTT. Añada líneas como estas al archivo de configuración:",
   },
+  sinkKeys: {
+    database: "Base de datos",
+    org: "Organización",
+    bucket: "Bucket",
+    "retention-policy": "Política de retención",
+    measurement: "Medición",
+    separator: "Separador",
+    schema: "Esquema",
+    topic: "Topic",
+    partition: "Partición",
+    exchange: "Exchange",
+    queue: "Cola",
+    stream: "Flujo",
+    key: "Clave",
+    "max-length": "Longitud máxima",
+    "batch-points": "Tamaño de lote",
+    "batch-time": "Intervalo de lote",
+    timeout: "Tiempo de espera",
+    ca: "Archivo del certificado de la CA",
+  },
+  sinkHints: {
+    "max-length":
+      "Opcional. Redis conserva aproximadamente este número de entradas. Sin límite, el flujo crece hasta que un consumidor lo recorte.",
+    key: "Opcional. Puede contener los niveles con nombre de la regla, como {site}. Por defecto: el topic MQTT.",
+    exchange: "Opcional. Por defecto: amq.topic.",
+    queue: "Opcional. Publica directamente en esta cola, sin exchange ni clave de enrutamiento.",
+  },
+  influx: {
+    version: "Versión de InfluxDB",
+    selectVersion: "Seleccione una versión…",
+    versions: { 1: "1.x", 2: "2.x o InfluxDB Cloud", 3: "3.x (Core o Enterprise)" },
+    hints: {
+      1: {
+        database: "Relais crea la base de datos si no existe y el usuario tiene permiso.",
+        username: "Déjelo vacío si la autenticación está desactivada.",
+      },
+      2: {
+        url: "Para InfluxDB Cloud, escriba la URL HTTPS de su región.",
+        org: "La organización a la que pertenece el bucket.",
+        bucket: "El bucket ya debe existir.",
+      },
+      3: { database: "InfluxDB crea la base de datos en la primera escritura." },
+    },
+  },
 };

@@ -79,10 +79,6 @@ export const keyHints: typeof French = {
   "sinks.http": HTTP,
   "sinks.influxdb": {
     ...HTTP,
-    version: "Versión principal de InfluxDB: 1, 2 o 3.",
-    database: "Base de datos, en las versiones 1 y 3.",
-    org: "Organización, en la versión 2.",
-    bucket: "Bucket, en la versión 2.",
     "retention-policy": "Política de retención, en la versión 1. Por defecto: la de la base de datos.",
     measurement: "Nombre de la medición. {rule} representa el nombre de la regla.",
     separator: "Sustituye todo salvo letras, cifras y _ en los nombres de etiquetas y campos, como exige QuestDB. Por defecto, los nombres no cambian.",

@@ -39,4 +39,48 @@ export const connectors: typeof English = {
     howTo:
       "Une source lit un topic Kafka, une file RabbitMQ ou un flux Redis, et publie des messages MQTT. Ajoutez des lignes comme celles-ci au fichier de configuration :",
   },
+  sinkKeys: {
+    database: "Base de données",
+    org: "Organisation",
+    bucket: "Bucket",
+    "retention-policy": "Politique de rétention",
+    measurement: "Mesure",
+    separator: "Séparateur",
+    schema: "Schéma",
+    topic: "Topic",
+    partition: "Partition",
+    exchange: "Exchange",
+    queue: "File",
+    stream: "Flux",
+    key: "Clé",
+    "max-length": "Longueur maximale",
+    "batch-points": "Taille des lots",
+    "batch-time": "Intervalle des lots",
+    timeout: "Délai d’attente",
+    ca: "Fichier du certificat de l’AC",
+  },
+  sinkHints: {
+    "max-length":
+      "Facultatif. Redis garde environ ce nombre d’entrées. Sans limite, le flux grandit jusqu’à ce qu’un consommateur le tronque.",
+    key: "Facultatif. Peut contenir les niveaux nommés de la règle, comme {site}. Par défaut : le topic MQTT.",
+    exchange: "Facultatif. Par défaut : amq.topic.",
+    queue: "Facultatif. Publie directement dans cette file, sans exchange ni clé de routage.",
+  },
+  influx: {
+    version: "Version d’InfluxDB",
+    selectVersion: "Choisissez une version…",
+    versions: { 1: "1.x", 2: "2.x ou InfluxDB Cloud", 3: "3.x (Core ou Enterprise)" },
+    hints: {
+      1: {
+        database: "Relais crée la base si elle n’existe pas et que l’utilisateur en a le droit.",
+        username: "Laissez vide si l’authentification est désactivée.",
+      },
+      2: {
+        url: "Pour InfluxDB Cloud, saisissez l’URL HTTPS de votre région.",
+        org: "L’organisation à laquelle appartient le bucket.",
+        bucket: "Le bucket doit déjà exister.",
+      },
+      3: { database: "InfluxDB crée la base à la première écriture." },
+    },
+  },
 };

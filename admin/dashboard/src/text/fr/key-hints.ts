@@ -77,10 +77,6 @@ export const keyHints = {
   "sinks.http": HTTP,
   "sinks.influxdb": {
     ...HTTP,
-    version: "Version majeure d’InfluxDB : 1, 2 ou 3.",
-    database: "Base de données, dans les versions 1 et 3.",
-    org: "Organisation, dans la version 2.",
-    bucket: "Bucket, dans la version 2.",
     "retention-policy": "Politique de conservation, dans la version 1. Par défaut : celle de la base.",
     measurement: "Nom de la mesure. {rule} représente le nom de la règle.",
     separator: "Remplace tout sauf lettres, chiffres et _ dans les noms des étiquettes et des champs, comme l’exige QuestDB. Par défaut, les noms restent tels quels.",
