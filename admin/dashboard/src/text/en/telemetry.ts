@@ -230,25 +230,6 @@ export const telemetry = {
   testPassed: (time: string) => `The test passed in ${time}.`,
   testFailed: "The test failed.",
   type: "Type",
-  sinkKeys: {
-    version: "Version",
-    database: "Database",
-    org: "Organization",
-    bucket: "Bucket",
-    topic: "Topic",
-    exchange: "Exchange",
-    queue: "Queue",
-    stream: "Stream",
-    key: "Key",
-    "max-length": "Maximum length",
-  },
-  sinkHints: {
-    "max-length":
-      "Optional. Redis keeps about this many entries. Without it, the stream grows until a consumer trims it.",
-    key: "Optional. It can contain the named levels of the rule, like {site}. The default is the MQTT topic.",
-    exchange: "Optional. The default is amq.topic.",
-    queue: "Optional. Use it instead of an exchange and a key.",
-  },
   format: "What to send",
   formats: {
     message: "The message as JSON",

@@ -233,25 +233,6 @@ export const telemetry: Text["telemetry"] = {
   testPassed: (time) => `Prueba superada en ${time}.`,
   testFailed: "La prueba ha fallado.",
   type: "Tipo",
-  sinkKeys: {
-    version: "Versión",
-    database: "Base de datos",
-    org: "Organización",
-    bucket: "Bucket",
-    topic: "Topic",
-    exchange: "Exchange",
-    queue: "Cola",
-    stream: "Flujo",
-    key: "Clave",
-    "max-length": "Longitud máxima",
-  },
-  sinkHints: {
-    "max-length":
-      "Opcional. Redis conserva aproximadamente este número de entradas. Sin este límite, el flujo crece hasta que un consumidor lo recorte.",
-    key: "Opcional. Puede contener los niveles con nombre de la regla, como {site}. Por defecto es el topic MQTT.",
-    exchange: "Opcional. Por defecto es amq.topic.",
-    queue: "Opcional. Úsela en lugar de un exchange y una clave.",
-  },
   format: "Qué enviar",
   formats: {
     message: "El mensaje como JSON",

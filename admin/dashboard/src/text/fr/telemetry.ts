@@ -233,26 +233,6 @@ export const telemetry: Text["telemetry"] = {
   testPassed: (time) => `Le test a réussi en ${time}.`,
   testFailed: "Le test a échoué.",
   type: "Type",
-  sinkKeys: {
-    version: "Version",
-    database: "Base de données",
-    org: "Organisation",
-    bucket: "Bucket",
-    topic: "Topic",
-    exchange: "Exchange",
-    queue: "File",
-    stream: "Flux",
-    key: "Clé",
-    "max-length": "Longueur maximale",
-  },
-  sinkHints: {
-    "max-length":
-      "Facultatif. Redis garde environ ce nombre d’entrées. Sans cette limite, le flux grandit jusqu’à ce qu’un consommateur le raccourcisse.",
-    key:
-      "Facultatif. La clé peut contenir les niveaux nommés de la règle, comme {site}. Par défaut, c’est le topic MQTT.",
-    exchange: "Facultatif. Par défaut, c’est amq.topic.",
-    queue: "Facultatif. La file remplace l’exchange et la clé.",
-  },
   format: "Contenu à envoyer",
   formats: {
     message: "Le message en JSON",
