@@ -38,7 +38,7 @@ export function ClusterNotice() {
   const late = link ? nodes.map((one) => one.id).filter((id) => missing.value.includes(id) && !silent.includes(id)) : [];
   return silent.length + late.length === 0 ? null : (
     <Notice tone="warn" actions={link}>
-      {silent.length > 0 && <p>{words.missing(silent.join(", "))}</p>}
+      {silent.length > 0 && <p>{words.missing(silent.length, silent.join(", "))}</p>}
       {late.length > 0 && <p>{words.late(late.join(", "))}</p>}
     </Notice>
   );

@@ -1,12 +1,12 @@
 export const learn = {
-  about: "Six lessons of half a minute, with real clients on this broker.",
+  about: "Six 30-second lessons that use real clients on this broker.",
   list: "Lessons",
   next: "Next lesson",
   restart: "Start over",
   waiting: "Waiting for the broker…",
   step: (at: number, of: number) => `Step ${at} of ${of}`,
   footnote: (root: string) =>
-    `All topics here begin with ${root}, so you do not disturb anybody. When you leave, the lesson removes its sessions and retained messages.`,
+    `All lesson topics start with ${root}, so other clients are not affected. When you leave, the lesson removes its sessions and retained messages.`,
   own: "Your own message",
   publish: "Publish",
   noWildcards: "Only subscriptions can contain + or #.",
@@ -17,22 +17,22 @@ export const learn = {
   },
   sensorAbout: "This client sends messages.",
   broker: "Broker",
-  knows: "what it knows right now",
-  nobody: "No client of this lesson is here yet.",
+  knows: "current state",
+  nobody: "No lesson clients are connected yet.",
   connected: "connected",
   away: "not connected",
   persistent: "persistent session",
   subscribed: "Subscribed to",
   willStored: "Last will stored",
-  queued: (count: number) => `Messages waiting: ${count}`,
+  queued: (count: number) => `Queued messages: ${count}`,
   retained: "Retained message",
   received: "Received:",
   nothingReceived: "Nothing received yet.",
   empty: "(empty)",
   packets: "Packets",
   packetsHint: "Select a packet to see its bytes.",
-  noPackets: "Clients and the broker talk in packets. They will appear here.",
-  cut: (who: string) => `${who}: connection cut without a goodbye`,
+  noPackets: "Packets between the clients and the broker appear here.",
+  cut: (who: string) => `${who}: connection lost without DISCONNECT`,
   lost: "lost",
   refused: "refused",
   resumed: "session resumed",
@@ -42,8 +42,8 @@ export const learn = {
     CONNACK: "“Welcome”",
     SUBACK: "“You are subscribed”",
     PUBACK: "“Got it”",
-    PUBREC: "“Got it, and noted its number”",
-    PUBREL: "“You can forget the number”",
+    PUBREC: "“Got it, and noted the packet ID”",
+    PUBREL: "“You can release the packet ID”",
     PUBCOMP: "“Done”",
     DISCONNECT: "“Goodbye”",
   },
@@ -66,7 +66,7 @@ export const learn = {
         subscribe: {
           action: "Subscribe the phone",
           result:
-            "The broker has noted the subscription. It counts from now on, so the earlier message does not arrive.",
+            "The broker has registered the subscription. It applies only to new messages, so the phone does not receive the earlier message.",
         },
         heard: {
           action: "Publish 21 degrees",
@@ -75,12 +75,12 @@ export const learn = {
         },
       },
       summary:
-        "Clients publish messages to topics. The broker passes each message to everybody who subscribed to its topic.",
+        "Clients publish messages to topics. The broker delivers each message to every client that subscribed to its topic.",
     },
     wildcards: {
       title: "Wildcards",
       intro:
-        "Topics have levels, like folders: kitchen/oven/temperature. The phone wants the temperature of every place. A display wants everything about the kitchen. With wildcards, each needs only one subscription.",
+        "Topics have levels, like folders: kitchen/oven/temperature. The phone wants the temperature of every location. A display wants everything about the kitchen. With wildcards, each client needs only one subscription.",
       steps: {
         connect: {
           action: "Connect and subscribe",
@@ -107,32 +107,32 @@ export const learn = {
     qos: {
       title: "QoS 0, 1 and 2",
       intro:
-        "Connections break. The quality of service (QoS) of a message says how hard the sender tries to deliver it. You will send four messages, A to D, and cut a connection at the worst moment each time.",
+        "Connections can fail. A message’s quality of service (QoS) sets its delivery guarantee. You will send four messages, A to D, and cut a connection at the worst moment each time.",
       steps: {
         connect: {
           action: "Connect and subscribe",
           result:
-            "Both clients asked the broker to remember them. At each cut, this page throws away one arriving packet, ends the connection and connects again.",
+            "Both clients asked the broker to keep their sessions. To simulate each failure, this page drops one incoming packet, closes the connection and reconnects.",
         },
         lost: {
           action: "QoS 0: send A and cut off the phone",
           result:
-            "A is lost. With QoS 0, nobody confirms a message, so nobody sends it again. That is fine for a value that comes every few seconds.",
+            "A is lost. QoS 0 messages are not acknowledged, so they are never resent. That is fine for a value that is published every few seconds.",
         },
         again: {
           action: "QoS 1: send B and cut off the phone",
           result:
-            "B arrived despite the cut. The phone had not confirmed it with PUBACK, so the broker sent it again, marked DUP. But what if only the confirmation is lost?",
+            "B arrived despite the lost connection. The phone had not acknowledged B with PUBACK, so the broker resent it with the DUP flag. But what if only the acknowledgement is lost?",
         },
         twice: {
           action: "QoS 1: send C and cut off the sensor",
           result:
-            "C arrived twice. The sensor missed the confirmation and sent C again. The broker treated it as a new message.",
+            "C arrived twice. The sensor missed the acknowledgement and resent C, and the broker treated the copy as a new message.",
         },
         once: {
           action: "QoS 2: send D and cut off the sensor",
           result:
-            "The sensor sent D twice, but it arrived once: the broker recognized its number. QoS applies to each leg separately. The phone subscribed with QoS 1, so its leg used QoS 1.",
+            "The sensor sent D twice, but D arrived once, because the broker recognized its packet ID. QoS applies to each hop separately. The phone subscribed with QoS 1, so the hop to the phone used QoS 1.",
         },
       },
       summary:
@@ -145,20 +145,20 @@ export const learn = {
       steps: {
         keep: {
           action: "Publish 20 and retain it",
-          result: "The phone is not there, but the broker keeps the message because it is marked RETAIN.",
+          result: "The phone has not subscribed yet, but the broker stores the message because its RETAIN flag is set.",
         },
         replace: {
           action: "Publish 21 and retain it",
-          result: "21 replaced 20. The broker retains only one message for each topic.",
+          result: "21 replaced 20. The broker retains only one message per topic.",
         },
         late: {
           action: "Subscribe the phone",
           result:
-            "The phone received 21 at once, although the sensor sent nothing new. The message stays there for the next subscriber.",
+            "The phone received 21 immediately, although the sensor sent nothing new. The broker keeps the message for the next subscriber.",
         },
         clear: {
           action: "Retain an empty message",
-          result: "The broker has forgotten the value. This is how you delete a retained message.",
+          result: "The broker has deleted the value. Publishing an empty retained message is how you clear a topic.",
         },
       },
       summary: "The broker keeps the last retained message of each topic and gives it to every new subscriber.",
@@ -180,21 +180,20 @@ export const learn = {
         plug: {
           action: "Pull the plug",
           result:
-            "The sensor sent nothing, yet the phone received “offline”. The broker saw the connection end and published the will. After a real power cut, this takes longer: the broker first has to miss the sensor’s regular sign of life (keep alive).",
+            "The sensor sent nothing, yet the phone received “offline”. The broker saw the connection close and published the will. After a real power cut this takes longer, because the broker must wait for the keep alive timeout.",
         },
         back: {
           action: "Plug it back in",
-          result:
-            "The sensor is back and has left a new will. What do you think happens if it says goodbye before it goes?",
+          result: "The sensor has reconnected and registered a new will. What happens if it disconnects cleanly?",
         },
         goodbye: {
-          action: "Say goodbye",
+          action: "Disconnect cleanly",
           result:
-            "This time, no “offline” arrived. The sensor said goodbye with DISCONNECT, so the broker threw the will away. A device that leaves on purpose can publish “offline” itself first.",
+            "This time, no “offline” arrived. The sensor sent DISCONNECT, so the broker discarded the will. A device that disconnects on purpose can publish “offline” itself first.",
         },
       },
       summary:
-        "A last will is a message that a device leaves with the broker when it connects. The broker publishes it if the device disappears without saying goodbye.",
+        "A last will is a message that a device registers with the broker when it connects. The broker publishes the will if the device disconnects unexpectedly.",
     },
     sessions: {
       title: "Persistent sessions",
@@ -204,11 +203,11 @@ export const learn = {
         connect: {
           action: "Connect and subscribe",
           result:
-            "The phone subscribed with QoS 1. It asked the broker to keep its session for 30 minutes after it leaves.",
+            "The phone subscribed with QoS 1, and asked the broker to keep its session for 30 minutes after it disconnects.",
         },
         away: {
           action: "Switch the phone off",
-          result: "The phone is gone, but the broker still knows its subscription.",
+          result: "The phone is offline, but the broker keeps its subscription.",
         },
         three: {
           action: "Publish three messages",
@@ -217,11 +216,11 @@ export const learn = {
         back: {
           action: "Switch the phone on",
           result:
-            "The broker recognized the phone by its name, the client ID, and delivered all three in order. The phone did not have to subscribe again.",
+            "The broker recognized the phone by its client ID and delivered all three messages in order. The phone did not have to subscribe again.",
         },
       },
       summary:
-        "While a client is away, its persistent session keeps its subscriptions and collects its messages of QoS 1 and 2.",
+        "While a client is offline, its persistent session keeps its subscriptions and queues its QoS 1 and QoS 2 messages.",
     },
   },
 };

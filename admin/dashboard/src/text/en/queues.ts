@@ -1,17 +1,17 @@
 /** Queues, and streams for replay. */
 export const queues = {
-  about: "Work that consumers share, and past messages that clients can replay",
+  about: "Queues distribute messages among consumers. Streams store messages for replay.",
   queues: "Queues",
   queue: "Queue",
   waiting: "Waiting",
   consumers: "Consumers",
-  noQueues: "There are no queues yet",
+  noQueues: "No queues yet",
   noQueuesText:
-    "A queue gives each message to one consumer, and keeps it while there is none. The first subscription creates the queue:",
-  consume: "This command takes messages out of the queue:",
-  deleteQueue: "Delete the queue",
+    "A queue delivers each message to one consumer, and stores messages while no consumer is connected. The first subscription creates the queue:",
+  consume: "This command consumes messages from the queue:",
+  deleteQueue: "Delete queue",
   deleteText: (queue: string, count: string) =>
-    `This deletes ${queue} with its waiting messages (${count}), and disconnects its consumers. You cannot undo it.`,
+    `This deletes ${queue} and its queued messages (${count}), and disconnects its consumers. This cannot be undone.`,
   deleted: "The queue has been deleted.",
   configured: (name: string) => `To delete this queue, first remove queues.${name} from the configuration.`,
   streams: "Streams",
@@ -19,8 +19,8 @@ export const queues = {
   stored: "Stored",
   firstOffset: "First offset",
   nextOffset: "Next offset",
-  noStreams: "There are no streams yet",
+  noStreams: "No streams yet",
   noStreamsText:
     "A stream records messages, so that clients can replay them. Add lines like these to the configuration file, and reload it:",
-  replay: "This command gets the messages of the last ten minutes, and then new ones:",
+  replay: "This command replays the last ten minutes, then receives new messages:",
 };

@@ -8,7 +8,7 @@ export const learn: typeof English = {
   waiting: "Esperando al broker…",
   step: (at: number, of: number) => `Paso ${at} de ${of}`,
   footnote: (root: string) =>
-    `Aquí todos los topics empiezan por ${root}, así que no molesta a nadie. Al salir, la lección elimina sus sesiones y mensajes retenidos.`,
+    `Todos los topics de las lecciones empiezan por ${root}, así que no afectan a otros clientes. Al salir, la lección elimina sus sesiones y mensajes retenidos.`,
   own: "Su propio mensaje",
   publish: "Publicar",
   noWildcards: "Solo las suscripciones pueden contener + o #.",
@@ -19,7 +19,7 @@ export const learn: typeof English = {
   },
   sensorAbout: "Este cliente envía mensajes.",
   broker: "Broker",
-  knows: "lo que sabe ahora",
+  knows: "estado actual",
   nobody: "Aún no hay clientes de esta lección.",
   connected: "en línea",
   away: "sin conexión",
@@ -34,7 +34,7 @@ export const learn: typeof English = {
   packets: "Paquetes",
   packetsHint: "Elija un paquete para ver sus bytes.",
   noPackets: "Los clientes y el broker intercambian paquetes. Aparecerán aquí.",
-  cut: (who: string) => `${who}: conexión cortada sin despedida`,
+  cut: (who: string) => `${who}: conexión cortada sin DISCONNECT`,
   lost: "perdido",
   refused: "rechazado",
   resumed: "sesión reanudada",
@@ -44,8 +44,8 @@ export const learn: typeof English = {
     CONNACK: "«Adelante»",
     SUBACK: "«Suscripción anotada»",
     PUBACK: "«Recibido»",
-    PUBREC: "«Recibido, número anotado»",
-    PUBREL: "«Ya puede olvidar el número»",
+    PUBREC: "«Recibido, ID de paquete anotado»",
+    PUBREL: "«Ya puede liberar el ID de paquete»",
     PUBCOMP: "«Hecho»",
     DISCONNECT: "«Adiós»",
   },
@@ -67,7 +67,8 @@ export const learn: typeof English = {
         },
         subscribe: {
           action: "Suscribir el teléfono",
-          result: "El broker ha anotado la suscripción. Vale a partir de ahora, así que el mensaje anterior no llega.",
+          result:
+            "El broker ha registrado la suscripción. Solo se aplica a los mensajes nuevos, así que el teléfono no recibe el anterior.",
         },
         heard: {
           action: "Publicar 21 grados",
@@ -113,12 +114,12 @@ export const learn: typeof English = {
         connect: {
           action: "Conectar y suscribir",
           result:
-            "Ambos clientes pidieron al broker que los recuerde. En cada corte, esta página descarta un paquete que llega, cierra la conexión y vuelve a conectarse.",
+            "Ambos clientes pidieron al broker que conserve su sesión. Para simular cada corte, esta página descarta un paquete entrante, cierra la conexión y se reconecta.",
         },
         lost: {
           action: "QoS 0: enviar A y cortar el teléfono",
           result:
-            "A se ha perdido. Con QoS 0 nadie confirma el mensaje, así que nadie lo reenvía. Es suficiente para un valor que llega cada pocos segundos.",
+            "A se ha perdido. Los mensajes QoS 0 no se confirman, así que nunca se reenvían. Es suficiente para un valor que se publica cada pocos segundos.",
         },
         again: {
           action: "QoS 1: enviar B y cortar el teléfono",
@@ -133,7 +134,7 @@ export const learn: typeof English = {
         once: {
           action: "QoS 2: enviar D y cortar el sensor",
           result:
-            "El sensor envió D dos veces, pero llegó una sola: el broker reconoció su número. La QoS se aplica a cada tramo por separado. El teléfono, suscrito con QoS 1, lo recibió con QoS 1.",
+            "El sensor envió D dos veces, pero llegó una sola: el broker reconoció su ID de paquete. La QoS se aplica a cada tramo por separado. El teléfono, suscrito con QoS 1, lo recibió con QoS 1.",
         },
       },
       summary:
@@ -146,7 +147,8 @@ export const learn: typeof English = {
       steps: {
         keep: {
           action: "Publicar 20 y retenerlo",
-          result: "El teléfono no está, pero el broker guarda el mensaje porque lleva la marca RETAIN.",
+          result:
+            "El teléfono aún no se ha suscrito, pero el broker guarda el mensaje porque lleva el indicador RETAIN.",
         },
         replace: {
           action: "Publicar 21 y retenerlo",
@@ -159,7 +161,7 @@ export const learn: typeof English = {
         },
         clear: {
           action: "Retener un mensaje vacío",
-          result: "El broker ha olvidado el valor. Así se elimina un mensaje retenido.",
+          result: "El broker ha eliminado el valor. Publicar un mensaje retenido vacío es la forma de vaciar un topic.",
         },
       },
       summary: "El broker guarda el último mensaje retenido de cada topic y lo entrega a cada nuevo suscriptor.",
@@ -181,21 +183,21 @@ export const learn: typeof English = {
         plug: {
           action: "Desenchufar",
           result:
-            "El sensor no envió nada, pero el teléfono recibió «offline». El broker vio el corte y publicó el testamento. Un apagón real se nota más tarde, cuando falta la señal de vida periódica del sensor (keep alive).",
+            "El sensor no envió nada, pero el teléfono recibió «offline». El broker vio el corte y publicó el testamento. Tras un apagón real tarda más, porque el broker debe esperar a que venza el keep alive.",
         },
         back: {
           action: "Volver a enchufar",
           result:
-            "El sensor ha vuelto y ha dejado un nuevo testamento. ¿Qué cree que pasará si se despide antes de irse?",
+            "El sensor se ha reconectado y ha dejado un nuevo testamento. ¿Qué pasa si se desconecta correctamente?",
         },
         goodbye: {
-          action: "Despedirse",
+          action: "Desconectar correctamente",
           result:
-            "Esta vez no llegó «offline». El sensor se despidió con DISCONNECT, así que el broker descartó el testamento. Un dispositivo que se va a propósito puede publicar antes «offline» él mismo.",
+            "Esta vez no llegó «offline». El sensor envió DISCONNECT, así que el broker descartó el testamento. Un dispositivo que se desconecta a propósito puede publicar antes «offline» él mismo.",
         },
       },
       summary:
-        "Un testamento es un mensaje que un dispositivo deja al broker al conectarse. El broker lo publica si el dispositivo desaparece sin despedirse.",
+        "Un testamento es un mensaje que un dispositivo deja al broker al conectarse. El broker lo publica si el dispositivo se desconecta de forma inesperada.",
     },
     sessions: {
       title: "Sesiones persistentes",
@@ -209,7 +211,7 @@ export const learn: typeof English = {
         },
         away: {
           action: "Apagar el teléfono",
-          result: "El teléfono se ha ido, pero el broker conserva su suscripción.",
+          result: "El teléfono está desconectado, pero el broker conserva su suscripción.",
         },
         three: {
           action: "Publicar tres mensajes",
@@ -218,11 +220,11 @@ export const learn: typeof English = {
         back: {
           action: "Encender el teléfono",
           result:
-            "El broker reconoció el teléfono por su nombre, el ID de cliente, y entregó los tres en orden. El teléfono no tuvo que volver a suscribirse.",
+            "El broker reconoció el teléfono por su ID de cliente y entregó los tres mensajes en orden. El teléfono no tuvo que volver a suscribirse.",
         },
       },
       summary:
-        "Mientras un cliente está ausente, su sesión persistente guarda sus suscripciones y sus mensajes de QoS 1 y 2.",
+        "Mientras un cliente está desconectado, su sesión persistente conserva sus suscripciones y pone en cola sus mensajes QoS 1 y 2.",
     },
   },
 };

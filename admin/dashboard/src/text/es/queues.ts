@@ -1,15 +1,15 @@
 import type { queues as English } from "../en/queues";
 
 export const queues: typeof English = {
-  about: "El trabajo que comparten los consumidores y los mensajes pasados que los clientes pueden volver a leer",
+  about: "Las colas reparten los mensajes entre consumidores. Los flujos los guardan para volver a leerlos.",
   queues: "Colas",
   queue: "Cola",
   waiting: "En espera",
   consumers: "Consumidores",
   noQueues: "Todavía no hay colas",
   noQueuesText:
-    "Una cola entrega cada mensaje a un solo consumidor y lo guarda mientras no hay ninguno. La primera suscripción crea la cola:",
-  consume: "Este comando saca mensajes de la cola:",
+    "Una cola entrega cada mensaje a un solo consumidor y guarda los mensajes mientras no hay consumidores conectados. La primera suscripción crea la cola:",
+  consume: "Este comando consume mensajes de la cola:",
   deleteQueue: "Eliminar la cola",
   deleteText: (queue, count) =>
     `Esto elimina ${queue} con sus mensajes en espera (${count}) y desconecta a sus consumidores. No se puede deshacer.`,

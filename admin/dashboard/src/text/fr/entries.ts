@@ -3,9 +3,11 @@ import type { entries as English } from "../en/entries";
 export const entries: typeof English = {
   edit: (name) => `Modifier ${name}`,
   saved: "La modification a été enregistrée.",
-  changedMeanwhile: "Quelqu’un a modifié cette entrée entre-temps. Rouvrez-la.",
-  forFile: "Le tableau de bord ne peut pas enregistrer cette liste. Il teste votre entrée et donne les lignes pour le fichier de configuration.",
-  wholeList: "Copiez ces lignes dans le fichier de chaque nœud. La liste doit y contenir toutes les entrées à garder. Les options comme --listen l’emportent sur elle.",
+  changedMeanwhile: "Quelqu’un d’autre a modifié cette entrée entre-temps. Fermez le formulaire, puis rouvrez-le.",
+  forFile:
+    "Cette liste ne peut pas être enregistrée depuis le tableau de bord. Le formulaire valide votre entrée et génère le YAML pour le fichier de configuration.",
+  wholeList:
+    "Copiez ce YAML dans le fichier de configuration de chaque nœud. La liste du fichier doit contenir toutes les entrées à conserver. Les options de ligne de commande comme --listen sont prioritaires.",
   byDefault: "par défaut",
   oneALine: "Une valeur par ligne.",
   addRow: "Ajouter une ligne",
@@ -14,35 +16,37 @@ export const entries: typeof English = {
     direction: "Sens",
     "local-prefix": "Préfixe local",
     "remote-prefix": "Préfixe distant",
-    retention: "Conservation",
+    retention: "Rétention",
     events: "Événements",
     bind: "Adresse",
     transport: "Transport",
-    "tls.acme": "Certificat par ACME",
+    "tls.acme": "Certificat ACME",
     "tls.certificate": "Certificat",
     "tls.key": "Clé privée",
-    "allow-anonymous": "Accepter les clients sans nom d’utilisateur",
+    "allow-anonymous": "Autoriser les clients anonymes",
   },
   bridges: {
     add: "Ajouter un pont",
     editText: "Le pont se reconnecte quand vous enregistrez une modification.",
     removeText: "Le pont se déconnecte et ses messages en attente sont supprimés.",
     hints: {
-      url: "L’autre broker : mqtt://, mqtts://, ws:// ou wss://.",
-      topics: "« out » va vers l’autre broker, « in » en vient.",
+      url: "URL du broker distant : mqtt://, mqtts://, ws:// ou wss://.",
+      topics: "« out » envoie les messages au broker distant, « in » les en reçoit.",
     },
   },
   queues: {
     add: "Ajouter une file",
-    editText: "Un autre filtre crée une autre file. L’ancienne reste jusqu’à sa suppression.",
-    removeText: "La file quitte la configuration. Elle garde ses messages jusqu’à sa suppression.",
+    editText:
+      "Modifier le filtre de topic crée une nouvelle file. L’ancienne file est conservée jusqu’à sa suppression.",
+    removeText:
+      "La file est retirée de la configuration. Ses messages sont conservés jusqu’à la suppression de la file.",
     hints: {
-      filter: "La file garde leurs messages de QoS 1 et 2.",
+      filter: "La file conserve les messages QoS 1 et 2 qui correspondent à ce filtre.",
     },
   },
   streams: {
     add: "Ajouter un flux",
-    editText: "Une conservation plus courte supprime les anciens messages.",
+    editText: "Réduire la rétention supprime les messages plus anciens.",
     removeText: "Le flux et ses messages sont supprimés.",
     hints: {
       retention: "Durée pendant laquelle un message peut être relu.",
@@ -50,23 +54,24 @@ export const entries: typeof English = {
   },
   webhooks: {
     add: "Ajouter un webhook",
-    editText: "Un webhook qui garde son nom garde ses événements en attente.",
-    removeText: "Le service ne reçoit plus d’événements, pas même ceux en attente.",
+    editText: "Les événements en attente sont conservés, sauf si vous renommez le webhook.",
+    removeText: "Relais cesse d’envoyer des événements à ce service et supprime ceux en attente.",
     hints: {
-      url: "Le test envoie une liste d’événements vide.",
-      topics: "Filtres, seulement pour message.published.",
+      url: "« Tester » envoie une requête POST avec une liste d’événements vide.",
+      topics: "Filtres de topic. Ils ne concernent que les événements message.published.",
     },
   },
   listeners: {
     add: "Ajouter un port d’écoute",
-    editText: "Modifier autre chose que ses limites peut déconnecter ses clients.",
+    editText: "Modifier un paramètre autre qu’une limite peut déconnecter les clients de ce port.",
     removeText: "Le port se ferme et ses clients sont déconnectés.",
     hints: {
-      bind: "Hôte et port. 127.0.0.1 pour cette machine, 0.0.0.0 pour tous les réseaux.",
-      "tls.acme": "Demande la section acme, et aucun fichier ci-dessous.",
-      "tls.certificate": "Un fichier sur le nœud.",
-      "tls.key": "Son fichier, sauf si elle est dans celui du certificat.",
-      "allow-anonymous": "Par défaut, seulement si aucune autre machine ne peut joindre l’adresse.",
+      bind: "Hôte et port. 127.0.0.1 pour cette machine seulement, 0.0.0.0 pour toutes les interfaces réseau.",
+      "tls.acme": "Nécessite la section acme dans la configuration. Laissez vides les deux chemins ci-dessous.",
+      "tls.certificate": "Chemin du fichier de certificat sur le nœud.",
+      "tls.key": "Chemin du fichier de clé privée. Laissez vide si le fichier de certificat contient la clé.",
+      "allow-anonymous":
+        "Par défaut, les clients sans nom d’utilisateur ne sont admis que sur les adresses de bouclage.",
     },
   },
 };

@@ -8,7 +8,7 @@ export const learn: typeof English = {
   waiting: "En attente du broker…",
   step: (at: number, of: number) => `Étape ${at} sur ${of}`,
   footnote: (root: string) =>
-    `Ici, tous les topics commencent par ${root} : vous ne dérangez personne. À votre départ, la leçon supprime ses sessions et ses messages retenus.`,
+    `Tous les topics des leçons commencent par ${root} : les autres clients ne sont pas affectés. À votre départ, la leçon supprime ses sessions et ses messages retenus.`,
   own: "Votre propre message",
   publish: "Publier",
   noWildcards: "Seuls les abonnements peuvent contenir + ou #.",
@@ -19,7 +19,7 @@ export const learn: typeof English = {
   },
   sensorAbout: "Ce client envoie des messages.",
   broker: "Broker",
-  knows: "ce qu’il sait en ce moment",
+  knows: "état actuel",
   nobody: "Aucun client de cette leçon pour l’instant.",
   connected: "connecté",
   away: "déconnecté",
@@ -34,7 +34,7 @@ export const learn: typeof English = {
   packets: "Paquets",
   packetsHint: "Choisissez un paquet pour voir ses octets.",
   noPackets: "Les clients et le broker échangent des paquets. Ils apparaîtront ici.",
-  cut: (who: string) => `${who} : connexion coupée sans au revoir`,
+  cut: (who: string) => `${who} : connexion coupée sans DISCONNECT`,
   lost: "perdu",
   refused: "refusé",
   resumed: "session reprise",
@@ -44,8 +44,8 @@ export const learn: typeof English = {
     CONNACK: "« Bienvenue »",
     SUBACK: "« Abonnement noté »",
     PUBACK: "« Bien reçu »",
-    PUBREC: "« Bien reçu, numéro noté »",
-    PUBREL: "« Vous pouvez oublier le numéro »",
+    PUBREC: "« Bien reçu, ID de paquet noté »",
+    PUBREL: "« Vous pouvez libérer l’ID de paquet »",
     PUBCOMP: "« Terminé »",
     DISCONNECT: "« Au revoir »",
   },
@@ -68,7 +68,7 @@ export const learn: typeof English = {
         subscribe: {
           action: "Abonner le téléphone",
           result:
-            "Le broker a noté l’abonnement. Il vaut à partir de maintenant : le message précédent n’arrive donc pas.",
+            "Le broker a enregistré l’abonnement. Il ne vaut que pour les nouveaux messages : le téléphone ne reçoit donc pas le précédent.",
         },
         heard: {
           action: "Publier 21 degrés",
@@ -114,27 +114,27 @@ export const learn: typeof English = {
         connect: {
           action: "Connecter et abonner",
           result:
-            "Les deux clients ont demandé au broker de se souvenir d’eux. À chaque coupure, cette page jette un paquet qui arrive, ferme la connexion et se reconnecte.",
+            "Les deux clients ont demandé au broker de conserver leur session. Pour simuler chaque coupure, cette page ignore un paquet entrant, ferme la connexion et se reconnecte.",
         },
         lost: {
           action: "QoS 0 : envoyer A et couper le téléphone",
           result:
-            "A est perdu. En QoS 0, personne ne confirme un message, donc personne ne le renvoie. Cela convient à une valeur qui revient souvent.",
+            "A est perdu. Les messages QoS 0 ne sont pas acquittés, donc jamais renvoyés. Cela convient à une valeur publiée toutes les quelques secondes.",
         },
         again: {
           action: "QoS 1 : envoyer B et couper le téléphone",
           result:
-            "B est arrivé malgré la coupure. Le téléphone ne l’avait pas confirmé par PUBACK, donc le broker l’a renvoyé, marqué DUP. Et si seule la confirmation se perd ?",
+            "B est arrivé malgré la coupure. Le téléphone ne l’avait pas acquitté par PUBACK, donc le broker l’a renvoyé avec l’indicateur DUP. Et si seul l’acquittement se perd ?",
         },
         twice: {
           action: "QoS 1 : envoyer C et couper le capteur",
           result:
-            "C est arrivé deux fois. Le capteur a manqué la confirmation et a renvoyé C. Le broker l’a traité comme un nouveau message.",
+            "C est arrivé deux fois. Le capteur n’a pas reçu l’acquittement et a renvoyé C. Le broker a traité la copie comme un nouveau message.",
         },
         once: {
           action: "QoS 2 : envoyer D et couper le capteur",
           result:
-            "Le capteur a envoyé D deux fois, mais il n’est arrivé qu’une fois : le broker a reconnu son numéro. La QoS vaut pour chaque trajet séparément. Le téléphone, abonné en QoS 1, l’a reçu en QoS 1.",
+            "Le capteur a envoyé D deux fois, mais D n’est arrivé qu’une fois : le broker a reconnu son ID de paquet. La QoS vaut pour chaque trajet séparément. Le téléphone, abonné en QoS 1, l’a reçu en QoS 1.",
         },
       },
       summary:
@@ -147,7 +147,8 @@ export const learn: typeof English = {
       steps: {
         keep: {
           action: "Publier 20 et le retenir",
-          result: "Le téléphone est absent, mais le broker garde le message, car il est marqué RETAIN.",
+          result:
+            "Le téléphone n’est pas encore abonné, mais le broker conserve le message grâce à l’indicateur RETAIN.",
         },
         replace: {
           action: "Publier 21 et le retenir",
@@ -160,7 +161,7 @@ export const learn: typeof English = {
         },
         clear: {
           action: "Retenir un message vide",
-          result: "Le broker a oublié la valeur. C’est ainsi que l’on supprime un message retenu.",
+          result: "Le broker a supprimé la valeur. Publier un message retenu vide est la façon de vider un topic.",
         },
       },
       summary: "Le broker garde le dernier message retenu de chaque topic et le remet à tout nouvel abonné.",
@@ -182,21 +183,21 @@ export const learn: typeof English = {
         plug: {
           action: "Débrancher la prise",
           result:
-            "Le capteur n’a rien envoyé, mais le téléphone a reçu « offline ». Le broker a vu la coupure et a publié le testament. Une vraie panne de courant se remarque plus tard, quand le signe de vie régulier du capteur (keep alive) manque.",
+            "Le capteur n’a rien envoyé, mais le téléphone a reçu « offline ». Le broker a vu la coupure et a publié le testament. Après une vraie panne de courant, c’est plus long : le broker doit attendre l’expiration du keep alive.",
         },
         back: {
           action: "Rebrancher la prise",
           result:
-            "Le capteur est de retour et a déposé un nouveau testament. À votre avis, que se passe-t-il s’il dit au revoir avant de partir ?",
+            "Le capteur s’est reconnecté et a déposé un nouveau testament. Que se passe-t-il s’il se déconnecte proprement ?",
         },
         goodbye: {
-          action: "Dire au revoir",
+          action: "Déconnecter proprement",
           result:
-            "Cette fois, pas de « offline ». Le capteur a dit au revoir par DISCONNECT, donc le broker a jeté le testament. Un appareil qui part volontairement peut d’abord publier « offline » lui-même.",
+            "Cette fois, pas de « offline ». Le capteur a envoyé DISCONNECT, donc le broker a supprimé le testament. Un appareil qui se déconnecte volontairement peut d’abord publier « offline » lui-même.",
         },
       },
       summary:
-        "Un testament est un message qu’un appareil confie au broker en se connectant. Le broker le publie si l’appareil disparaît sans dire au revoir.",
+        "Un testament est un message qu’un appareil confie au broker en se connectant. Le broker le publie en cas de déconnexion inattendue.",
     },
     sessions: {
       title: "Sessions persistantes",
@@ -210,7 +211,7 @@ export const learn: typeof English = {
         },
         away: {
           action: "Éteindre le téléphone",
-          result: "Le téléphone est parti, mais le broker connaît toujours son abonnement.",
+          result: "Le téléphone est hors ligne, mais le broker conserve son abonnement.",
         },
         three: {
           action: "Publier trois messages",
@@ -219,10 +220,11 @@ export const learn: typeof English = {
         back: {
           action: "Rallumer le téléphone",
           result:
-            "Le broker a reconnu le téléphone à son nom, l’identifiant client, et a livré les trois dans l’ordre. Le téléphone n’a pas eu à se réabonner.",
+            "Le broker a reconnu le téléphone à son ID client et a livré les trois messages dans l’ordre. Le téléphone n’a pas eu à se réabonner.",
         },
       },
-      summary: "En l’absence d’un client, sa session persistante garde ses abonnements et ses messages de QoS 1 et 2.",
+      summary:
+        "Quand un client est hors ligne, sa session persistante conserve ses abonnements et met en file ses messages QoS 1 et 2.",
     },
   },
 };

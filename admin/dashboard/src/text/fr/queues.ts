@@ -1,15 +1,15 @@
 import type { queues as English } from "../en/queues";
 
 export const queues: typeof English = {
-  about: "Le travail que des consommateurs se partagent, et les anciens messages que les clients peuvent relire",
+  about: "Les files répartissent les messages entre des consommateurs. Les flux les conservent pour la relecture.",
   queues: "Files",
   queue: "File",
   waiting: "En attente",
   consumers: "Consommateurs",
   noQueues: "Il n’y a pas encore de file",
   noQueuesText:
-    "Une file remet chaque message à un seul consommateur, et le garde tant qu’il n’y en a aucun. Le premier abonnement crée la file :",
-  consume: "Cette commande retire des messages de la file :",
+    "Une file remet chaque message à un seul consommateur, et conserve les messages tant qu’aucun consommateur n’est connecté. Le premier abonnement crée la file :",
+  consume: "Cette commande consomme les messages de la file :",
   deleteQueue: "Supprimer la file",
   deleteText: (queue, count) =>
     `Cela supprime ${queue} avec ses messages en attente (${count}) et déconnecte ses consommateurs. C’est irréversible.`,

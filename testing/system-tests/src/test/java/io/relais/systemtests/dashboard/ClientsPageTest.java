@@ -54,7 +54,7 @@ class ClientsPageTest {
       visitor.turn("/devices?only=duplicate");
       assertThat(visitor.page()).hasURL(visitor.base() + "/clients?only=duplicate");
       main.getByText("twin").click();
-      assertThat(main).containsText("Two devices probably use this client ID");
+      assertThat(main).containsText("Two devices are probably using this client ID");
 
       visitor.turn("/");
       assertThat(main.locator(".stat:has-text('Messages in') .stat-value"))
@@ -105,13 +105,13 @@ class ClientsPageTest {
         .is(201);
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Locator main = visitor.turn("/clients/esp").page().locator("main");
-      assertThat(main).containsText("does not acknowledge a message to firmware");
+      assertThat(main).containsText("has not acknowledged a message on firmware");
 
-      visitor.turn("/keys").button("Remove the key maker").click();
+      visitor.turn("/keys").button("Remove API key maker").click();
       assertThat(visitor.dialog()).containsText("gateway");
-      visitor.dialog().getByText("Revoke these keys too").click();
+      visitor.dialog().getByText("Also revoke these API keys").click();
       visitor.dialog().locator("button:text-is('Remove'), button:has(:text-is('Remove'))").click();
-      assertThat(main).containsText("There are no API keys");
+      assertThat(main).containsText("No API keys");
     }
   }
 

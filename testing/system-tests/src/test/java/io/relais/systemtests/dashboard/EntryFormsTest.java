@@ -42,7 +42,7 @@ class EntryFormsTest {
       Api.ready(far)
           .post("/api/v1/users", Api.json("{'username': 'ann', 'password': 'anns password'}"))
           .is(201);
-      visitor.turn("/bridges").button("Add a bridge").click();
+      visitor.turn("/bridges").button("Add bridge").click();
       input(visitor, "Name").fill("garage");
       input(visitor, "URL").fill("mqtt://127.0.0.1:" + far.tcp().getPort());
       input(visitor, "Topic filter").fill("door/#");
@@ -64,7 +64,7 @@ class EntryFormsTest {
 
       visitor.button("Remove garage").click();
       submit(visitor, "Remove");
-      assertThat(main).containsText("There are no bridges yet");
+      assertThat(main).containsText("No bridges yet");
     }
   }
 
@@ -105,7 +105,7 @@ class EntryFormsTest {
   void a_webhook_keeps_one_that_somebody_else_has_added_meanwhile() throws IOException {
     try (var service = new Service();
         Visitor visitor = Visitor.of(relais).signedIn()) {
-      visitor.turn("/webhooks").button("Add a webhook").click();
+      visitor.turn("/webhooks").button("Add webhook").click();
       input(visitor, "Name").fill("office");
       input(visitor, "URL").fill(service.url());
       input(visitor, "message.published").check();
@@ -155,7 +155,7 @@ class EntryFormsTest {
         assertThat(visitor.button(kind)).isVisible();
       }
 
-      visitor.button("Add a queue").click();
+      visitor.button("Add queue").click();
       input(visitor, "Name").fill("queue");
       input(visitor, "Topic filter").fill("other");
       visitor.button("Add").click();
@@ -185,7 +185,7 @@ class EntryFormsTest {
       SocketAddress first = fresh.serving().getFirst().address();
       String bind = "127.0.0.1:" + ServerProcess.freePort();
 
-      visitor.turn("/listeners").button("Add a listener").click();
+      visitor.turn("/listeners").button("Add listener").click();
       input(visitor, "Address").fill("127.0.0.1:" + relais.tcp().getPort());
       test(visitor, "cannot listen");
       input(visitor, "Address").fill(bind);
@@ -212,7 +212,7 @@ class EntryFormsTest {
       throws IOException {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       String bind = "127.0.0.1:" + ServerProcess.freePort();
-      visitor.turn("/listeners").button("Add a listener").click();
+      visitor.turn("/listeners").button("Add listener").click();
       assertThat(visitor.dialog()).containsText("listeners is set in");
 
       input(visitor, "Address").fill(bind);

@@ -54,12 +54,13 @@ class JourneysTest {
       visitor.turn("/clients");
       Locator table = page.getByRole(AriaRole.TABLE);
       assertThat(table).containsText("boiler-2");
-      assertThat(table.locator("tr:has-text('pump-13')")).containsText("Closed by an operator");
+      assertThat(table.locator("tr:has-text('pump-13')"))
+          .containsText("Disconnected by an operator");
 
       table.getByText("pump-13").click();
-      assertThat(page.locator("main .facts")).containsText("Closed by an operator");
-      visitor.button("Forget").click();
-      visitor.dialog().getByRole(AriaRole.BUTTON, named("Forget")).click();
+      assertThat(page.locator("main .facts")).containsText("Disconnected by an operator");
+      visitor.button("Clear activity").click();
+      visitor.dialog().getByRole(AriaRole.BUTTON, named("Clear activity")).click();
       assertThat(table).containsText("boiler-2");
       assertThat(table).not().containsText("pump-13");
     }
@@ -97,7 +98,7 @@ class JourneysTest {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Page page = visitor.page();
       visitor.turn("/explain?topic=plant%2Fboiler");
-      assertThat(page.locator("main")).containsText("It would be delivered.");
+      assertThat(page.locator("main")).containsText("The message would be delivered.");
 
       visitor.turn("/authorization");
       visitor.button("Add rule").click();
@@ -106,16 +107,16 @@ class JourneysTest {
       visitor.dialog().getByLabel("Topic filter").fill("plant/#");
       visitor.dialog().locator("button[type=submit]").click();
 
-      assertThat(page.locator("main")).containsText("1 would be refused");
+      assertThat(page.locator("main")).containsText("1 would be denied");
       assertThat(page.getByRole(AriaRole.TABLE)).containsText("panel-1");
       api.post("/api/v1/explain/publish", Api.json("{'topic': 'plant/boiler'}")).is(200);
       assertThat(page.locator(".draft-bar")).isVisible();
       visitor.button("Save…").click();
-      visitor.dialog().getByRole(AriaRole.BUTTON, named("Save the rules")).click();
+      visitor.dialog().getByRole(AriaRole.BUTTON, named("Save rules")).click();
       assertThat(page.locator(".draft-bar")).hasCount(0);
       assertThat(visitor.dialog()).hasCount(0);
       visitor.turn("/explain?topic=plant%2Fboiler");
-      assertThat(page.locator("main")).containsText("It would be refused.");
+      assertThat(page.locator("main")).containsText("The message would be refused.");
       assertThat(page.locator("main")).containsText("rule 1 of 1 decides");
     }
   }
@@ -133,7 +134,7 @@ class JourneysTest {
       visitor.dialog().locator("button[type=submit]").click();
 
       assertThat(page.locator("main")).containsText("connecting");
-      assertThat(page.locator("main")).containsText("1 would be refused");
+      assertThat(page.locator("main")).containsText("1 would be denied");
       assertThat(page.getByRole(AriaRole.TABLE)).containsText("panel-1");
     }
   }
@@ -158,7 +159,7 @@ class JourneysTest {
       assertThat(visitor.dialog()).containsText("2 retained messages that match plant/#");
       visitor.dialog().getByRole(AriaRole.BUTTON, named("Remove")).click();
 
-      assertThat(page.locator("main")).containsText("There are no retained messages");
+      assertThat(page.locator("main")).containsText("No retained messages");
       visitor.turn("/retained");
       assertThat(page.getByRole(AriaRole.TABLE)).containsText("office/1");
       visitor.turn("/traces");

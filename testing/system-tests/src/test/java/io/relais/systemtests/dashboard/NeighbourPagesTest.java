@@ -10,6 +10,8 @@ import io.relais.systemtests.api.Api;
 import io.relais.systemtests.plugins.PluginJar;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -36,7 +38,7 @@ class NeighbourPagesTest {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Locator main = visitor.page().locator("main");
       visitor.turn("/bridges");
-      assertThat(main).containsText("There are no bridges yet");
+      assertThat(main).containsText("No bridges yet");
 
       change("bridges.garage", "{'url': 'mqtt://127.0.0.1:1', 'topics': [{'filter': 'a'}]}");
       assertThat(main).containsText("Connection refused");
@@ -75,6 +77,60 @@ class NeighbourPagesTest {
   }
 
   @Test
+  void an_influxdb_sink_shows_and_sends_only_the_settings_of_its_version() {
+    change(
+        "telemetry.sinks.plant",
+        "{'type': 'influxdb', 'url': 'http://127.0.0.1:1', 'database': 'old', 'username': 'ann',"
+            + " 'password': 'hush', 'retention-policy': 'year',"
+            + " 'headers': [{'name': 'X-Site', 'value': 'north'}]}");
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator version = visitor.dialog().getByLabel("InfluxDB version");
+      visitor.turn("/sinks").button("Edit").click();
+      assertThat(version).hasValue("1");
+      assertThat(visitor.dialog().getByLabel("Bucket")).hasCount(0);
+      visitor.button("Save").click();
+      assertThat(visitor.dialog()).hasCount(0);
+      assertThat(settingsOfSink("plant"))
+          .containsEntry("password", "********")
+          .containsEntry("retention-policy", "year");
+
+      visitor.button("Edit").click();
+      version.selectOption("2");
+      assertThat(visitor.dialog().getByLabel("Database")).hasCount(0);
+      HistoryPagesTest.input(visitor, "Organization").fill("acme");
+      HistoryPagesTest.input(visitor, "Bucket").fill("new");
+      HistoryPagesTest.input(visitor, "Token").fill("hush");
+      visitor.button("Save").click();
+
+      assertThat(visitor.dialog()).hasCount(0);
+      assertThat(settingsOfSink("plant"))
+          .containsEntry("version", "2")
+          .containsOnlyKeys(
+              "type",
+              "url",
+              "version",
+              "org",
+              "bucket",
+              "token",
+              "headers.0.name",
+              "headers.0.value");
+    }
+  }
+
+  /// The settings of a sink that were saved through the API.
+  private Map<String, String> settingsOfSink(String name) {
+    String prefix = "telemetry.sinks." + name + ".";
+    Map<String, String> settings = new HashMap<>();
+    for (var setting : api.get("/api/v1/configuration?limit=1000").get("items")) {
+      String key = setting.get("key").asString();
+      if (key.startsWith(prefix) && setting.get("origin").asString().equals("api")) {
+        settings.put(key.substring(prefix.length()), setting.get("value").asString());
+      }
+    }
+    return settings;
+  }
+
+  @Test
   void a_redis_sink_takes_a_maximum_length_and_a_mistake_names_its_key_once() {
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("400")).signedIn()) {
@@ -102,8 +158,8 @@ class NeighbourPagesTest {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Locator main = visitor.page().locator("main");
       visitor.turn("/queues");
-      assertThat(main).containsText("There are no queues yet");
-      assertThat(main).containsText("There are no streams yet");
+      assertThat(main).containsText("No queues yet");
+      assertThat(main).containsText("No streams yet");
       change("streams.plant", "{'filter': '#'}");
       change("queues.fixed", "{'filter': 'fixed'}");
       relais
@@ -117,7 +173,7 @@ class NeighbourPagesTest {
       main.getByText("it's/#").click();
       assertThat(visitor.dialog()).containsText("Waiting1");
       assertThat(visitor.dialog()).containsText("-t '$queue/jobs/it'\\''s/#'");
-      visitor.button("Delete the queue").click();
+      visitor.button("Delete queue").click();
       visitor.button("Delete").click();
 
       assertThat(visitor.button("jobs")).hasCount(1);

@@ -41,22 +41,22 @@ class NodesPageTest {
       visitor.turn("/nodes");
       assertThat(rows).hasCount(3);
       assertThat(content.locator("tbody tr:has-text('leader')")).hasCount(1);
-      assertThat(content).not().containsText("Two nodes");
+      assertThat(content).not().containsText("two-node cluster");
       assertFitsInEachLanguage(visitor);
 
       changeTheCluster(visitor, api);
 
       cluster.node("n3").close();
-      assertThat(rows.last()).containsText("gone");
-      assertThat(content).containsText("No answer from n3");
+      assertThat(rows.last()).containsText("down");
+      assertThat(content).containsText("Node n3 is unreachable");
       assertThat(content.locator("figure li.is-lost")).containsText("n3");
       assertThat(EveryPageTest.violations(visitor.page())).isEmpty();
 
       cluster.node("n2").close();
       await().atMost(Duration.ofSeconds(60)).until(() -> api.get("/health/ready").status() == 503);
       visitor.turn("/users");
-      assertThat(content).containsText("Node n1 cannot reach a majority");
-      assertThat(content).containsText("Start the nodes that are gone (n2, n3)");
+      assertThat(content).containsText("Node n1 has no quorum");
+      assertThat(content).containsText("Start the nodes that are down (n2, n3)");
     }
   }
 
@@ -86,15 +86,15 @@ class NodesPageTest {
 
     visitor.button("Rebalance").click();
     visitor.dialog().locator("[type=submit]").click();
-    assertThat(content).containsText("has evened out the nodes");
+    assertThat(content).containsText("The last rebalance completed");
 
-    visitor.button("Add a node").click();
+    visitor.button("Add node").click();
     HistoryPagesTest.input(visitor, "Name").fill("n4");
     HistoryPagesTest.input(visitor, "Address").fill("127.0.0.1:" + ServerProcess.freePort());
     visitor.button("Add").click();
     assertThat(visitor.dialog()).containsText("n4: \"127.0.0.1:");
     visitor.button("Close").click();
-    assertThat(content).containsText("No answer from n4");
+    assertThat(content).containsText("Node n4 is unreachable");
     visitor.button("Remove n4").click();
     visitor.button("Remove").click();
     assertThat(rows).hasCount(3);
@@ -111,10 +111,10 @@ class NodesPageTest {
         .route(
             "**/api/v1/nodes",
             route -> route.fulfill(new Route.FulfillOptions().setBody(upgraded)));
-    visitor.button("Finalize the upgrade").click();
+    visitor.button("Finalize upgrade").click();
     assertThat(content).containsText("Nodes ready: 3 of 3");
-    assertThat(content).not().containsText("No answer");
-    assertThat(content).containsText("Two nodes survive no failure");
+    assertThat(content).not().containsText("unreachable");
+    assertThat(content).containsText("A two-node cluster cannot tolerate");
     visitor.dialog().locator("[type=submit]").click();
     await().until(() -> api.get("/api/v1/audit").body().contains("cluster/finalize"));
     visitor.page().unrouteAll();

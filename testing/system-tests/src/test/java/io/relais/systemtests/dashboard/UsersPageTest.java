@@ -32,7 +32,7 @@ class UsersPageTest {
       visitor.turn("/users");
 
       assertThat(visitor.page().locator("main"))
-          .containsText("to check all passwords, because 600 users have a slow hash");
+          .containsText("to verify all passwords, because 600 users have a slow password hash");
     }
   }
 }
