@@ -97,7 +97,7 @@ class FirstStepsTest {
       assertThat(page.locator(".wire")).not().containsText("DISCONNECT");
       press(visitor, "Plug it back in");
       assertThat(broker).containsText("Last will stored");
-      press(visitor, "Say goodbye");
+      press(visitor, "Disconnect cleanly");
       assertThat(broker).not().containsText("Last will stored");
       shows(visitor, "phone", "online", "offline", "online");
 

@@ -73,7 +73,7 @@ class HistoryPagesTest {
       assertThat(visitor.dialog()).containsText("values/washer/ENERGY/Power");
       visitor.button("Save").click();
 
-      assertThat(page.locator("main")).containsText("Republished by the rule tele");
+      assertThat(page.locator("main")).containsText("Republished by rule tele");
       publish(api, "tele/washer/SENSOR", "{\"ENERGY\": {\"Power\": 46}}");
       assertThat(page.locator(".topic-rows")).containsText("values");
       api.post(
@@ -150,6 +150,8 @@ class HistoryPagesTest {
       Locator main = visitor.page().locator("main");
       visitor.turn("/sinks").button("Add a sink").click();
       input(visitor, "Name").fill("away");
+      assertThat(visitor.button("Add")).isDisabled();
+      input(visitor, "InfluxDB version").selectOption("1");
       input(visitor, "Database").fill("plant");
       input(visitor, "Keep its secret in a file instead").check();
       input(visitor, "User name").fill("relais");

@@ -54,14 +54,14 @@ class HomePagesTest {
       visitor.button("Add an alarm").first().click();
       assertThat(input(page, "Upper limit")).hasValue("-12");
       input(page, "For").fill("1s");
-      visitor.button("Add a channel").click();
+      visitor.button("Add channel").click();
       input(page, "Server").fill(services.url());
       visitor.button("Test").click();
-      assertThat(page.getByText("The test message is on its way")).isVisible();
+      assertThat(page.getByText("Test notification sent")).isVisible();
       visitor.button("Save channel").click();
       assertThat(input(page, "Phone")).isChecked();
       visitor.button("Save").click();
-      assertThat(page.getByText("The alarm is set")).isVisible();
+      assertThat(page.getByText("The alarm has been saved")).isVisible();
 
       gateway.publish("zigbee2mqtt/Freezer", json("{'temperature': -4}"), 1);
 

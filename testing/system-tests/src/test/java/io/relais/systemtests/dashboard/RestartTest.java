@@ -56,8 +56,7 @@ class RestartTest {
       try (second) {
         assertThat(visitor.page().locator(".live")).containsText("Live");
         assertThat(visitor.page().locator("main .notice")).hasCount(0);
-        assertThat(visitor.page().locator("main .empty-title"))
-            .containsText("There are no clients yet");
+        assertThat(visitor.page().locator("main .empty-title")).containsText("No clients yet");
         org.assertj.core.api.Assertions.assertThat(
                 Objects.toString(visitor.page().evaluate("window.marked")))
             .isEqualTo("before the restart");
