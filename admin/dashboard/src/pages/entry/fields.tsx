@@ -14,14 +14,20 @@ export type KeyWords = { labels: Record<string, string>; hints: Record<string, s
 type Form = { keys: PluginKey[]; words: KeyWords; entry: Entry; onChange(entry: Entry): void };
 type Input = { of: PluginKey; label: string; hint?: ComponentChildren; value: unknown; onChange(value: unknown): void };
 
-/** A field for each key that the API takes. All but the `first` are folded away. */
-export function KeyFields({ first, ...form }: Form & { first: PluginKey[] }): JSX.Element {
+/** A field for each key that the API takes. All but the `first` are folded away. The keys in `pair` share a row. */
+export function KeyFields({ first, pair = [], ...form }: Form & { first: PluginKey[]; pair?: string[] }): JSX.Element {
   const { keys, entry, onChange } = form;
   const more = keys.filter((one) => isPlain(one) && !first.includes(one) && one.setBy !== "file");
   const field = (one: PluginKey): JSX.Element => <KeyField key={one.key} of={one} {...form} />;
+  const paired = first.filter(({ key }) => pair.includes(key));
+  const pairRow = (
+    <div key="pair" class="grid-2">
+      {paired.map(field)}
+    </div>
+  );
   return (
     <>
-      {first.map(field)}
+      {first.map((setting) => (paired.includes(setting) ? setting === paired[0] && pairRow : field(setting)))}
       {more.length > 0 && (
         <details class="sink-more">
           <summary>{t().telemetry.moreKeys}</summary>

@@ -21,6 +21,13 @@ const LAYOUTS: Record<InfluxVersion, Layout> = {
   3: { url: "http://127.0.0.1:8181", required: ["database"], credentials: ["token"], other: ["token-file"] },
 };
 
+/** Two fields that share a row, so that the form fits on a laptop screen. */
+export const INFLUX_PAIRS: Record<InfluxVersion, string[]> = {
+  1: ["username", "password"],
+  2: ["org", "bucket"],
+  3: [],
+};
+
 function settingsOf(layout: Layout): string[] {
   return [...layout.required, ...layout.credentials, ...layout.other];
 }

@@ -10,6 +10,7 @@ import { isPlain, KeyFields } from "../entry/fields";
 import { FileLines } from "../entry/file-lines";
 import { edited, type Entry, withValue, yaml } from "../entry/values";
 import {
+  INFLUX_PAIRS,
   INFLUX_VERSIONS,
   INFLUXDB,
   influxKeys,
@@ -143,7 +144,14 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
           onChange={(chosen) => setValues(withValue(values, "version", chosen))}
         />
       )}
-      <KeyFields keys={fields} first={first} words={{ labels, hints }} entry={values} onChange={setValues} />
+      <KeyFields
+        keys={fields}
+        first={first}
+        pair={version && INFLUX_PAIRS[version]}
+        words={{ labels, hints }}
+        entry={values}
+        onChange={setValues}
+      />
       {secrets.length > 0 && <CheckField label={words.hasSecret} checked={hasSecret} onChange={setHasSecret} />}
       {secret && secrets.length > 1 && (
         <SelectField
