@@ -90,6 +90,13 @@ class EntryFormsTest {
 
   private static void assertTranslated(Locator form, boolean hasTypes) {
     Locator english = form.locator(".field-hint [lang=en]");
+    if (hasTypes) {
+      for (String version : List.of("1", "2", "3")) {
+        form.locator("select").nth(1).selectOption(version);
+        assertThat(form.locator(".field-hint").first()).isVisible();
+        assertThat(english.allTextContents()).as("InfluxDB " + version).isEmpty();
+      }
+    }
     assertThat(form.locator(".field-hint").first()).isVisible();
     assertThat(english.allTextContents()).isEmpty();
     if (hasTypes) {
@@ -145,7 +152,7 @@ class EntryFormsTest {
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("400")).signedIn()) {
       for (String kind : List.of("queue", "stream")) {
-        visitor.turn("/queues").button("Add a " + kind).click();
+        visitor.turn("/queues").button("Add " + kind).click();
         input(visitor, "Name").fill(kind);
         input(visitor, "Topic filter").fill("#/jobs");
         test(visitor, "is not a topic filter");
