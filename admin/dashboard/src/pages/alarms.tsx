@@ -26,7 +26,7 @@ import {
   visible,
 } from "../ui";
 import { here } from "./here";
-import { AlarmActions, called, headline } from "./home/alarm-actions";
+import { AlarmActions, called, hasSeparateSubject, headline } from "./home/alarm-actions";
 import { Channels } from "./home/channels";
 import { SetAlarms } from "./home/set-alarms";
 import "./alarms.css";
@@ -150,7 +150,7 @@ function Active() {
               <div class="row">
                 <h2>{headline(one)}</h2>
                 <Severity of={one.severity} />
-                {one.subject && !one.watch && <Name of={one.subject} mono />}
+                {hasSeparateSubject(one) && <Name of={one.subject} mono />}
                 {one.clientId && <Client id={one.clientId} />}
                 {!!one.node && ownNode.value !== null && <Badge>{one.node}</Badge>}
                 <span class="quiet small row-end">

@@ -23,11 +23,16 @@ export function headline(of: Alarm): string {
   const words = t().notifications;
   const { watch } = of;
   if (!watch) {
-    return called(of);
+    return of.name === "node-gone" && of.subject ? t().nodes.unreachable(cut(of.subject)) : called(of);
   }
   const seconds = watch.seconds + Math.max(0, Date.now() - Date.parse(of.raisedAt)) / 1_000;
   const finding = of.name === "value-missing" ? t().telemetry.conditions.silence : watch.binary ? "" : reading(of.value, watch.unit);
   return words.sentence(cut(watch.title, 200), finding, duration(seconds));
+}
+
+/** Whether the alarm has a subject that its headline does not name. */
+export function hasSeparateSubject(of: Alarm): boolean {
+  return !!of.subject && !of.watch && of.name !== "node-gone";
 }
 
 export function AlarmActions({ of, onChange }: { of: Alarm; onChange: () => void }): JSX.Element {

@@ -5,7 +5,7 @@ import type { Alarm } from "../../api/types";
 import { useAsked } from "../../api/use";
 import { t } from "../../text";
 import { A, cut, Name, State } from "../../ui";
-import { headline, AlarmActions } from "./alarm-actions";
+import { AlarmActions, hasSeparateSubject, headline } from "./alarm-actions";
 import "./home.css";
 
 const SHOWN_MAX = 5;
@@ -30,7 +30,7 @@ export function Health(): JSX.Element | null {
       {alarms.slice(0, SHOWN_MAX).map((one) => (
         <div class="home-line" key={one.id}>
           <div>
-            <strong>{headline(one)}</strong> {!one.watch && one.subject && <Name of={one.subject} />}
+            <strong>{headline(one)}</strong> {hasSeparateSubject(one) && <Name of={one.subject} />}
             {!one.watch && (
               <p class="quiet small" lang="en">
                 {cut(one.message, 200)}

@@ -24,6 +24,7 @@ export const nodes = {
     "Counted since the node started. Frequent leader changes indicate network problems or an overloaded node.",
   tryTitle: "Try a cluster",
   tryText: "A three-node cluster keeps working if one node fails. This command starts three nodes on your machine:",
+  unreachable: (node: string) => `Node ${node} is unreachable`,
   missing: (count: number, nodes: string) =>
     `${count === 1 ? `Node ${nodes} is` : `Nodes ${nodes} are`} unreachable. Lists and figures may be incomplete.`,
   noMajority: (node: string) => `Node ${node} has no quorum: it cannot reach a majority of the nodes.`,

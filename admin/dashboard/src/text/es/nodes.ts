@@ -27,6 +27,7 @@ export const nodes: typeof English = {
     "Se cuentan desde el arranque del nodo. Si son frecuentes, la red falla o un nodo está sobrecargado.",
   tryTitle: "Probar un clúster",
   tryText: "Un clúster de tres nodos sigue funcionando si falla un nodo. Este comando arranca tres nodos en su equipo:",
+  unreachable: (node) => `El nodo ${node} está inaccesible`,
   missing: (count, nodes) =>
     `${count === 1 ? `El nodo ${nodes} está inaccesible` : `Los nodos ${nodes} están inaccesibles`}. Las listas y las cifras pueden estar incompletas.`,
   noMajority: (node) => `El nodo ${node} no tiene cuórum: no puede comunicarse con la mayoría de los nodos.`,

@@ -30,6 +30,7 @@ export const nodes: typeof English = {
   tryTitle: "Essayer un cluster",
   tryText:
     "Un cluster de trois nœuds continue de fonctionner si un nœud tombe en panne. Cette commande démarre trois nœuds sur votre machine :",
+  unreachable: (node) => `Le nœud ${node} est injoignable`,
   missing: (count, nodes) =>
     `${count === 1 ? `Le nœud ${nodes} est injoignable` : `Les nœuds ${nodes} sont injoignables`}. Les listes et les chiffres peuvent être incomplets.`,
   noMajority: (node) => `Le nœud ${node} n’a pas de quorum : il ne peut pas joindre la majorité des nœuds.`,
