@@ -89,3 +89,35 @@ test("no page says anything that is not in src/text", () => {
   }
   assert.deepEqual(found, []);
 });
+
+/** Phrases that have crept into the English text, each with the standard wording. */
+const NONSTANDARD = [
+  [/(?<!certificate )\bauthorit(y|ies)\b/i, "certificate authority, or CA"],
+  [/\btexts\b|\ba text\b(?! (file|field|editor))/i, "string"],
+  [/\bpatience\b/i, "timeout"],
+  [/\bon (its|their) way\b/i, "in flight, or sent"],
+  [/\b(mend|cure)(s|d|ed)?\b/i, "fix"],
+  [/\bdo(es)? not answer\b/i, "is unreachable, or is not responding"],
+  [/\bfor each second\b|\b(\d+|clients|messages|points|values|requests) a second\b/i, "per second"],
+  [/\b[Tt]he page [A-Z]/, "the Devices page"],
+  [/\bis no (base64|JSON|number)\b/i, "is not valid"],
+  [/\bmore keys\b/i, "Advanced"],
+  [/\bAPI calls?\b/i, "API request, or endpoint"],
+  [/\bkeep (the )?history of\b/i, "record"],
+  [/\b(make|made) a (board|link|bot)\b/i, "create"],
+  [/\bend(ed)? the link\b/i, "revoke"],
+  [/\btell about\b/i, "include, or notify"],
+  [/^gone$/i, "down"],
+];
+
+test("the English text uses the standard terms", () => {
+  // The source of a function contains all variants of its sentence.
+  const found = texts(en).flatMap(([path, text]) =>
+    NONSTANDARD.flatMap(([phrase, standard]) => {
+      const match = phrase.exec(String(text));
+      return match ? [`${path}: replace "${match[0]}" with: ${standard}`] : [];
+    }),
+  );
+
+  assert.deepEqual(found, []);
+});
