@@ -29,9 +29,14 @@ public record Board(
     @JsonProperty("wide")
     WIDE,
     @JsonProperty("large")
-    LARGE
+    LARGE,
+    /// Part of the card that all compact tiles of a device in one room share.
+    @JsonProperty("compact")
+    COMPACT
   }
 
+  /// @param title can be empty with a `device`: the tile then shows the current names of the device
+  ///   and its entity
   /// @param rangeSeconds of a chart; default: a day
   /// @param aggregate of a chart; default: `mean`
   /// @param timeZone in which the days of the aggregate `increase` begin

@@ -37,10 +37,28 @@ public record BoardValues(Board board, List<Tile> tiles) {
   /// @param deviceClass empty: it has none
   /// @param value as its device reports it; null: that of the history counts
   /// @param control null: it has none, or the caller may not use it. A link never may
+  /// @param source null: the tile shows no discovered device, or the device is no longer announced
   public record Live(
       ValueStatus status,
       String deviceClass,
       @Nullable JsonNode value,
       @Nullable Instant updatedAt,
-      @Nullable DeviceControl control) {}
+      @Nullable DeviceControl control,
+      @JsonInclude(NON_NULL) @Nullable Source source) {
+    public Live(
+        ValueStatus status,
+        String deviceClass,
+        @Nullable JsonNode value,
+        @Nullable Instant updatedAt,
+        @Nullable DeviceControl control) {
+      this(status, deviceClass, value, updatedAt, control, null);
+    }
+  }
+
+  /// The discovered device and entity that a tile shows, with their current names.
+  ///
+  /// @param nameTerms see [DiscoveredDevice.Entity]
+  /// @param batteryLow see [DiscoveredDevice]
+  public record Source(
+      String deviceName, String entityName, List<String> nameTerms, boolean batteryLow) {}
 }

@@ -19,6 +19,7 @@ import tools.jackson.databind.JsonNode;
 /// @param announcedName null: nobody has renamed it
 /// @param status that of the main value that needs a person most, or else its availability
 /// @param problem why its availability cannot be read
+/// @param batteryLow whether it reports a low battery, or a charge of at most 20 %
 public record DiscoveredDevice(
     String id,
     String name,
@@ -34,7 +35,43 @@ public record DiscoveredDevice(
     @JsonInclude(NON_NULL) @Nullable String room,
     @JsonInclude(NON_NULL) @Nullable Boolean hidden,
     @JsonInclude(NON_NULL) @Nullable ValueStatus status,
-    @JsonInclude(NON_NULL) @Nullable String problem) {
+    @JsonInclude(NON_NULL) @Nullable String problem,
+    @JsonInclude(NON_NULL) @Nullable Boolean batteryLow) {
+  public DiscoveredDevice(
+      String id,
+      String name,
+      String model,
+      Availability availability,
+      @Nullable Instant lastSeen,
+      boolean silentSinceStart,
+      @Nullable String clientId,
+      boolean ghost,
+      boolean detached,
+      List<Entity> entities,
+      @Nullable String announcedName,
+      @Nullable String room,
+      @Nullable Boolean hidden,
+      @Nullable ValueStatus status,
+      @Nullable String problem) {
+    this(
+        id,
+        name,
+        model,
+        availability,
+        lastSeen,
+        silentSinceStart,
+        clientId,
+        ghost,
+        detached,
+        entities,
+        announcedName,
+        room,
+        hidden,
+        status,
+        problem,
+        null);
+  }
+
   public DiscoveredDevice(
       String id,
       String name,
@@ -89,6 +126,8 @@ public record DiscoveredDevice(
   /// @param problem why it has no value
   /// @param alarms the titles of those that are active for it
   /// @param control null: it takes no commands, or the caller may not send them
+  /// @param nameTerms the English terms in `name` that Relais chose, like `Switch` in `Switch 2`. A
+  ///   client may translate them. The rest of the name comes from the device
   public record Entity(
       String name,
       String topic,
@@ -105,7 +144,45 @@ public record DiscoveredDevice(
       @JsonInclude(NON_NULL) @Nullable Instant updatedAt,
       @JsonInclude(NON_NULL) @Nullable String problem,
       @JsonInclude(NON_NULL) @Nullable List<String> alarms,
-      @JsonInclude(NON_NULL) @Nullable DeviceControl control) {
+      @JsonInclude(NON_NULL) @Nullable DeviceControl control,
+      @JsonInclude(NON_NULL) @Nullable List<String> nameTerms) {
+    public Entity(
+        String name,
+        String topic,
+        @Nullable String unit,
+        String deviceClass,
+        boolean minor,
+        boolean binary,
+        boolean readable,
+        boolean recordable,
+        @Nullable JsonNode value,
+        @Nullable StoredField history,
+        @Nullable String id,
+        @Nullable ValueStatus status,
+        @Nullable Instant updatedAt,
+        @Nullable String problem,
+        @Nullable List<String> alarms,
+        @Nullable DeviceControl control) {
+      this(
+          name,
+          topic,
+          unit,
+          deviceClass,
+          minor,
+          binary,
+          readable,
+          recordable,
+          value,
+          history,
+          id,
+          status,
+          updatedAt,
+          problem,
+          alarms,
+          control,
+          null);
+    }
+
     public Entity(
         String name,
         String topic,

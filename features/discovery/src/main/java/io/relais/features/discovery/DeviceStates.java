@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -33,6 +34,10 @@ final class DeviceStates {
   private static final long SLEEP_MILLIS_MAX = TimeUnit.HOURS.toMillis(25);
   private static final Set<String> HAZARDS =
       Set.of("moisture", "smoke", "gas", "carbon_monoxide", "problem", "safety");
+  private static final double LOW_BATTERY_PERCENT = 20;
+
+  /// Homie has no device classes, so the IDs of its properties count too.
+  private static final Pattern BATTERY = Pattern.compile("battery(-?(level|low|percent(age)?))?");
 
   /// @param clientId the client that carries its messages
   /// @param seenMillis of its last value; 0: there is none
@@ -177,6 +182,24 @@ final class DeviceStates {
               : status(availability);
     }
     return new OfEntity(status, value, reading.millis(), reading.problem());
+  }
+
+  /// Whether any battery of a device says that it is low, or has little charge left. A voltage says
+  /// neither without the type of the battery.
+  static boolean hasLowBattery(Announced device, CurrentValues values) {
+    for (Entity entity : device.entities()) {
+      JsonNode value =
+          BATTERY.matcher(entity.deviceClass()).matches() ? values.of(entity).value() : null;
+      boolean isNearlyEmpty =
+          value != null
+              && value.isNumber()
+              && entity.unit().equals("%")
+              && value.doubleValue() <= LOW_BATTERY_PERCENT;
+      if (isNearlyEmpty || BooleanNode.TRUE.equals(value)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean isMeasured(Entity entity) {

@@ -16,6 +16,7 @@ import io.relais.rest.Caller;
 import io.relais.telemetry.rule.Unreadable;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -42,12 +43,20 @@ record DeviceViews(
     return new Look(caller);
   }
 
+  /// What all tiles of a device share.
+  ///
+  /// @param hasAlert whether a diagnostic reports an alert, like an overload. It has no tile of its
+  ///   own
+  private record Summary(
+      String name, Availability availability, boolean hasAlert, boolean isBatteryLow) {}
+
   /// Owner: one call of the API.
   final class Look implements TileDevices {
     private final boolean withValues;
     private final boolean withControls;
     private final DeviceRules rules = choices.rules();
     private final CurrentValues values = new CurrentValues(discovery.messages);
+    private final Map<String, Summary> summaries = new HashMap<>(); // by device
     private final Map<String, List<Alarm.Watch>> alarms =
         watches.get().stream().collect(Collectors.groupingBy(one -> one.series().measurement()));
 
@@ -109,7 +118,8 @@ record DeviceViews(
           room.isEmpty() ? null : room,
           choices.of(device).hidden(),
           status,
-          withValues ? problem : null);
+          withValues ? problem : null,
+          DeviceStates.hasLowBattery(device, values));
     }
 
     private DiscoveredDevice.Entity of(
@@ -143,7 +153,8 @@ record DeviceViews(
           instant(state.millis()),
           problem,
           stored == null ? List.of() : alarms(stored),
-          control);
+          control,
+          entity.nameTerms());
     }
 
     private List<String> alarms(StoredField stored) {
@@ -193,13 +204,8 @@ record DeviceViews(
     /// cannot show it another topic.
     private BoardValues.Live of(Board.Tile tile, Announced device, Entity entity) {
       DeviceRules.Found found = rules.find(device, entity);
-      Availability availability = states.of(device, values).availability();
-      DeviceStates.OfEntity state = states.of(entity, availability, values);
-      // A diagnostic alert, like that of an overload, has no tile of its own.
-      boolean hasAlert =
-          device.entities().stream()
-              .filter(one -> one.category() != Entity.Category.MAIN && !one.offAndOn().isEmpty())
-              .anyMatch(one -> states.of(one, availability, values).status() == ValueStatus.HAZARD);
+      Summary summary = summaries.computeIfAbsent(device.id(), unused -> summarize(device));
+      DeviceStates.OfEntity state = states.of(entity, summary.availability, values);
       boolean isStored = found != null && found.isCurrent() && shows(tile, found);
       boolean isLive =
           tile.measurement().isEmpty()
@@ -210,11 +216,23 @@ record DeviceViews(
           !tile.measurement().isEmpty() && !shows(tile, found) && !state.status().isTrouble();
       ValueStatus own = isCutOff ? ValueStatus.STALE : state.status();
       return new BoardValues.Live(
-          hasAlert && !own.isTrouble() ? ValueStatus.HAZARD : own,
+          summary.hasAlert && !own.isTrouble() ? ValueStatus.HAZARD : own,
           entity.deviceClass(),
           isLive ? state.value() : null,
           isCutOff ? null : instant(state.millis()),
-          tile.entity() == null ? null : of(device, entity, state, found).control());
+          tile.entity() == null ? null : of(device, entity, state, found).control(),
+          new BoardValues.Source(
+              summary.name, entity.name(), entity.nameTerms(), summary.isBatteryLow));
+    }
+
+    private Summary summarize(Announced device) {
+      Availability availability = states.of(device, values).availability();
+      boolean hasAlert =
+          device.entities().stream()
+              .filter(one -> one.category() != Entity.Category.MAIN && !one.offAndOn().isEmpty())
+              .anyMatch(one -> states.of(one, availability, values).status() == ValueStatus.HAZARD);
+      return new Summary(
+          choices.name(device), availability, hasAlert, DeviceStates.hasLowBattery(device, values));
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.List;
 /// @param unit empty: it has none
 /// @param offAndOn its two payloads; empty: it is not binary
 /// @param sources the newest value counts
+/// @param nameTerms the parts of the name that Relais chose, and the dashboard may translate
 record Entity(
     String id,
     String name,
@@ -20,7 +21,8 @@ record Entity(
     List<String> offAndOn,
     List<ValueSource> sources,
     List<DeviceCommand> commands,
-    Liveness liveness) {
+    Liveness liveness,
+    List<String> nameTerms) {
   private static final List<String> FIRST =
       List.of(
           "light",
@@ -46,9 +48,24 @@ record Entity(
 
   Entity {
     name = label(name);
+    nameTerms = nameTerms.stream().map(Entity::label).toList();
     unit = label(unit);
     deviceClass = label(deviceClass);
     offAndOn = offAndOn.stream().map(String::strip).toList();
+  }
+
+  /// An entity whose name comes from its device.
+  Entity(
+      String id,
+      String name,
+      String unit,
+      String deviceClass,
+      Category category,
+      List<String> offAndOn,
+      List<ValueSource> sources,
+      List<DeviceCommand> commands,
+      Liveness liveness) {
+    this(id, name, unit, deviceClass, category, offAndOn, sources, commands, liveness, List.of());
   }
 
   /// A text of a device, as people may get it.
@@ -59,10 +76,19 @@ record Entity(
   /// For one of several with the same name. It is called after its path, like `Battery low`, or
   /// else gets its number.
   Entity renamed(int number, boolean byPath) {
-    String other =
-        byPath && !pathWords().isBlank() ? capitalized(pathWords()) : name + " " + number;
+    boolean usesPath = byPath && !pathWords().isBlank();
+    String other = usesPath ? capitalized(pathWords()) : name + " " + number;
     return new Entity(
-        id, other, unit, deviceClass, category, offAndOn, sources, commands, liveness);
+        id,
+        other,
+        unit,
+        deviceClass,
+        category,
+        offAndOn,
+        sources,
+        commands,
+        liveness,
+        usesPath ? List.of(other) : nameTerms);
   }
 
   String pathWords() {

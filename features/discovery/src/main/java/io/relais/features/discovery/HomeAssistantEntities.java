@@ -214,7 +214,8 @@ final class HomeAssistantEntities {
             List.of(offAndOn),
             source.stream().toList(),
             commands.stream().filter(one -> one.action() != Action.LEVEL).toList(),
-            liveness));
+            liveness,
+            config.text("name").isBlank() ? List.of(name) : List.of()));
   }
 
   private void addLevel(String title, Optional<ValueSource> source) {
@@ -228,7 +229,8 @@ final class HomeAssistantEntities {
             List.of(),
             source.stream().toList(),
             commands.stream().filter(one -> one.action() == Action.LEVEL).toList(),
-            liveness));
+            liveness,
+            List.of(title)));
   }
 
   private void addAttribute(String key, String title, String unit, String deviceClass) {
@@ -242,7 +244,8 @@ final class HomeAssistantEntities {
             List.of(),
             source(key + "_topic", key + "_template", "value_template").stream().toList(),
             List.of(),
-            liveness));
+            liveness,
+            List.of(title)));
   }
 
   private void add(Entity entity) {

@@ -132,6 +132,7 @@ final class Homie {
         isBinary ? List.of("false", "true") : List.of(),
         List.of(new ValueSource(topic, "")),
         commands,
-        state);
+        state,
+        attribute.apply("name").isEmpty() ? List.of(name) : List.of());
   }
 }

@@ -50,7 +50,8 @@ record Namespace(@Nullable Mount mount, boolean hasLocalTopics, boolean hasOwnId
         entity.offAndOn(),
         entity.sources().stream().map(this::apply).toList(),
         entity.commands().stream().map(this::apply).toList(),
-        apply(entity.liveness()));
+        apply(entity.liveness()),
+        entity.nameTerms());
   }
 
   private Liveness apply(Liveness liveness) {

@@ -157,6 +157,8 @@ final class Tasmota {
       String power = "Power" + (i + 1);
       String name =
           relays.size() == 1 ? "Switch" : Entity.label(config.text("fn." + i, "Switch " + (i + 1)));
+      List<String> terms =
+          relays.size() == 1 || config.text("fn." + i).isEmpty() ? List.of("Switch") : List.of();
       List<ValueSource> sources = new ArrayList<>();
       (relays.equals(List.of(0)) ? List.of("POWER", key) : List.of(key))
           .forEach(one -> sources.add(source("stat", one, "value")));
@@ -173,9 +175,18 @@ final class Tasmota {
               List.of(
                   command(Action.ON, power, DeviceCommand.fixed(offAndOn.getLast())),
                   command(Action.OFF, power, DeviceCommand.fixed(offAndOn.getFirst()))),
-              will));
+              will,
+              terms));
       if (lights.contains(i) && config.number("lt_st", 0) > 0 && !isFan) {
-        addDimmer(i, lights, relays.size() == 1 ? "Brightness" : name + " brightness");
+        if (relays.size() == 1) {
+          addDimmer(i, lights, "Brightness", List.of("Brightness"));
+        } else {
+          addDimmer(
+              i,
+              lights,
+              name + " brightness",
+              Stream.concat(Stream.of("brightness"), terms.stream()).toList());
+        }
       }
     }
     if (isFan) {
@@ -183,7 +194,7 @@ final class Tasmota {
     }
   }
 
-  private void addDimmer(int relay, List<Integer> lights, String name) {
+  private void addDimmer(int relay, List<Integer> lights, String name, List<String> nameTerms) {
     boolean isSplit = !config.isOn("lk") && config.number("lt_st", 0) >= 4; // into colour and white
     String key =
         config.isOn("so.68")
@@ -195,13 +206,18 @@ final class Tasmota {
       commands.add(
           command(Action.LEVEL, "Power" + (relay + 1), DeviceCommand.fixed(offAndOn.getLast())));
     }
-    add(
-        "POWER" + (relay + 1) + "/level",
-        name,
-        "%",
-        "brightness",
-        states("value_json." + key),
-        commands.toArray(DeviceCommand[]::new));
+    entities.add(
+        new Entity(
+            "POWER" + (relay + 1) + "/level",
+            name,
+            "%",
+            "brightness",
+            Entity.Category.MAIN,
+            List.of(),
+            states("value_json." + key),
+            commands,
+            will,
+            nameTerms));
   }
 
   private void addShutter(int index) {
@@ -250,7 +266,8 @@ final class Tasmota {
               offAndOn,
               isPulse ? List.of(action) : readings(at, action),
               List.of(),
-              new Liveness(will.mode(), will.signals(), 0, isPulse ? 1_000 : 0)));
+              new Liveness(will.mode(), will.signals(), 0, isPulse ? 1_000 : 0),
+              config.text("swn." + index).isEmpty() ? List.of("Switch") : List.of()));
     }
   }
 
@@ -296,7 +313,8 @@ final class Tasmota {
                   "value_json" + at,
                   new ValueSource(sensorsTopic, "{{ value_json.sn" + at + " }}")),
               List.of(),
-              will));
+              will,
+              List.of(quantity)));
     }
   }
 
@@ -331,7 +349,8 @@ final class Tasmota {
             List.of(),
             List.of(source("tele", "STATE", "value_json." + path)),
             List.of(),
-            will));
+            will,
+            List.of(name)));
   }
 
   private void add(
@@ -351,6 +370,7 @@ final class Tasmota {
             List.of(),
             sources,
             List.of(commands),
-            will));
+            will,
+            List.of(name)));
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Board;
+import io.relais.api.BoardValues;
 import io.relais.api.DiscoveredDevice.Availability;
 import io.relais.api.Json;
 import io.relais.api.ValueStatus;
@@ -11,6 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DeviceStatesTest {
   private final Home home = new Home();
@@ -102,6 +105,38 @@ class DeviceStatesTest {
 
     assertThat(requireNonNull(home.views.look(null).of(tile)).status())
         .isEqualTo(ValueStatus.HAZARD);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sensor,%,20,true",
+    "sensor,%,21,false",
+    "sensor,V,3,false",
+    "sensor,%,unknown,false",
+    "binary_sensor,'',ON,true",
+    "binary_sensor,'',OFF,false"
+  })
+  void a_low_battery_marks_its_device_and_the_tiles_of_its_other_values(
+      String platform, String unit, String payload, boolean isLow) {
+    home.retain(
+        """
+        homeassistant/sensor/w/config {"dev": {"ids": "p", "name": "Probe"}, "dev_cla": "power", "stat_t": "w"}
+        homeassistant/%s/b/config {"dev": {"ids": "p"}, "dev_cla": "battery", "unit_of_meas": "%s", "stat_t": "b"}
+        b %s
+        """
+            .formatted(platform, unit, payload));
+    Board.Tile tile =
+        Json.MAPPER.readValue(
+            """
+        {"kind": "value", "title": "", "measurement": "", "field": "", "device": "ha:p", "entity": "sensor/w"}
+        """,
+            Board.Tile.class);
+
+    BoardValues.Live onWall = requireNonNull(home.views.look(null).of(tile));
+
+    assertThat(home.device().batteryLow()).isEqualTo(isLow);
+    assertThat(onWall.source())
+        .isEqualTo(new BoardValues.Source("Probe", "Power", List.of("Power"), isLow));
   }
 
   @Test
