@@ -42,9 +42,11 @@ import org.jspecify.annotations.Nullable;
 /// Limits: [#BOARDS_MAX], each with [#TILES_MAX].
 final class BoardCalls {
   static final int BOARDS_MAX = 50;
-  private static final int TILES_MAX = 200;
+  private static final int TILES_MAX = 1_000;
   private static final int LIST_MAX = 16;
   private static final String BOARD = "/api/v1/boards/{name}";
+  private static final String CURVES_IS =
+      "`false` leaves out charts and sparklines, which makes the request cheap enough to repeat every second. Default: `true`";
   static final String START = "start";
 
   private final DocumentCollection<Board> boards;
@@ -68,7 +70,12 @@ final class BoardCalls {
     boards = new DocumentCollection<>(broker, "boards", Board.class);
     linkHashes = new DocumentCollection<>(broker, "board-links", String.class);
     choices = new DocumentCollection<>(broker, "board-choices", String.class);
-    reader = new BoardReader(history, watches, clock);
+    reader =
+        new BoardReader(
+            history::latestReadings,
+            new BoardCurves(history::curves, history::flushForBoard, clock),
+            watches,
+            clock);
   }
 
   void addTo(Operations operations) {
@@ -78,8 +85,12 @@ final class BoardCalls {
         .by(call -> Pages.of(boards.ids(), call, this::find));
     operations
         .get(BOARD, Role.VIEWER, "Show a board with its values")
+        .query("curves", boolean.class, CURVES_IS)
         .gives(BoardValues.class)
-        .by(call -> reader.read(get(call.path("name")), devices.apply(call.caller())));
+        .by(
+            call ->
+                reader.read(
+                    get(call.path("name")), devices.apply(call.caller()), withCurves(call)));
     operations
         .put(BOARD, Role.OPERATOR, "Create or replace a board")
         .unbounded()
@@ -105,8 +116,13 @@ final class BoardCalls {
     operations
         .open(
             "GET", "/api/v1/wall", "Show the board whose link has the bearer token of this request")
+        .query("curves", boolean.class, CURVES_IS)
         .gives(BoardValues.class)
         .by(this::wall);
+  }
+
+  private static boolean withCurves(Call call) {
+    return call.query("curves") == null || call.flag("curves");
   }
 
   List<Board.Tile> tiles() {
@@ -163,7 +179,24 @@ final class BoardCalls {
 
   private void check(Board.Tile tile, String at, FieldCheck check) {
     check.require(tile.kind() != null, at + "kind", "is missing; write chart or value");
-    text(check, at + "title", tile.title());
+    boolean hasLiveTitle = tile.device() != null && "".equals(tile.title());
+    if (!hasLiveTitle) {
+      text(check, at + "title", tile.title());
+    }
+    boolean isCompact = tile.size() == Board.Size.COMPACT;
+    check
+        .require(
+            !isCompact || (tile.device() != null && tile.kind() == Board.Kind.VALUE),
+            at + "size",
+            "can be compact only for a value of a device")
+        .require(
+            !isCompact || store.hasFormat(ClusterFormats.FIFTH),
+            at + "size",
+            "cannot be compact: " + Store.NOT_FINALIZED)
+        .require(
+            !hasLiveTitle || store.hasFormat(ClusterFormats.FIFTH),
+            at + "title",
+            "cannot be empty: " + Store.NOT_FINALIZED);
     if (tile.device() == null || !"".equals(tile.measurement()) || !"".equals(tile.field())) {
       text(check, at + "measurement", tile.measurement());
       text(check, at + "field", tile.field());
@@ -268,7 +301,7 @@ final class BoardCalls {
     return linkHashes.all().entrySet().stream()
         .filter(one -> one.getValue().equals(hash))
         .findFirst()
-        .map(one -> reader.read(get(one.getKey()), devices.apply(null)))
-        .orElseThrow(() -> ApiException.unauthorized("This link is unknown, or has ended"));
+        .map(one -> reader.read(get(one.getKey()), devices.apply(null), withCurves(call)))
+        .orElseThrow(() -> ApiException.unauthorized("This link is unknown or has been revoked"));
   }
 }

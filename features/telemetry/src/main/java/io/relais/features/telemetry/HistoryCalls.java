@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +44,6 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -251,23 +249,12 @@ final class HistoryCalls {
         series.latest().stream().map(value -> value.column().name()).toList());
   }
 
-  /// The newest value of one field in each series that has it.
-  Stream<LatestValues> latestOf(String measurement, String field, TagFilter tags) {
-    return Stream.ofNullable(byName().get(measurement))
-        .flatMap(one -> one.series().values().stream())
-        .filter(tags::matches)
-        .map(series -> latest(measurement, series))
-        .map(
-            one ->
-                new LatestValues(
-                    measurement,
-                    one.tags(),
-                    one.values().stream()
-                        .filter(value -> value.field().equals(field))
-                        .max(Comparator.comparing(LatestValues.Reading::time))
-                        .stream()
-                        .toList()))
-        .filter(one -> !one.values().isEmpty());
+  /// Reads the unwritten points first, so that none is missed while the history writes it.
+  LatestReadings latestReadings(Set<String> measurements) {
+    return ask(
+        queries ->
+            new LatestReadings(
+                telemetry.unwrittenPoints(measurements::contains), queries.measurements()));
   }
 
   private static LatestValues latest(String measurement, Series series) {

@@ -47,6 +47,7 @@ final class TileStatus {
         known.deviceClass(),
         known.value(),
         known.updatedAt(),
-        known.control());
+        known.control(),
+        known.source());
   }
 }

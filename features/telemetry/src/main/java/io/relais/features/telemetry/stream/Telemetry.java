@@ -11,6 +11,7 @@ import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Trouble;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
+import io.relais.spi.Point;
 import io.relais.storage.Backup;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.StreamState;
@@ -64,6 +65,7 @@ public final class Telemetry implements AutoCloseable {
   private final History history;
   private final String historyAddress;
   private final Follower historyFollower;
+  private final StreamTails tails;
   private final ValueAlarms alarms;
   private final Follower alarmFollower;
   private final Follower republisher;
@@ -110,6 +112,7 @@ public final class Telemetry implements AutoCloseable {
               return repair.look();
             });
     historyFollower.schedule.setWriteInterval(this::commitInterval);
+    tails = new StreamTails(store, keeper.ownHistory());
     alarms =
         new ValueAlarms(
             history.queries()::measurements, store::logTimeMillis, this::alarmLagMillis, clock);
@@ -253,6 +256,19 @@ public final class Telemetry implements AutoCloseable {
   ///   syncs of the store
   public void flushHistory(Predicate<String> isChosen, boolean includesUnsynced) {
     flush(List.of(historyFollower), isChosen, includesUnsynced);
+  }
+
+  /// The newest values that wait for a sync or a commit of the history, by rule. Reading them
+  /// causes neither.
+  ///
+  /// @param isChosen selects rules by name
+  public Map<String, List<Point>> unwrittenPoints(Predicate<String> isChosen) throws IOException {
+    return store.syncDelay().isZero()
+        ? Map.of()
+        : tails.read(
+            historyFollower.rules().stream()
+                .filter(active -> isChosen.test(active.rule().name()))
+                .toList());
   }
 
   /// Brings the history, the sinks and the value alarms up to date for some rules.

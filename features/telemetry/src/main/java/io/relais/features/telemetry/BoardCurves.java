@@ -1,0 +1,236 @@
+package io.relais.features.telemetry;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.api.Board;
+import io.relais.api.BoardValues;
+import io.relais.api.Curves;
+import io.relais.api.LatestValues;
+import io.relais.api.StoredField;
+import io.relais.broker.control.ApiException;
+import io.relais.rest.Times;
+import io.relais.runtime.Clock;
+import io.relais.telemetry.history.Query;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Queries and caches the charts and sparklines of boards. Boards take turns query by query, and
+/// tablets that show the same board share a result.
+///
+/// Owner: any thread that may wait. Limits: about [#POINTS] in a curve. The device cards of a board
+/// have sparklines only if there are at most [#SPARKLINE_CARDS_MAX].
+final class BoardCurves {
+  private static final int POINTS = 150;
+  private static final int SPARKLINE_CARDS_MAX = 60;
+  private static final long DAY_SECONDS = 86_400;
+
+  /// A board counts as open for this long after it was read.
+  private static final long OPEN_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  /// @param problem why the history has no answer
+  record OfTile(
+      List<Curves> curves, @Nullable List<List<Object>> sparkline, @Nullable String problem) {
+    static final OfTile NONE = new OfTile(List.of(), null, null);
+  }
+
+  private record Recent(List<OfTile> tiles, long untilNanos) {}
+
+  private record Sparkline(List<List<Object>> points, long untilMillis) {}
+
+  private final Function<Query, Curves> history;
+  private final BiConsumer<Set<String>, Boolean> flush;
+  private final Clock clock;
+  private final Map<StoredField, Sparkline> sparklines = new ConcurrentHashMap<>();
+  private final Map<Board, CompletableFuture<Recent>> recent = new ConcurrentHashMap<>();
+  private final Map<Board, Long> lastReadNanos = new ConcurrentHashMap<>();
+  private final Semaphore turns = new Semaphore(2, true);
+
+  /// @param flush see [HistoryCalls#flushForBoard]
+  BoardCurves(
+      Function<Query, Curves> history, BiConsumer<Set<String>, Boolean> flush, Clock clock) {
+    this.history = history;
+    this.flush = flush;
+    this.clock = clock;
+  }
+
+  /// @param current the current values of the board's tiles, which decide the kind of each curve
+  List<OfTile> of(Board board, List<BoardValues.Tile> current) {
+    long begun = clock.nanos();
+    recent
+        .values()
+        .removeIf(
+            result ->
+                result.isDone()
+                    && (result.isCompletedExceptionally() || begun - result.join().untilNanos > 0));
+    var own = new CompletableFuture<Recent>();
+    CompletableFuture<Recent> shared = recent.putIfAbsent(board, own);
+    return (shared == null
+            ? own.completeAsync(() -> query(board, current, begun), Runnable::run)
+            : shared)
+        .join()
+        .tiles;
+  }
+
+  private Recent query(Board board, List<BoardValues.Tile> current, long begun) {
+    // A board that stays open must not cause further syncs. Only its first reading forces one.
+    lastReadNanos.values().removeIf(nanos -> begun - nanos > OPEN_NANOS);
+    flush.accept(BoardReader.measurementsOf(board), lastReadNanos.put(board, begun) == null);
+    sparklines.values().removeIf(sparkline -> sparkline.untilMillis < clock.millis());
+
+    Set<String> cardsWithoutSparkline = cardDevices(board);
+    List<OfTile> tiles = new ArrayList<>();
+    for (BoardValues.Tile values : current) {
+      Board.Tile tile = board.tiles().get(tiles.size());
+      boolean hasSparkline =
+          fitsSparkline(tile, values.latest())
+              && (tile.size() != Board.Size.COMPACT
+                  || (isMeasured(values) && cardsWithoutSparkline.remove(tile.device())));
+      tiles.add(
+          tile.measurement().isEmpty() || values.problem() != null
+              ? OfTile.NONE
+              : query(tile, values.latest(), hasSparkline));
+    }
+    // A board that is slow to read is read less often.
+    return new Recent(
+        tiles, begun + Math.max(TimeUnit.SECONDS.toNanos(1), 4 * (clock.nanos() - begun)));
+  }
+
+  /// The devices whose card gets one sparkline.
+  private static Set<String> cardDevices(Board board) {
+    Set<String> devices = new HashSet<>();
+    for (Board.Tile tile : board.tiles()) {
+      if (tile.size() == Board.Size.COMPACT && tile.device() != null) {
+        devices.add(tile.device());
+      }
+    }
+    return devices.size() > SPARKLINE_CARDS_MAX ? new HashSet<>() : devices;
+  }
+
+  private static boolean fitsSparkline(Board.Tile tile, List<LatestValues> latest) {
+    return tile.kind() == Board.Kind.VALUE
+        && tile.size() != Board.Size.SMALL
+        && requireNonNullElse(tile.states(), List.of()).isEmpty()
+        && latest.size() == 1
+        && latest.getFirst().values().getFirst().value().isNumber();
+  }
+
+  /// False for the level of a slider.
+  private static boolean isMeasured(BoardValues.Tile values) {
+    return values.live() == null
+        || !values.live().deviceClass().matches("brightness|position|speed");
+  }
+
+  private OfTile query(Board.Tile tile, List<LatestValues> latest, boolean hasSparkline) {
+    long now = clock.millis();
+    long seconds = requireNonNullElse(tile.rangeSeconds(), DAY_SECONDS);
+    try {
+      return new OfTile(
+          aggregates(tile, latest).stream()
+              .map(aggregate -> curves(tile, aggregate, seconds, now))
+              .toList(),
+          hasSparkline ? sparkline(tile, latest.getFirst().values().getFirst(), now) : null,
+          null);
+    } catch (ApiException e) {
+      return new OfTile(List.of(), null, String.valueOf(e.problem().detail()));
+    }
+  }
+
+  /// One for each curve of a tile.
+  private static List<String> aggregates(Board.Tile tile, List<LatestValues> latest) {
+    if (tile.kind() == Board.Kind.VALUE) {
+      return List.of();
+    }
+    boolean isState =
+        !requireNonNullElse(tile.states(), List.of()).isEmpty()
+            || latest.stream().allMatch(series -> series.values().getFirst().value().isString());
+    if (isState) {
+      return List.of(requireNonNullElse(tile.aggregate(), "last"));
+    }
+    String aggregate = requireNonNullElse(tile.aggregate(), "mean");
+    boolean hasBand = Boolean.TRUE.equals(tile.band()) && !aggregate.matches("increase|sum|count");
+    return hasBand ? List.of(aggregate, "min", "max") : List.of(aggregate);
+  }
+
+  /// The last day, or less if the history is younger. It is cached for a hundredth of its length,
+  /// between 15 seconds and 5 minutes.
+  private List<List<Object>> sparkline(Board.Tile tile, LatestValues.Reading latest, long now) {
+    var key =
+        new StoredField(
+            tile.measurement(), tile.field(), requireNonNullElse(tile.tags(), List.of()));
+    Sparkline known = sparklines.get(key);
+    if (known != null) {
+      return known.points;
+    }
+    List<List<Object>> points = points(tile, "mean", DAY_SECONDS, now);
+    long age = points.isEmpty() ? DAY_SECONDS : (now - millis(points.getFirst())) / 1_000 + 60;
+    long seconds = age < DAY_SECONDS / 8 ? age : DAY_SECONDS;
+    if (seconds < DAY_SECONDS) {
+      points = points(tile, "mean", seconds, now);
+    }
+    // The mean of a state that is stored as 0 and 1 is a value that the device never had.
+    if (isZeroOrOne(latest.value().doubleValue())
+        && points.stream().allMatch(point -> number(point) >= 0 && number(point) <= 1)) {
+      List<List<Object>> states = points(tile, "last", seconds, now);
+      points = states.stream().allMatch(point -> isZeroOrOne(number(point))) ? states : points;
+    }
+    // An empty sparkline fills as soon as the history has written the first values.
+    long cacheMillis = points.isEmpty() ? 15_000 : Math.clamp(10 * seconds, 15_000, 300_000);
+    sparklines.put(key, new Sparkline(points, now + cacheMillis));
+    return points;
+  }
+
+  private static boolean isZeroOrOne(double value) {
+    return value == 0 || value == 1;
+  }
+
+  private static long millis(List<Object> point) {
+    return ((Number) point.getFirst()).longValue();
+  }
+
+  private static double number(List<Object> point) {
+    return point.getLast() instanceof Number number ? number.doubleValue() : Double.NaN;
+  }
+
+  /// Leaves out the value before the range, with which a curve of the aggregate `last` begins.
+  private List<List<Object>> points(Board.Tile tile, String aggregate, long seconds, long now) {
+    Curves curves = curves(tile, aggregate, seconds, now);
+    long firstMillis = now - 1_000 * seconds - curves.stepMillis();
+    return curves.series().stream()
+        .flatMap(curve -> curve.points().stream())
+        .filter(point -> millis(point) >= firstMillis)
+        .toList();
+  }
+
+  private Curves curves(Board.Tile tile, String aggregate, long seconds, long nowMillis) {
+    long stepMillis =
+        aggregate.equals("increase")
+            ? 1_000 * (seconds > 3 * DAY_SECONDS ? DAY_SECONDS : seconds > 3_600 ? 3_600 : 60)
+            : Query.stepFor(1_000 * seconds * 600 / POINTS);
+    turns.acquireUninterruptibly();
+    try {
+      return history.apply(
+          new Query(
+              tile.measurement(),
+              tile.field(),
+              BoardReader.tagsOf(tile),
+              nowMillis - 1_000 * seconds,
+              nowMillis,
+              aggregate,
+              stepMillis,
+              Times.zone("timeZone", tile.timeZone()),
+              aggregate.equals("last")));
+    } finally {
+      turns.release();
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.relais.features.telemetry.stream;
+
+import io.relais.cluster.Lane;
+import io.relais.cluster.Store;
+import io.relais.features.telemetry.imports.ImportedPoints;
+import io.relais.spi.Point;
+import io.relais.storage.StreamBlock;
+import io.relais.storage.StreamState;
+import io.relais.telemetry.rule.Arrival;
+import io.relais.telemetry.rule.Decoded;
+import io.relais.telemetry.rule.PointReader;
+import io.relais.telemetry.rule.Unreadable;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Reads the newest values from the end of the rules' streams, where messages wait for the next
+/// sync before the history gets them. Reading causes no sync, so a power cut can lose these values:
+/// they may be shown, but must not be stored.
+///
+/// Owner: its lock, whose holder waits for the store for up to [#TIMEOUT_SECONDS]. Limits: for each
+/// rule, a call reads the newest [#MESSAGES_MAX] messages, and [#VALUES_MAX] values are kept.
+final class StreamTails {
+  private static final int MESSAGES_MAX = 5_000;
+  private static final int VALUES_MAX = 10_000;
+  private static final long PAGE_BYTES = 2 << 20;
+  private static final long TIMEOUT_SECONDS = 2;
+
+  private record SeriesField(SortedMap<String, String> tags, String field) {}
+
+  /// @param point has one field
+  private record Value(Point point, long offset) {}
+
+  private static final class Tail {
+    final ActiveRule active;
+    final PointReader reader;
+    final LinkedHashMap<SeriesField, Value> values = new LinkedHashMap<>(); // oldest first
+    long nextOffset;
+
+    Tail(ActiveRule active) {
+      this.active = active;
+      reader = new PointReader(active.rule(), active.libraries());
+    }
+  }
+
+  private final Store store;
+  private final Lane lane;
+  private final String historyKey;
+  private final Map<Long, Tail> tails = new HashMap<>(); // by stream
+
+  /// @param historyKey the name of this node's history among the followers of a stream
+  StreamTails(Store store, String historyKey) {
+    this.store = store;
+    this.historyKey = historyKey;
+    lane = store.lane(Runnable::run);
+  }
+
+  /// The newest value of each series and field that the history has not written yet, by rule.
+  synchronized Map<String, List<Point>> read(List<ActiveRule> rules) throws IOException {
+    tails.entrySet().removeIf(tail -> historyOffset(tail.getKey()) >= tail.getValue().nextOffset);
+    Map<Long, CompletableFuture<List<StreamBlock>>> pages = new HashMap<>();
+    for (ActiveRule active : rules) {
+      StreamState stream = store.streams().get(active.rule().name());
+      if (stream != null && historyOffset(stream.id()) < stream.next()) {
+        pages.put(stream.id(), requestPage(active, stream));
+      }
+    }
+    lane.flush();
+
+    Map<String, List<Point>> points = new HashMap<>();
+    for (Map.Entry<Long, Tail> entry : tails.entrySet()) {
+      CompletableFuture<List<StreamBlock>> page = pages.get(entry.getKey());
+      if (page != null) {
+        Tail tail = entry.getValue();
+        await(page)
+            .forEach(block -> block.entries().forEach(next -> add(tail, entry.getKey(), next)));
+        long written = historyOffset(entry.getKey());
+        tail.values.values().removeIf(value -> value.offset < written);
+        points.put(
+            tail.active.rule().name(), tail.values.values().stream().map(Value::point).toList());
+      }
+    }
+    return points;
+  }
+
+  /// @return the highest number if the history does not follow the stream
+  private long historyOffset(long streamId) {
+    StreamState stream = store.streams().withId(streamId);
+    StreamState.Position position = stream == null ? null : stream.followers().get(historyKey);
+    return position == null ? Long.MAX_VALUE : position.offset();
+  }
+
+  private CompletableFuture<List<StreamBlock>> requestPage(ActiveRule active, StreamState stream) {
+    Tail tail =
+        tails.compute(
+            stream.id(),
+            (unused, known) ->
+                known != null && known.active.equals(active) ? known : new Tail(active));
+    long firstWanted = Math.max(historyOffset(stream.id()), stream.next() - MESSAGES_MAX);
+    tail.nextOffset = Math.max(tail.nextOffset, firstWanted);
+    var page = new CompletableFuture<List<StreamBlock>>();
+    if (tail.nextOffset < stream.next()) {
+      lane.readSyncedStream(stream.id(), tail.nextOffset, PAGE_BYTES, page::complete);
+    } else {
+      page.complete(List.of());
+    }
+    return page;
+  }
+
+  private static List<StreamBlock> await(CompletableFuture<List<StreamBlock>> page)
+      throws IOException {
+    try {
+      return page.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the request was interrupted", e);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IOException("the store did not respond within " + TIMEOUT_SECONDS + " seconds", e);
+    }
+  }
+
+  private void add(Tail tail, long streamId, StreamBlock.Entry entry) {
+    if (entry.offset() < tail.nextOffset) {
+      return;
+    }
+    tail.nextOffset = entry.offset() + 1;
+    for (Point point : pointsOf(tail.reader, streamId, entry)) {
+      for (Point.Field field : point.fields()) {
+        var key = new SeriesField(point.tags(), field.name());
+        Value known = tail.values.get(key);
+        if (known == null || known.point.timeNanos() <= point.timeNanos()) {
+          var single = new Point(point.timeNanos(), point.tags(), List.of(field));
+          tail.values.putLast(key, new Value(single, entry.offset()));
+        }
+        if (tail.values.size() > VALUES_MAX) {
+          tail.values.pollFirstEntry();
+        }
+      }
+    }
+  }
+
+  private List<Point> pointsOf(PointReader reader, long streamId, StreamBlock.Entry entry) {
+    if (DeletionEntry.isIn(entry.message()) || ImportedPoints.isIn(entry.message())) {
+      return List.of();
+    }
+    try {
+      Arrival arrival = Arrival.of(entry, streamId, store.births());
+      Decoded payload = reader.admit(arrival);
+      return payload == null ? List.of() : reader.read(arrival, payload, false).points();
+    } catch (Unreadable reportedByTheHistory) {
+      // The history's follower reads the same message later, and counts it as a rule failure.
+      return List.of();
+    }
+  }
+}
