@@ -1,33 +1,32 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { call } from "../../api/call";
-import { useAction, useAsked } from "../../api/use";
+import { all, useAction, useAsked } from "../../api/use";
 import { at, go } from "../../route";
 import { t } from "../../text";
-import { Dialog, FormActions, Notice, Problem, TextField, toast, Unanswered } from "../../ui";
+import { num } from "../../text/format";
+import { Dialog, FormActions, Notice, Problem, TextField, Unanswered } from "../../ui";
 import { DeclaredWarning } from "../declared";
-import { tilesOf } from "./layout";
+import { TILES_MAX, withDevices } from "./layout";
 import { submitting } from "./submitting";
-
-const TILES_MAX = 200;
 
 /** Generates a board from the devices that match `filter`. */
 export function BoardDialog({ filter, onClose }: { filter: string; onClose: () => void }): JSX.Element {
   const words = t().boards;
   const [typed, setTyped] = useState(words.firstBoard);
-  const query = { filter, visible: true, order: "trouble", limit: TILES_MAX };
-  const asked = useAsked((signal) => call("GET /discovery/devices", { query, signal }), []);
-  const proposed = tilesOf(asked.data?.items ?? []);
+  const query = { filter, visible: true };
+  const asked = useAsked(
+    (signal) =>
+      all((page) => call("GET /discovery/devices", { query: { ...query, ...page }, signal }), Infinity, signal),
+    [],
+  );
+  const boards = useAsked((signal) => call("GET /boards", { signal }), []);
+  const name = typed.trim();
+  const devices = asked.data?.items ?? [];
+  const proposed = withDevices(boards.data?.items.find((board) => board.name === name)?.tiles ?? [], devices);
   const saving = useAction(async () => {
-    const name = typed.trim();
-    const before = (await call("GET /boards")).items.find((one) => one.name === name)?.tiles ?? [];
-    const added = proposed.filter(
-      (tile) => !before.some((one) => one.device === tile.device && one.entity === tile.entity),
-    );
-    await call("PUT /boards/{name}", { path: { name }, body: { tiles: [...before, ...added].slice(0, TILES_MAX) } });
-    if (before.length + added.length > TILES_MAX || asked.data?.next) {
-      toast(words.boardFull);
-    }
+    const before = (await call("GET /boards")).items.find((board) => board.name === name)?.tiles ?? [];
+    await call("PUT /boards/{name}", { path: { name }, body: { tiles: withDevices(before, devices).tiles } });
     go(at("/boards/:name", { name }));
   });
   const lacksHistory = asked.data?.items.some((device) =>
@@ -39,10 +38,18 @@ export function BoardDialog({ filter, onClose }: { filter: string; onClose: () =
         <p>{words.makeBoardText}</p>
         <Unanswered of={asked} known={!!asked.data} />
         {lacksHistory && <Notice tone="warn">{words.lacksHistory}</Notice>}
+        {proposed.omittedDevices > 0 && (
+          <Notice tone="warn">{words.boardFull(num(TILES_MAX), num(proposed.omittedDevices))}</Notice>
+        )}
         <TextField label={words.board} hint={words.boardHint} value={typed} onInput={setTyped} required />
-        <DeclaredWarning kind="boards" name={typed.trim()} />
+        <DeclaredWarning kind="boards" name={name} />
         {saving.failure && <Problem of={saving.failure} />}
-        <FormActions onCancel={onClose} verb={t().common.save} busy={saving.busy} disabled={proposed.length === 0} />
+        <FormActions
+          onCancel={onClose}
+          verb={t().common.save}
+          busy={saving.busy}
+          disabled={!asked.data || proposed.tiles.length === 0}
+        />
       </form>
     </Dialog>
   );

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { Link, Pencil, Trash2 } from "lucide";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { Link, Pencil, Plus, Trash2 } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
 import type { Board, BoardTile } from "../../api/types";
@@ -10,22 +10,33 @@ import { go } from "../../route";
 import { t } from "../../text";
 import { Button, Card, CheckField, Command, confirm, cut, Name, Notice, Page, Problem, Unanswered } from "../../ui";
 import { DeclaredWarning } from "../declared";
+import { curveKey, tileTitle, withCurves } from "./cards";
 import { Grip } from "./grip";
 import { Health } from "./health";
-import { byRoom, moved } from "./layout";
+import { cardsOf, moved } from "./layout";
 import { QrCode } from "./qr-code";
-import { TileDialog } from "./tile-form";
-import { REFRESH_MILLIS, Tiles } from "./tiles";
+import { NewTile, TileDialog } from "./tile-form";
+import { type Actions, CURVES_MILLIS, Tiles, VALUES_MILLIS } from "./tiles";
 import "./home.css";
 
 export default function BoardPage({ name = "" }: Record<string, string>): JSX.Element {
   const words = t().boards;
   const path = { name };
-  const asked = useAsked((signal) => call("GET /boards/{name}", { path, signal }), [name], REFRESH_MILLIS);
+  const asked = useAsked((signal) => call("GET /boards/{name}", { path, query: { curves: false }, signal }), [name], VALUES_MILLIS);
+  const curves = useAsked((signal) => call("GET /boards/{name}", { path, signal }), [name], CURVES_MILLIS);
+  const [isAdding, setAdding] = useState(false);
   const [isEditing, setEditing] = useState(false);
   const [open, setOpen] = useState(-1);
   const board = asked.data?.board;
   const tiles = board?.tiles ?? [];
+  // A tile that was added or changed should not wait for the next regular request.
+  const drawn = new Set(curves.data?.board.tiles.map(curveKey));
+  const undrawn = curves.data ? tiles.map(curveKey).filter((key) => !drawn.has(key)).join() : "";
+  useEffect(() => {
+    if (undrawn) {
+      curves.refresh();
+    }
+  }, [undrawn]);
   const save = async (part: Partial<Board>): Promise<void> => {
     await call("PUT /boards/{name}", { path, body: { tiles, ...part } });
     asked.refresh();
@@ -38,36 +49,80 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
       go("/boards");
     }
   };
-  // The focus follows a tile to its new place.
+  // The focus follows a card to its new place.
   const focused = useRef(-1);
   useLayoutEffect(() => {
     document.querySelector<HTMLElement>(`[data-tile="${focused.current}"] .home-grip`)?.focus();
     focused.current = -1;
   }, [JSON.stringify(tiles)]);
-  const move = (of: BoardTile, target: BoardTile | undefined): void => {
-    if (target) {
-      const next = moved(tiles, of, target);
-      focused.current = next.findIndex((one) => !tiles.includes(one));
-      void change.run({ tiles: next });
+  const cards = cardsOf(tiles);
+  const positions = new Map(cards.map(([first], position) => [first, position]));
+  const move = (from: number, to: number): void => {
+    if (cards[to]) {
+      const next = moved(tiles, from, to);
+      focused.current = next.position;
+      void change.run({ tiles: next.tiles });
     }
   };
-  const shown = byRoom(tiles);
-  const actions = (of: BoardTile): JSX.Element => (
-    <div class="row home-foot">
-      <Grip onStep={(by) => move(of, shown[shown.indexOf(of) + by])} onDrop={(index) => move(of, tiles[index])} />
-      <Button icon={Pencil} label={words.editTile} onClick={() => setOpen(tiles.indexOf(of))} />
-      <Button icon={Trash2} label={words.removeTile} onClick={() => void change.run({ tiles: tiles.filter((one) => one !== of) })} />
-    </div>
+  const removeTiles = (removed: readonly BoardTile[]): void => void change.run({ tiles: tiles.filter((kept) => !removed.includes(kept)) });
+  const tileButtons = (of: BoardTile): JSX.Element => (
+    <>
+      <Button small icon={Pencil} label={words.editTile} onClick={() => setOpen(tiles.indexOf(of))} />
+      <Button small icon={Trash2} label={words.removeTile} onClick={() => removeTiles([of])} />
+    </>
+  );
+  const actions: Actions = {
+    ofCompactTile: tileButtons,
+    ofCard: (card) => {
+      const [first] = card;
+      const position = positions.get(first) ?? 0;
+      return (
+        <div class="row home-foot">
+          <Grip onStep={(by) => move(position, position + by)} onDrop={(target) => move(position, target)} />
+          {first && first.size !== "compact" ? (
+            tileButtons(first)
+          ) : (
+            <Button small onClick={() => removeTiles(card)}>
+              {words.removeCard}
+            </Button>
+          )}
+        </div>
+      );
+    },
+  };
+  // Drawing hundreds of cards is expensive, so it happens only when a response arrives, not when a request starts.
+  const shownTiles = useMemo(
+    () => asked.data && <Tiles of={withCurves(asked.data, curves.data)} isCurrent={!asked.failure} refresh={() => asked.refresh()} actions={isEditing ? actions : undefined} />,
+    [asked.data, curves.data, !asked.failure, isEditing, words],
   );
   const tile = tiles[open];
+  const values = asked.data?.tiles[open];
+  /** A new room applies to the whole card, so that the card stays in one piece. */
+  const saveTile = (next: BoardTile): Promise<void> => {
+    const card = next.size === "compact" ? cards.find((members) => !!tile && members.includes(tile)) : undefined;
+    return save({ tiles: tiles.map((other) => (card?.includes(other) ? { ...other, room: next.room } : other)).with(open, next) });
+  };
   return (
     <Page
       title={t().frame.pages.boards}
       name={<Name of={name} />}
-      actions={board && may("operator") && <Button icon={Pencil} label={t().common.edit} pressed={isEditing} onClick={() => setEditing(!isEditing)} />}
+      actions={
+        board &&
+        may("operator") && (
+          <>
+            {(isEditing || tiles.length === 0) && (
+              <Button kind="primary" icon={Plus} onClick={() => setAdding(true)}>
+                {words.addTile}
+              </Button>
+            )}
+            <Button icon={Pencil} label={t().common.edit} pressed={isEditing} onClick={() => setEditing(!isEditing)} />
+          </>
+        )
+      }
     >
       {board?.start && !isEditing && <Health />}
       <Unanswered of={asked} known={!!board} />
+      {board && !asked.failure && curves.failure && <Notice tone="warn">{words.oldCurves}</Notice>}
       {change.failure && <Problem of={change.failure} />}
       {isEditing && warning}
       {board && isEditing && (
@@ -83,9 +138,12 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
           </div>
         </Card>
       )}
-      {asked.data && <Tiles of={asked.data} isCurrent={!asked.failure} refresh={() => asked.refresh()} actions={isEditing ? actions : undefined} />}
-      {board && (isEditing || tiles.length === 0) && <p class="quiet">{words.howToAdd}</p>}
-      {tile && <TileDialog of={tile} title={words.editTile} onSave={(next) => save({ tiles: tiles.with(open, next) })} onClose={() => setOpen(-1)} />}
+      {shownTiles}
+      {board && tiles.length === 0 && <p class="quiet">{words.noTiles}</p>}
+      {isAdding && <NewTile board={tiles} onSave={(added) => save({ tiles: [...tiles, added] })} onClose={() => setAdding(false)} />}
+      {tile && values && (
+        <TileDialog of={tile} title={words.editTile} defaultTitle={tileTitle({ tile: { ...tile, title: "" }, values })} onSave={saveTile} onClose={() => setOpen(-1)} />
+      )}
     </Page>
   );
 }

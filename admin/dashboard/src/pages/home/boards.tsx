@@ -28,7 +28,7 @@ export default function Boards(): JSX.Element {
                 <Name of={one.name} />
               </A>
             </h2>
-            <p class="quiet small">{cut(one.tiles.map((tile) => tile.title).join(", "), 120)}</p>
+            <p class="quiet small">{cut([...new Set(one.tiles.map((tile) => tile.title || tile.room))].filter(Boolean).join(", "), 120)}</p>
             <div class="row">
               {one.start && <Badge tone="accent">{words.startPage}</Badge>}
               {one.shared && <Badge>{words.link}</Badge>}

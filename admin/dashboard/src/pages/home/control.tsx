@@ -93,7 +93,7 @@ export function Control({ of, device, entity, name, state, refresh }: Props): JS
         </div>
       )}
       {waiting && (
-        <p class={waiting.isLate ? "home-flag" : "quiet small"} role="status">
+        <p class={waiting.isLate ? "home-pending home-flag" : "home-pending small"} role="status">
           {waiting.isLate ? words.noAnswer : words.waiting}
         </p>
       )}

@@ -2,15 +2,16 @@ import type { JSX } from "preact";
 import { House } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
-import type { DiscoveredDevice } from "../../api/types";
+import type { DiscoveredDevice, DiscoveredDeviceEntity } from "../../api/types";
 import { useAsked, usePaged } from "../../api/use";
 import { at, query, setQuery } from "../../route";
 import { t } from "../../text";
-import { A, Ago, Button, cut, Empty, Name, SearchField, Unanswered } from "../../ui";
-import { ClassIcon } from "./class-icon";
-import { grouped } from "./layout";
+import { A, Button, cut, Empty, Name, SearchField, Unanswered } from "../../ui";
+import { CardHead, type Figure, Figures } from "./card-parts";
+import { byRoom, grouped } from "./layout";
 import { HomeActions } from "./home-actions";
-import { reading, statesOf, translated } from "./readings";
+import { entityName, reading, statesOf, translated } from "./readings";
+import { PackedRooms } from "./rooms";
 import { cardClass, type Condition, Flags, isOld, urgency } from "./status";
 import "./home.css";
 
@@ -35,41 +36,35 @@ function DeviceCard({ of, isCurrent }: { of: DiscoveredDevice; isCurrent: boolea
     .filter((one) => urgency(one) === 2 || (!one.minor && (one.value !== null || one.status === "missing")))
     .toSorted((one, other) => urgency(other) - urgency(one))
     .slice(0, VALUES_SHOWN);
-  const first = shown[0] ?? of.entities[0];
+  const figureOf = (entity: DiscoveredDeviceEntity): Figure => ({
+    label: entityName(entity),
+    text: cut(reading(translated(entity.value, entity.deviceClass), entity.unit, statesOf(entity)), 30),
+    isOld: isOld(entity) || !isCurrent,
+  });
+  const states = shown.filter((entity) => entity.binary || entity.deviceClass === "cover");
+  const main = states.length === 1 ? states[0] : undefined;
+  const cause = of.entities.find((entity) => entity.status === of.status && entity.updatedAt);
+  const first = main ?? shown[0] ?? of.entities[0];
   return (
     <li class={`${cardClass(conditionOf(of))} home-device`}>
-      <ClassIcon of={first?.deviceClass} isOn={first?.value === true && !isOld(first)} />
-      <div>
-        <div class="home-line">
-          <strong>
-            <DeviceLink of={of} />
-          </strong>
-          <span class="quiet small">{of.lastSeen ? <Ago of={of.lastSeen} /> : t().values.noValueYet}</span>
-        </div>
-        <p class="home-values">
-          {shown.map((one) => (
-            <span key={one.id} class={isOld(one) || !isCurrent ? "home-old" : undefined} title={cut(one.name)}>
-              <span class={!!one.unit || shown.length === 1 ? "hidden-text" : "quiet small"}>{cut(one.name, 20)} </span>
-              {cut(reading(translated(one.value, one.deviceClass), one.unit, statesOf(one)), 30)}
-            </span>
-          ))}
-        </p>
-        <Flags of={conditionOf(of)} />
-        {of.detached && <p class="home-flag">{t().home.detached}</p>}
-        {of.silentSinceStart && <p class="quiet small">{t().home.silentSinceStart}</p>}
-      </div>
+      <CardHead
+        deviceClass={first?.deviceClass}
+        isOn={first?.value === true && !isOld(first) && isCurrent}
+        name={<DeviceLink of={of} />}
+        state={main && figureOf(main)}
+        isBatteryLow={!!of.batteryLow}
+      />
+      <Flags of={conditionOf(of)} since={cause?.updatedAt ?? of.lastSeen} />
+      <Figures of={shown.filter((entity) => entity !== main).map(figureOf)} />
+      {!of.lastSeen && <p class="quiet small">{t().values.noValueYet}</p>}
+      {of.detached && <p class="home-flag">{t().home.detached}</p>}
+      {of.silentSinceStart && <p class="quiet small">{t().home.silentSinceStart}</p>}
     </li>
   );
 }
 
-function Cards({ of, isCurrent }: { of: readonly DiscoveredDevice[]; isCurrent: boolean }): JSX.Element {
-  return (
-    <ul class="home-cards">
-      {of.map((one) => (
-        <DeviceCard key={one.id} of={one} isCurrent={isCurrent} />
-      ))}
-    </ul>
-  );
+function cardsOf(devices: readonly DiscoveredDevice[], isCurrent: boolean): JSX.Element[] {
+  return devices.map((device) => <DeviceCard key={device.id} of={device} isCurrent={isCurrent} />);
 }
 
 export function DevicesAtAGlance(): JSX.Element | null {
@@ -77,7 +72,7 @@ export function DevicesAtAGlance(): JSX.Element | null {
   const { data, failure } = useAsked((signal) => call("GET /discovery/devices", { query: wanted, signal }), [], 5_000);
   return !data?.items.length ? null : (
     <>
-      <Cards of={data.items} isCurrent={!failure} />
+      <ul class="home-cards">{cardsOf(data.items, !failure)}</ul>
       {data.next && <A href="/devices">{t().home.allDevices}</A>}
     </>
   );
@@ -88,10 +83,13 @@ export function NamedDevices(): JSX.Element {
   const words = t().home;
   const filter = query("name");
   const wanted = { filter, order: "trouble", visible: !filter };
-  const devices = usePaged((page, signal) => call("GET /discovery/devices", { query: { ...page, ...wanted }, signal }), [filter], 3_000);
+  const devices = usePaged((page, signal) => call("GET /discovery/devices", { query: { ...page, ...wanted }, signal }), [filter], 2_000);
   // The node has put silent strangers last, so only the first ones need attention.
   const calm = devices.items.findIndex((one) => urgency(conditionOf(one)) === 0 && !one.detached);
-  const groups = grouped(devices.items, (one, index) => (calm < 0 || index < calm ? t().values.attention : (one.room ?? words.noRoom)));
+  const troubled = new Set(calm < 0 ? devices.items : devices.items.slice(0, calm));
+  const groups = grouped([...troubled, ...byRoom(devices.items).filter((device) => !troubled.has(device))], (device) =>
+    troubled.has(device) ? t().values.attention : (device.room ?? words.noRoom),
+  );
   return (
     <>
       <div class="row">
@@ -104,12 +102,16 @@ export function NamedDevices(): JSX.Element {
           {!filter && <p>{words.noDevicesText}</p>}
         </Empty>
       )}
-      {[...groups].map(([title, members]) => (
-        <section class="stack-s" key={title}>
-          {(groups.size > 1 || title !== words.noRoom) && <h2 class="home-room">{cut(title)}</h2>}
-          <Cards of={members} isCurrent={!devices.failure} />
-        </section>
-      ))}
+      <PackedRooms
+        rooms={[...groups].map(([title, members]) => ({
+          key: title,
+          title,
+          isTitleHidden: groups.size === 1 && title === words.noRoom,
+          cells: members.length,
+          hasWideCard: false,
+          cards: cardsOf(members, !devices.failure),
+        }))}
+      />
       {devices.hasMore && <Button onClick={() => devices.more()}>{t().common.more}</Button>}
     </>
   );

@@ -10,7 +10,7 @@ const EDGE_PIXELS = 80;
 
 type Props = { onStep: (by: number) => void; onDrop: (index: number) => void };
 
-/** Moves its tile with a mouse, a finger or the arrow keys. The browser's own dragging knows no finger. */
+/** Moves its card with a mouse, a finger or the arrow keys. The browser's own dragging knows no finger. */
 export function Grip({ onStep, onDrop }: Props): JSX.Element {
   const drag = useRef<{ tile: HTMLElement; x: number; y: number; over?: Element } | null>(null);
   const move = (event: PointerEvent): void => {
@@ -35,7 +35,7 @@ export function Grip({ onStep, onDrop }: Props): JSX.Element {
   return (
     <button
       type="button"
-      class="button button-icon home-grip"
+      class="button button-icon button-small home-grip"
       aria-label={t().boards.move}
       title={t().boards.move}
       onPointerDown={(event) => {

@@ -1,21 +1,19 @@
 import type { JSX } from "preact";
+import { cut } from "../../ui";
+import { type Point, sparklinePaths } from "./sparkline-path";
 import "./home.css";
 
-/** A curve without axes. It ends at the present, so that of a silent sensor ends early. */
-export function Sparkline({ of }: { of: readonly (readonly [millis: number, value: number])[] }): JSX.Element | null {
-  const [first, second] = of;
-  if (!first || !second) {
+/** A curve without axes. `label` names its value on a card that has several. */
+export function Sparkline({ of, label }: { of: readonly Point[]; label?: string }): JSX.Element | null {
+  if (of.length < 2) {
     return null;
   }
-  const values = of.map(([, value]) => value);
-  const high = Math.max(...values);
-  const span = high - Math.min(...values);
-  const length = Math.max(Date.now(), ...of.map(([millis]) => millis)) - first[0];
-  const points = of.map(([millis, value]) => `${(100 * (millis - first[0])) / length},${span ? (100 * (high - value)) / span : 50}`);
+  const { line, area } = sparklinePaths(of, Date.now());
   return (
-    <div class="home-sparkline">
+    <div class="home-sparkline" title={label && cut(label)}>
       <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
-        <polyline points={points.join(" ")} vector-effect="non-scaling-stroke" />
+        <path class="home-sparkline-area" d={area} />
+        <path d={line} vector-effect="non-scaling-stroke" />
       </svg>
     </div>
   );

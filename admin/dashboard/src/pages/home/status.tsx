@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { BellRing, CircleHelp, ClockAlert, Moon, TriangleAlert, WifiOff } from "lucide";
 import type { BoardValuesLive } from "../../api/types";
 import { t } from "../../text";
-import { cut, Icon } from "../../ui";
+import { Ago, cut, Icon } from "../../ui";
 import "./home.css";
 
 export type Status = BoardValuesLive["status"];
@@ -35,8 +35,8 @@ export function cardClass(of: Condition): string {
   return `card home-card ${["", "is-failing", "is-alarm"][urgency(of)] ?? ""}`;
 }
 
-/** Says in words and with an icon what the colour of a card says. */
-export function Flags({ of }: { of: Condition }): JSX.Element {
+/** Says in words and with an icon what the colour of a card says. Only a status other than "ok" shows `since`. */
+export function Flags({ of, since }: { of: Condition; since?: string | null | undefined }): JSX.Element {
   const status = of.status ?? "unknown";
   const icon = ICONS[status];
   return (
@@ -49,6 +49,12 @@ export function Flags({ of }: { of: Condition }): JSX.Element {
       {icon && (
         <p class={urgency(of) > 0 ? "home-flag" : "quiet small"}>
           <Icon of={icon} /> {t().values.statuses[status]}
+          {since && (
+            <span class="home-since">
+              {" · "}
+              <Ago of={since} />
+            </span>
+          )}
         </p>
       )}
     </>

@@ -11,10 +11,12 @@ import { Button, CheckField, cut, Dialog, FormActions, Problem, SelectField, Tex
 import { DeclaredWarning } from "../declared";
 import { numberOf } from "../telemetry/draft";
 import { LENGTHS, localZone, type Range } from "../telemetry/view";
-import { sizeOf } from "./layout";
+import { fitted, sizeOf } from "./layout";
 import { submitting } from "./submitting";
+import { TilePicker } from "./tile-picker";
 import { marksOf } from "../telemetry/marks";
 
+const SIZES = ["compact", "small", "medium", "wide", "large"] as const;
 const STALE_SECONDS = [60, 900, 7_200, 2 * 86_400, 40 * 86_400];
 
 /** A chart of the history as a tile. */
@@ -26,12 +28,14 @@ export function charting(aggregate: string, range: Range): Pick<BoardTile, "kind
 type DialogProps = {
   of: BoardTile;
   title: string;
+  /** What the tile of a device shows while it has no title of its own. */
+  defaultTitle: string;
   children?: ComponentChildren;
   onSave: (tile: BoardTile) => Promise<void>;
   onClose: () => void;
 };
 
-export function TileDialog({ of, title, children, onSave, onClose }: DialogProps): JSX.Element {
+export function TileDialog({ of, title, defaultTitle, children, onSave, onClose }: DialogProps): JSX.Element {
   const words = t().boards;
   const [tile, setTile] = useState(of);
   const [lines, setLines] = useState((of.thresholds ?? []).join("; "));
@@ -47,19 +51,25 @@ export function TileDialog({ of, title, children, onSave, onClose }: DialogProps
     <Dialog title={title} onClose={onClose}>
       <form class="form" onSubmit={submitting(() => saving.run())}>
         {children}
-        <TextField label={words.title} value={tile.title} onInput={(text) => set({ title: text })} required />
+        <TextField
+          label={words.title}
+          value={tile.title}
+          placeholder={tile.device ? cut(defaultTitle) : undefined}
+          onInput={(text) => set({ title: text })}
+          required={!tile.device}
+        />
         <div class="grid-2">
           <SelectField
             label={words.showAs}
             value={tile.kind}
             options={[["value", words.kinds.value], ["chart", words.kinds.chart]]}
-            onChange={(kind) => set({ kind })}
+            onChange={(kind) => set({ kind, size: tile.size === "compact" ? null : tile.size })}
           />
           <TextField label={words.unit} value={tile.unit ?? ""} onInput={(unit) => set({ unit: unit || null })} />
           <SelectField
             label={words.size}
             value={sizeOf(tile)}
-            options={(["small", "medium", "wide", "large"] as const).map((one) => [one, words.sizes[one]] as const)}
+            options={SIZES.filter((size) => size !== "compact" || (!!tile.device && tile.kind === "value")).map((one) => [one, words.sizes[one]] as const)}
             onChange={(size) => set({ size })}
           />
           <TextField label={t().home.room} value={tile.room ?? ""} onInput={(room) => set({ room: room || null })} />
@@ -127,11 +137,28 @@ function Adding({ of, stored, onClose }: AddProps & { onClose: () => void }): JS
     await call("PUT /boards/{name}", { path: { name }, body: { tiles: [...before, { ...tile, ...field }] } });
     toast(words.added(cut(name)));
   };
-  const tile = { ...marks, band: true, ...of, title: of.title || `${of.measurement} · ${of.field}` };
+  const title = of.device ? "" : of.title || `${of.measurement} · ${of.field}`;
+  const tile = fitted({ ...marks, band: true, ...of, title }, items.find((board) => board.name === typed)?.tiles ?? []);
   return (
-    <TileDialog of={tile} title={words.addToBoard} onSave={save} onClose={onClose}>
+    <TileDialog of={tile} title={words.addToBoard} defaultTitle={of.title} onSave={save} onClose={onClose}>
       <TextField label={words.board} hint={words.boardHint} list={items.map((one) => one.name ?? "")} value={typed} onInput={setChosen} required />
       <DeclaredWarning kind="boards" name={typed.trim()} />
     </TileDialog>
+  );
+}
+
+type NewTileProps = { board: readonly BoardTile[]; onSave: (tile: BoardTile) => Promise<void>; onClose: () => void };
+
+/** Lets the editor choose a value, and then set up its tile. */
+export function NewTile({ board, onSave, onClose }: NewTileProps): JSX.Element {
+  const [picked, setPicked] = useState<{ tile: BoardTile; defaultTitle: string } | null>(null);
+  const picking = useAction(async (tile: BoardTile) => {
+    const marks = tile.measurement ? await marksOf({ ...tile, tags: tile.tags ?? [] }, new AbortController().signal) : {};
+    setPicked({ tile: fitted({ ...marks, band: true, ...tile, title: tile.device ? "" : tile.title }, board), defaultTitle: tile.title });
+  });
+  return picked ? (
+    <TileDialog of={picked.tile} title={t().boards.addTile} defaultTitle={picked.defaultTitle} onSave={onSave} onClose={onClose} />
+  ) : (
+    <TilePicker failure={picking.failure} onPick={(tile) => void picking.run(tile)} onClose={onClose} />
   );
 }

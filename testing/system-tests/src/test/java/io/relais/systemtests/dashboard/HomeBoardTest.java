@@ -68,7 +68,7 @@ class HomeBoardTest {
       visitor.button("Add an alarm").first().click();
       save(visitor);
       named(page, AriaRole.LINK, "Devices").first().click();
-      visitor.button("Make a board").click();
+      visitor.button("Create board").click();
       save(visitor);
       Locator power = named(page, AriaRole.SWITCH, "Hall lamp");
       power.click();
@@ -80,7 +80,7 @@ class HomeBoardTest {
       assertThat(power).not().isChecked();
       gateway.publish("zigbee2mqtt/Hall lamp", json("{'state': 'ON'}"), 1);
       assertThat(power).isChecked();
-      assertThat(page.locator(".home-room")).hasText(new String[] {"Cellar", "Hall", "Others"});
+      assertThat(page.locator(".home-room")).hasText(new String[] {"Hall", "Cellar", "Others"});
       assertThat((Integer) page.evaluate("clicks")).isLessThanOrEqualTo(20);
       assertThat(api.get("/api/v1/rules").get("items")).hasSize(5);
       assertThat(api.get("/api/v1/audit?limit=1").body()).contains("Hall lamp/set");
@@ -97,31 +97,37 @@ class HomeBoardTest {
 
   private static void tilesMove(Visitor visitor) {
     Page page = visitor.page();
+    Locator hall = page.locator("section:has(> h2:text-is('Hall')) h3");
     Locator cellar = page.locator("section:has(> h2:text-is('Cellar')) h3");
     visitor.button("Edit").click();
     page.locator(".home-grip").first().press("ArrowRight");
-    assertThat(cellar).hasText(new String[] {"Freezer · Humidity", "Freezer"});
+    assertThat(hall).hasText(new String[] {"Hall lamp", "Front door"});
     assertThat(page.locator(".home-grip").nth(1)).isFocused();
-    page.locator("li:has-text('Front door') .home-grip").dragTo(cellar.last());
-    assertThat(cellar.last()).hasText("Front door");
+    page.locator("li:has-text('Front door') .home-grip").dragTo(cellar.first());
+    assertThat(cellar.first()).hasText("Front door");
+
+    visitor.button("Add tile").click();
+    named(page, AriaRole.GROUP, "Freezer · Cellar").getByText("Battery").click();
+    save(visitor);
+    assertThat(page.locator("li:has(h3:text-is('Freezer'))")).containsText("87 %");
 
     visitor.turn("/devices").button("Names and rooms").click();
     named(page, AriaRole.GROUP, "Front door").getByLabel("Name").fill("Gate");
     save(visitor);
     visitor.turn("/boards/Home").button("Edit").click();
-    assertThat(cellar.last()).hasText("Gate");
+    assertThat(cellar.first()).hasText("Gate");
   }
 
   private void troubleComesFirst(Visitor visitor, MqttSocket gateway) throws IOException {
     Page page = visitor.page();
-    visitor.button("Make a read-only link").click();
+    visitor.button("Create read-only link").click();
     assertThat(named(page, AriaRole.IMG, "QR code of the link")).isVisible();
     String link = page.locator(".command code").innerText();
     visitor.turn("/alarms?tab=set").page().locator(".home-card").getByText("Edit").click();
     named(page, AriaRole.TEXTBOX, "For").fill("0s");
     save(visitor);
 
-    gateway.publish("zigbee2mqtt/Freezer", json("{'temperature': -4}"), 1);
+    gateway.publish("zigbee2mqtt/Freezer", json("{'temperature': -4, 'battery': 7}"), 1);
     gateway.publish("zigbee2mqtt/Radiator/availability", json("{'state': 'offline'}"), 1);
 
     soon(() -> assertThat(api.get("/api/v1/boards/Home").body()).contains("Freezer too warm"));
@@ -138,6 +144,7 @@ class HomeBoardTest {
     }
     visitor.go(link);
     assertThat(page.locator(".home-card").first()).containsText("Freezer too warm");
+    assertThat(page.locator(".home-card").first()).containsText("Low battery");
     assertThat(page.locator(".home-card").nth(1)).containsText("Offline");
     assertThat(page.locator("button, input")).hasCount(0);
     assertThat(relais.closing(api.as(link.split("#", 2)[1])).get("/api/v1/wall").body())
