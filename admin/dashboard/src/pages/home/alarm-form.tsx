@@ -10,7 +10,7 @@ import { type AlarmDraft, definitionOf, draftOf } from "../telemetry/draft";
 import { DurationField, NumberField } from "../telemetry/form-parts";
 import { allRules } from "../telemetry/shared";
 import { ChannelChoice } from "./channels";
-import { statesOf, reading } from "./readings";
+import { entityName, statesOf, reading } from "./readings";
 import { submitting } from "./submitting";
 
 /** When an alarm is raised. */
@@ -99,12 +99,12 @@ function proposedName(device: string, entity: DiscoveredDeviceEntity, kind: Alar
     return `${device} ${names.silence}`;
   }
   if (entity.binary) {
-    const subject = device.toLowerCase().includes(entity.name.toLowerCase()) ? "" : ` ${entity.name}`;
+    const subject = device.toLowerCase().includes(entityName(entity).toLowerCase()) ? "" : ` ${entityName(entity)}`;
     return device + `${subject} ${statesOf(entity)[Number(kind === "above")] ?? ""}`.toLowerCase();
   }
   return entity.deviceClass === "temperature" && kind !== "outside"
     ? `${device} ${kind === "above" ? names.warm : names.cold}`
-    : `${device} ${entity.name.toLowerCase()} ${names[kind]}`;
+    : `${device} ${entityName(entity).toLowerCase()} ${names[kind]}`;
 }
 
 async function addAlarm({ measurement, field, tags }: StoredField, alarm: RuleDefinitionCondition): Promise<void> {
@@ -140,7 +140,7 @@ export function AlarmDialog({ device, entity, onClose }: Props): JSX.Element {
     <Dialog title={t().telemetry.addAlarm} onClose={onClose}>
       <form class="form" onSubmit={submitting(() => alarm && saving.run(alarm))}>
         <p>
-          <Name of={entity.name} /> · <strong>{reading(entity.value, entity.unit, statesOf(entity))}</strong>
+          <Name of={entityName(entity)} /> · <strong>{reading(entity.value, entity.unit, statesOf(entity))}</strong>
         </p>
         {entity.history && <DeclaredWarning kind="data-rules" name={entity.history.measurement} />}
         <AlarmFields of={draft} states={statesOf(entity)} set={set} />

@@ -17,7 +17,7 @@ import { Control } from "./control";
 import { tileOf } from "./layout";
 import { removeDevice } from "./leftovers";
 import { NamesDialog } from "./names-form";
-import { reading, translated } from "./readings";
+import { entityName, reading, translated } from "./readings";
 import { cardClass, Flags, isOld, urgency } from "./status";
 import { AddToBoard } from "./tile-form";
 import "./home.css";
@@ -114,7 +114,7 @@ function EntityCard({ device, of, rules, refresh }: EntityProps): JSX.Element {
     <li class={cardClass(of)}>
       <h2 class="home-title">
         <ClassIcon of={of.deviceClass} isOn={of.value === true && !isOld(of)} />
-        {cut(of.name)}
+        {cut(entityName(of))}
       </h2>
       <div class="home-line">
         {of.topic && <p class={isOld(of) ? "home-value home-old" : "home-value"}>{reading(translated(of.value, of.deviceClass), of.unit, tile.states)}</p>}
