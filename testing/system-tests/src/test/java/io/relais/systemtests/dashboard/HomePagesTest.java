@@ -90,25 +90,25 @@ class HomePagesTest {
       Page page = visitor.page();
       for (String device : List.of("Front door", "Freezer")) {
         visitor.turn("/devices").page().getByText(device).click();
-        visitor.button("Add to a board").first().click();
+        visitor.button("Add to board").first().click();
         input(page, "Show as").selectOption(device.equals("Freezer") ? "chart" : "value");
         visitor.button("Save").click();
         assertThat(visitor.dialog()).hasCount(0);
       }
       visitor.turn("/boards/Home").button("Edit").click();
       input(page, "Start page").click();
-      visitor.button("Make a read-only link").click();
+      visitor.button("Create read-only link").click();
       String link = page.locator(".command code").innerText();
 
       Locator wall = tablet.go(link).page().locator("main");
 
-      assertThat(wall.locator(".home-value")).hasText("Open");
+      assertThat(wall.locator(".home-state")).containsText("Open");
       assertThat(wall.locator(".chart-key")).containsText("-18");
       relais.closing(api.as(link.substring(link.indexOf('#') + 1))).get("/api/v1/boards").is(401);
       assertThat(visitor.go("/").heading("Home")).isVisible();
       visitor.button("Edit").click();
-      visitor.button("End the link").click();
-      assertThat(wall).containsText("has ended");
+      visitor.button("Revoke link").click();
+      assertThat(wall).containsText("has been revoked");
       assertThat(wall).not().containsText("Open");
     }
   }
@@ -124,7 +124,7 @@ class HomePagesTest {
       frame.getByLabel("Password").fill(Api.PASSWORD);
       frame.locator("button[type=submit]").click();
       frame.getByLabel("Edit").click();
-      frame.getByText("Make a read-only link").click();
+      frame.getByText("Create read-only link").click();
 
       frame.getByLabel("Copy").click();
       visitor.page().locator("input").press("Control+v");
