@@ -72,6 +72,7 @@ export function DevicesAtAGlance(): JSX.Element | null {
   const { data, failure } = useAsked((signal) => call("GET /discovery/devices", { query: wanted, signal }), [], 5_000);
   return !data?.items.length ? null : (
     <>
+      <h2 class="hidden-text">{t().frame.pages.devices}</h2>
       <ul class="home-cards">{cardsOf(data.items, !failure)}</ul>
       {data.next && <A href="/devices">{t().home.allDevices}</A>}
     </>
