@@ -22,6 +22,6 @@ export default defineConfig({
     },
   },
   server: {
-    proxy: { "/api": { target: node, changeOrigin: true } },
+    proxy: { "/api": { target: node, changeOrigin: true }, "/manual": { target: node, changeOrigin: true } },
   },
 });

@@ -1,4 +1,4 @@
-// The last step of the build: beside each file of the dashboard its gzip where that is worth it, so that a node compresses
+// Writes beside each file of the dashboard its gzip where that is worth it, so that a node compresses
 // nothing while it runs, and files.txt, by which a node finds them in its class path.
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join, sep } from "node:path";

@@ -5,8 +5,9 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { delimiter, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { manualSources, REPOSITORY } from "./manual-sources.mjs";
 
 const [tools, out] = process.argv.slice(2);
 const npm = join(tools, "npm/package/bin/npm-cli.js");
@@ -35,7 +36,8 @@ function* sources(folder = "") {
 
 function hash() {
   const all = createHash("sha256").update(`${process.version}\n${out}\n`);
-  for (const path of sources()) {
+  const manual = manualSources(REPOSITORY).map((path) => relative(root, join(REPOSITORY, path)));
+  for (const path of [...sources(), ...manual]) {
     const bytes = readFileSync(join(root, path));
     all.update(`${path} ${bytes.length}\n`).update(bytes);
   }

@@ -7,6 +7,7 @@ import io.relais.broker.control.ApiException;
 import io.relais.rest.ApiRouter;
 import io.relais.rest.http.Exchange;
 import io.relais.rest.http.WebServer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the dashboard. The build puts its files into the class path, with a compressed version of
@@ -34,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: each request has a virtual thread. Limits: a file is loaded when somebody first asks for
 /// it, because loading all of them would make the start a fifth of a second slower. Together they
-/// have one and a half megabytes.
+/// have one and a half megabytes. Files of the manual are read for each request, and never kept.
 final class Dashboard implements WebServer.Handler {
-  /// The folder in the class path. Its file `files.txt` lists all others.
+  /// The folder in the class path. Its file `files.txt` lists all others, except for the manual.
   private static final String FOLDER = "io/relais/dashboard/web/";
 
   private static final String LIST = "files.txt";
@@ -44,6 +46,13 @@ final class Dashboard implements WebServer.Handler {
   private static final String ZIPPED = ".gz";
   private static final int DEPTH_MAX = 50;
   private static final int TAG_BYTES = 16;
+
+  private static final String MANUAL = "/manual";
+
+  /// The path of a file of the manual. No segment starts with a dot, so it cannot leave the folder.
+  private static final Pattern MANUAL_FILE =
+      Pattern.compile(
+          MANUAL + "(/[\\w-]{1,100}){0,3}/[\\w-][\\w.-]{0,200}\\.(html|css|js|json|svg|png)");
 
   /// Paths that do not belong to the dashboard.
   private static final List<String> OTHERS = List.of("/api", "/metrics", "/health", "/assets");
@@ -98,7 +107,16 @@ final class Dashboard implements WebServer.Handler {
   /// The contents of a file.
   ///
   /// @param tag the value of `ETag`
-  private record Form(byte[] bytes, String tag) {}
+  private record Form(byte[] bytes, String tag) {
+    static Form of(byte[] bytes) {
+      try {
+        byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
+        return new Form(bytes, '"' + HexFormat.of().formatHex(hash, 0, TAG_BYTES) + '"');
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException("each JDK has SHA-256", e);
+      }
+    }
+  }
 
   /// @param zipped the name of the compressed file; null if it would not be smaller
   private record WebFile(String name, String type, String cache, @Nullable String zipped) {}
@@ -132,8 +150,7 @@ final class Dashboard implements WebServer.Handler {
             "/" + name,
             new WebFile(
                 name,
-                TYPES.getOrDefault(
-                    name.substring(name.lastIndexOf('.') + 1), "application/octet-stream"),
+                typeOf(name),
                 // The names of these files contain a hash of their contents.
                 name.startsWith("assets/") ? "public, max-age=31536000, immutable" : "no-cache",
                 names.contains(zipped) ? zipped : null));
@@ -142,6 +159,11 @@ final class Dashboard implements WebServer.Handler {
     if (!files.isEmpty() && !files.containsKey("/" + PAGE)) {
       throw new IOException("The dashboard was not built completely: it lacks " + PAGE);
     }
+  }
+
+  private static String typeOf(String name) {
+    return TYPES.getOrDefault(
+        name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
   }
 
   private Form form(String name) throws IOException {
@@ -153,14 +175,9 @@ final class Dashboard implements WebServer.Handler {
     if (bytes == null) {
       throw new IllegalStateException(name + " was in the class path at the start");
     }
-    try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
-      var form = new Form(bytes, '"' + HexFormat.of().formatHex(hash, 0, TAG_BYTES) + '"');
-      read.put(name, form);
-      return form;
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("each JDK has SHA-256", e);
-    }
+    Form form = Form.of(bytes);
+    read.put(name, form);
+    return form;
   }
 
   private static byte @Nullable [] read(ClassLoader classes, String name) throws IOException {
@@ -229,14 +246,47 @@ final class Dashboard implements WebServer.Handler {
       ApiRouter.send(exchange, 200, WITHOUT, "text/plain; charset=utf-8");
       return;
     }
+    if (path.equals(MANUAL)) {
+      // The address is relative, because a proxy may have removed a prefix.
+      exchange.getResponseHeaders().set("Location", "manual/");
+      exchange.sendResponseHeaders(302, -1);
+      return;
+    }
+    if (path.startsWith(MANUAL + "/")) {
+      sendManual(exchange, path.endsWith("/") ? path + PAGE : path);
+      return;
+    }
     WebFile file = files.get(path.equals("/") ? "/" + PAGE : path);
     if (file == null && isPage(exchange, path)) {
       file = files.get("/" + PAGE);
     }
     if (file == null) {
-      throw ApiException.notFound("There is no " + exchange.getRequestURI().getRawPath());
+      throw notFound(exchange);
     }
     send(exchange, file);
+  }
+
+  private static ApiException notFound(Exchange exchange) {
+    return ApiException.notFound("There is no " + exchange.getRequestURI().getRawPath());
+  }
+
+  /// The build stores all files of the manual except PNG images only in compressed form.
+  private void sendManual(Exchange exchange, String path) throws IOException {
+    String name = path.substring(1);
+    String zipped = name.endsWith(".png") ? null : name + ZIPPED;
+    byte[] bytes =
+        MANUAL_FILE.matcher(path).matches() ? read(classes, zipped == null ? name : zipped) : null;
+    if (bytes == null) {
+      throw notFound(exchange);
+    }
+    boolean sendsZipped = zipped != null && takesGzip(exchange);
+    if (zipped != null && !sendsZipped) {
+      try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
+        bytes = in.readAllBytes();
+      }
+    }
+    respond(
+        exchange, new WebFile(name, typeOf(name), "no-cache", zipped), Form.of(bytes), sendsZipped);
   }
 
   /// Whether a browser asks for a page of the dashboard. Other programs, scripts, styles and images
@@ -261,17 +311,12 @@ final class Dashboard implements WebServer.Handler {
   }
 
   private void send(Exchange exchange, WebFile file) throws IOException {
-    Headers asked = exchange.getRequestHeaders();
-    Headers headers = exchange.getResponseHeaders();
     // The page names its files relative to the root, so it works below any prefix of a proxy.
     int depth =
         file.name().equals(PAGE)
             ? exchange.getRequestURI().getRawPath().split("/", DEPTH_MAX).length - 2
             : 0;
-    String zipped =
-        depth <= 0 && takesGzip(asked.getOrDefault("Accept-Encoding", List.of()))
-            ? file.zipped()
-            : null;
+    String zipped = depth <= 0 && takesGzip(exchange) ? file.zipped() : null;
     Form form = form(zipped == null ? file.name() : zipped);
     if (depth > 0) {
       form =
@@ -281,6 +326,13 @@ final class Dashboard implements WebServer.Handler {
                   .getBytes(UTF_8),
               form.tag());
     }
+    respond(exchange, file, form, zipped != null);
+  }
+
+  private static void respond(Exchange exchange, WebFile file, Form form, boolean isZipped)
+      throws IOException {
+    Headers asked = exchange.getRequestHeaders();
+    Headers headers = exchange.getResponseHeaders();
     headers.set("ETag", form.tag());
     headers.set("Cache-Control", file.cache());
     if (file.zipped() != null) {
@@ -291,7 +343,7 @@ final class Dashboard implements WebServer.Handler {
       return;
     }
     headers.set("Content-Type", file.type());
-    if (zipped != null) {
+    if (isZipped) {
       headers.set("Content-Encoding", "gzip");
     }
     if (exchange.getRequestMethod().equals("HEAD")) {
@@ -318,9 +370,9 @@ final class Dashboard implements WebServer.Handler {
   }
 
   /// Looks for `gzip`, or for `*` if it is missing.
-  private static boolean takesGzip(List<String> lines) {
+  private static boolean takesGzip(Exchange exchange) {
     boolean any = false;
-    for (String line : lines) {
+    for (String line : exchange.getRequestHeaders().getOrDefault("Accept-Encoding", List.of())) {
       for (String one : line.toLowerCase(Locale.ROOT).split(",", -1)) {
         String[] parts = one.split(";", 2);
         String coding = parts[0].strip();

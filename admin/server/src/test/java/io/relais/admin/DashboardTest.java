@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DashboardTest {
   private static final String PAGE = "<!doctype html><title>Relais</title>" + " ".repeat(500);
   private static final String SCRIPT = "const text = 'é';\n".repeat(100);
+  private static final String MANUAL_PAGE = "<h1>Manual é</h1>";
   private static final String BROWSER = "Accept: text/html,application/xhtml+xml,*/*;q=0.8";
 
   @TempDir private Path folder;
@@ -54,6 +55,9 @@ class DashboardTest {
     file("assets/index-D5dB.js", SCRIPT.getBytes(UTF_8));
     file("assets/index-D5dB.js.gz", zipped(SCRIPT));
     file("assets/inter-4f.woff2", new byte[] {1, 2, 3});
+    file("manual/index.html.gz", zipped(MANUAL_PAGE));
+    file("manual/mqtt-3.1.html.gz", zipped(MANUAL_PAGE));
+    file("manual/images/topics.png", new byte[] {4, 5, 6});
     file("icon.svg", "<svg/>".getBytes(UTF_8));
     file(
         "files.txt",
@@ -269,12 +273,55 @@ class DashboardTest {
         "/../files.txt",
         "/%2e%2e/%2E%2e/etc/passwd",
         "/./",
+        "/manual/missing.html",
+        "/manual/images",
+        "/manual/images/",
+        "/manual/index.html.gz",
+        "/manual/../index.html",
+        "/manual/%2e%2e/index.html",
+        "/manual/..%5Cindex.html",
       })
   void what_is_not_the_dashboards_is_not_found(String path) throws IOException {
     Answer answer = get(path, BROWSER);
 
     assertThat(answer.status()).isEqualTo(404);
     assertThat(answer.headers()).containsEntry("content-type", "application/problem+json");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/manual/", "/manual/index.html", "/manual/mqtt-3.1.html"})
+  void the_manual_is_served_with_and_without_compression(String path) throws IOException {
+    Answer plain = get(path, BROWSER);
+    Answer compressed = get(path, BROWSER, "Accept-Encoding: gzip");
+
+    assertThat(plain.text()).isEqualTo(MANUAL_PAGE);
+    assertThat(plain.headers())
+        .containsEntry("content-type", "text/html; charset=utf-8")
+        .containsEntry("cache-control", "no-cache")
+        .containsEntry("vary", "Accept-Encoding")
+        .doesNotContainKey("content-encoding");
+    assertThat(plain.policy()).isEqualTo(get("/").policy());
+    assertThat(compressed.body()).isEqualTo(zipped(MANUAL_PAGE));
+    assertThat(compressed.headers()).containsEntry("content-encoding", "gzip");
+    assertThat(get(path, "If-None-Match: " + plain.headers().get("etag")).status()).isEqualTo(304);
+  }
+
+  @Test
+  void images_of_the_manual_are_not_compressed() throws IOException {
+    Answer image = get("/manual/images/topics.png", "Accept-Encoding: gzip");
+
+    assertThat(image.body()).containsExactly(4, 5, 6);
+    assertThat(image.headers())
+        .containsEntry("content-type", "image/png")
+        .doesNotContainKey("content-encoding");
+  }
+
+  @Test
+  void the_manual_without_a_slash_redirects_to_a_relative_address() throws IOException {
+    Answer answer = get("/manual", BROWSER);
+
+    assertThat(answer.status()).isEqualTo(302);
+    assertThat(answer.headers()).containsEntry("location", "manual/");
   }
 
   @Test
