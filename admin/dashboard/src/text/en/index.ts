@@ -16,6 +16,7 @@ import { notifications } from "./notifications";
 import { overview } from "./overview";
 import { payloads } from "./payloads";
 import { queues } from "./queues";
+import { search } from "./search";
 import { start } from "./start";
 import { system } from "./system";
 import { telemetry } from "./telemetry";
@@ -23,4 +24,4 @@ import { topics } from "./topics";
 import { values } from "./values";
 import { websocket } from "./websocket";
 
-export const en = { access, boards, clients, common, connectors, declared, devices, diagnostics, entries, frame, home, learn, messages, nodes, notifications, overview, payloads, queues, start, system, telemetry, topics, values, websocket };
+export const en = { access, boards, clients, common, connectors, declared, devices, diagnostics, entries, frame, home, learn, messages, nodes, notifications, overview, payloads, queues, search, start, system, telemetry, topics, values, websocket };

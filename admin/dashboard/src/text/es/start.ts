@@ -2,9 +2,11 @@ import type { start as English } from "../en/start";
 
 export const start: typeof English = {
   title: "Primeros pasos",
+  dismissFirstSteps: "Ocultar los primeros pasos",
+  showFirstSteps: "Mostrar los primeros pasos",
   noDevice: "¿No tiene un dispositivo a mano?",
   learnText: "¿Empieza con MQTT? Pruébelo aquí en seis lecciones breves, sin instalar nada.",
-  connectText: "Obtenga la dirección de este broker y las líneas para copiar en su dispositivo o programa.",
+  connectText: "Obtenga la dirección del broker y ejemplos listos para usar en su dispositivo o programa.",
   tryText: "Publique y suscríbase libremente con un cliente en su navegador.",
   tryHere: "Probar aquí",
   sampleText:
@@ -70,8 +72,8 @@ export const start: typeof English = {
   seeClients: "Ver quién está conectado",
   seeTopics: "Ver los mensajes",
   reach: "Accesible",
-  reachLocal: "solo desde su máquina",
-  reachAll: "en todas las direcciones de su máquina",
+  reachLocal: "solo desde la máquina del broker",
+  reachAll: "en todas las interfaces de red",
   reachOne: "en esta dirección",
   certificateFor: "Certificado para",
   certificateIssuer: "Emitido por",

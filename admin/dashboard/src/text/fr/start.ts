@@ -2,9 +2,11 @@ import type { start as English } from "../en/start";
 
 export const start: typeof English = {
   title: "Premiers pas",
+  dismissFirstSteps: "Masquer les premiers pas",
+  showFirstSteps: "Afficher les premiers pas",
   noDevice: "Pas d’appareil sous la main ?",
   learnText: "Vous découvrez MQTT ? Essayez-le ici en six courtes leçons, sans rien installer.",
-  connectText: "Obtenez l’adresse de ce broker et les lignes à copier pour votre appareil ou programme.",
+  connectText: "Obtenez l’adresse du broker et des exemples prêts à l’emploi pour votre appareil ou programme.",
   tryText: "Publiez et abonnez-vous librement avec un client dans votre navigateur.",
   tryHere: "Essayer ici",
   sampleText:
@@ -45,7 +47,7 @@ export const start: typeof English = {
   loopback:
     "Seuls les programmes de la machine du broker peuvent se connecter ici. Pour d’autres appareils, relancez le broker avec « relais start --lan ». Si votre configuration définit les ports d’écoute, liez-en plutôt un à 0.0.0.0.",
   notForBoards:
-    "Cet appareil ne peut pas joindre une adresse locale. Les lignes apparaîtront quand le broker aura une adresse sur votre réseau.",
+    "Cet appareil ne peut pas joindre une adresse locale. L’exemple apparaîtra quand le broker aura une adresse sur votre réseau.",
   listener: "Port d’écoute",
   host: "Hôte du broker",
   hostHint: "Si le broker tourne dans un conteneur, saisissez l’adresse de la machine.",
@@ -53,7 +55,7 @@ export const start: typeof English = {
   needsUser:
     "L’appareil a besoin d’un utilisateur MQTT, distinct de votre compte du tableau de bord. Remplacez USER par son nom et PASSWORD par son mot de passe.",
   needsCertificate:
-    "Activez TLS sur l’appareil. Il doit reconnaître l’autorité qui a signé le certificat du broker (ca.crt), et l’hôte doit figurer dans ce certificat. Pour Let’s Encrypt, ca.crt est la liste de votre système, comme /etc/ssl/certs/ca-certificates.crt.",
+    "Activez TLS sur l’appareil. Il doit reconnaître l’autorité de certification (CA) qui a signé le certificat du broker (ca.crt), et l’hôte doit figurer dans ce certificat. Pour Let’s Encrypt, utilisez comme ca.crt les certificats racines de votre système, comme /etc/ssl/certs/ca-certificates.crt.",
   kinds: "Appareils et programmes",
   recipes: {
     mosquitto:
@@ -61,7 +63,7 @@ export const start: typeof English = {
     python:
       "Lancez d’abord « pip install paho-mqtt ». Ce programme publie une valeur, puis affiche les messages publiés par d’autres.",
     esp32:
-      "Dans l’IDE Arduino, installez la bibliothèque PubSubClient. Indiquez le nom et la clé de votre Wi-Fi, puis téléversez le croquis.",
+      "Dans l’IDE Arduino, installez la bibliothèque PubSubClient. Indiquez le nom et le mot de passe de votre Wi-Fi, puis téléversez le croquis.",
     tasmota: "Collez la ligne dans la console de la page web de l’appareil. Il redémarre et publie sous tele/.",
     homeAssistant:
       "Ouvrez Paramètres → Appareils et services → Ajouter une intégration → MQTT, et choisissez la saisie manuelle si elle est proposée. Saisissez ce broker et ce port, et votre utilisateur MQTT si nécessaire.",
@@ -72,8 +74,8 @@ export const start: typeof English = {
   seeClients: "Voir qui est connecté",
   seeTopics: "Voir les messages",
   reach: "Accessible",
-  reachLocal: "seulement depuis sa machine",
-  reachAll: "à toutes les adresses de sa machine",
+  reachLocal: "seulement depuis la machine du broker",
+  reachAll: "sur toutes les interfaces réseau",
   reachOne: "à cette adresse",
   certificateFor: "Certificat pour",
   certificateIssuer: "Émis par",
