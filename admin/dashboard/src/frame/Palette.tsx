@@ -1,22 +1,33 @@
 import type { IconNode } from "lucide";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Cable, Cpu, ListTree, Search, Waypoints } from "lucide";
+import { BookOpen, Cable, Cpu, ListTree, Search, Settings2, Waypoints } from "lucide";
 import { call, Failure } from "../api/call";
 import { may } from "../api/session";
 import type { DiscoveredDevice } from "../api/types";
-import { GROUPS } from "../pages";
+import { manualUrl } from "../manual/links";
 import { at, go } from "../route";
+import { type SearchResult, STRONG_SCORE, WEAK_SCORE } from "../search/rank";
+import { useSearchResults } from "../search/use-results";
 import { t } from "../text";
 import { Dialog, Icon, cut } from "../ui";
+import "../search/search.css";
 
-type Found = { key: string; text: string; icon: IconNode; href: string };
+type Found = {
+  key: string;
+  text: string;
+  detail?: string | undefined;
+  kind?: string | undefined;
+  icon: IconNode;
+  href: string;
+  isManual?: boolean;
+};
 
 const CLIENTS_MAX = 5;
 
 // The types of Preact want a datalist with this role; the list is ours.
 const COMBOBOX = { role: "combobox" } as object;
 
-/** Goes anywhere by typing: pages and devices by name, clients by id, topics. */
+/** The search dialog. It finds pages, settings, sections of the manual, devices, clients and topics. */
 export function Palette({ onClose }: { onClose(): void }) {
   const words = t().frame;
   const [text, setText] = useState("");
@@ -54,12 +65,17 @@ export function Palette({ onClose }: { onClose(): void }) {
     };
   }, [text]);
 
-  const found = find(text.trim(), clients, devices);
+  const { results, isIncomplete } = useSearchResults(text.trim());
+  const found = merge(text.trim(), results, clients, devices);
   useEffect(() => setChosen(0), [text]);
   const open = (one: Found | undefined) => {
     if (one) {
       onClose();
-      go(one.href);
+      if (one.isManual) {
+        window.open(one.href, "_blank", "noopener");
+      } else {
+        go(one.href);
+      }
     }
   };
   return (
@@ -89,7 +105,7 @@ export function Palette({ onClose }: { onClose(): void }) {
             aria-controls="palette-list"
             aria-activedescendant={found[chosen] ? `palette-${chosen}` : undefined}
             aria-label={words.find}
-            placeholder={words.findHint}
+            placeholder={t().search.hint}
             value={text}
             dir="auto"
             autocomplete="off"
@@ -108,55 +124,76 @@ export function Palette({ onClose }: { onClose(): void }) {
               onClick={() => open(one)}
             >
               <Icon of={one.icon} />
-              <bdi>{one.text}</bdi>
+              <span class="result-title">
+                <bdi>{one.text}</bdi> {one.detail && <span class="result-detail">{one.detail}</span>}
+              </span>
+              {one.kind && <span class="result-kind">{one.kind}</span>}
             </div>
           ))}
         </div>
-        {found.length === 0 && <p class="menu-note">{words.findNothing}</p>}
+        {isIncomplete && <p class="menu-note">{t().search.incomplete}</p>}
       </div>
     </Dialog>
   );
 }
 
-function find(text: string, clients: readonly string[], devices: readonly DiscoveredDevice[]): Found[] {
+function fromResult(result: SearchResult): Found {
+  const words = t().search;
+  const isManual = "manual" in result;
+  const href = isManual ? manualUrl(result.manual) : result.path;
+  return {
+    key: `${href} ${result.title}`,
+    text: result.title,
+    detail: result.detail,
+    kind: isManual ? words.manual : result.kind === "setting" ? words.setting : undefined,
+    icon: isManual ? BookOpen : (result.page?.icon ?? Settings2),
+    href,
+    isManual,
+  };
+}
+
+/** Pages come first, then the user's devices and clients, then settings and the manual. Mere mentions come last. */
+function merge(
+  text: string,
+  results: readonly SearchResult[],
+  clients: readonly string[],
+  devices: readonly DiscoveredDevice[],
+): Found[] {
   const words = t().frame;
-  const plain = (of: string) => of.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
-  const pages = GROUPS.flatMap((group) => group.pages)
-    .filter((page) => page.name && (!page.role || may(page.role)))
-    .map((page) => ({ key: page.path, text: words.pages[page.name!], icon: page.icon!, href: page.path }))
-    .filter((page) => plain(page.text).includes(plain(text)));
   if (text === "") {
-    return pages;
+    return results.map(fromResult);
   }
-  const shown = cut(text);
-  const found: Found[] = clients.map((id) => ({
-    key: `client ${id}`,
-    text: words.findClient(cut(id)),
-    icon: Cable,
-    href: at("/clients/:clientId", { clientId: id }),
-  }));
-  found.push({
-    key: "clients",
-    text: words.findClients(shown),
-    icon: Cable,
-    href: `/clients?filter=${encodeURIComponent(text)}`,
-  });
-  if (may("operator")) {
-    found.push(
-      { key: "topic", text: words.findTopic(shown), icon: ListTree, href: `/topics?filter=${encodeURIComponent(text)}` },
-      {
-        key: "explain",
-        text: words.findExplain(shown),
-        icon: Waypoints,
-        href: `/explain?topic=${encodeURIComponent(text)}`,
-      },
-    );
-  }
-  const named = devices.map(({ id, name, room }) => ({
+  const scoring = (from: number, below: number): Found[] =>
+    results.filter(({ score }) => score >= from && score < below).map(fromResult);
+  const foundDevices = devices.map(({ id, name, room }) => ({
     key: `device ${id}`,
     text: cut(room ? `${name} · ${room}` : name),
     icon: Cpu,
     href: at("/devices/named/:id", { id }),
   }));
-  return [...pages, ...named, ...found];
+  const foundClients = clients.map((id) => ({
+    key: `client ${id}`,
+    text: words.findClient(cut(id)),
+    icon: Cable,
+    href: at("/clients/:clientId", { clientId: id }),
+  }));
+  const shown = cut(text);
+  const encoded = encodeURIComponent(text);
+  const searches: Found[] = [
+    { key: "clients", text: words.findClients(shown), icon: Cable, href: `/clients?filter=${encoded}` },
+  ];
+  if (may("operator")) {
+    searches.push(
+      { key: "topic", text: words.findTopic(shown), icon: ListTree, href: `/topics?filter=${encoded}` },
+      { key: "explain", text: words.findExplain(shown), icon: Waypoints, href: `/explain?topic=${encoded}` },
+    );
+  }
+  return [
+    ...scoring(STRONG_SCORE, Infinity),
+    ...foundDevices,
+    ...foundClients,
+    ...scoring(WEAK_SCORE, STRONG_SCORE),
+    ...searches,
+    ...scoring(0, WEAK_SCORE),
+  ];
 }

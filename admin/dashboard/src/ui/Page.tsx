@@ -1,6 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { ArrowLeft } from "lucide";
+import { PageHelpLink } from "../manual/ManualLinks";
 import { A } from "./A";
 import { Icon } from "./Icon";
 
@@ -34,7 +35,10 @@ export function Page({
               <Icon of={ArrowLeft} /> {back.text}
             </A>
           )}
-          <h1>{name ?? title}</h1>
+          <div class="page-heading">
+            <h1>{name ?? title}</h1>
+            <PageHelpLink />
+          </div>
           {about && <p>{about}</p>}
         </div>
         {actions && <div class="row">{actions}</div>}
