@@ -2,10 +2,11 @@ import { useState } from "preact/hooks";
 import { Undo2 } from "lucide";
 import type { ConfigurationKey } from "../api/types";
 import { useAction } from "../api/use";
+import { Description } from "../manual/Description";
 import { t } from "../text";
 import { Button, Dialog, FormActions, Problem, SelectField, TextField } from "../ui";
 import { draft, put, without } from "./configuration-draft";
-import { Effect, Meaning } from "./configuration-plan";
+import { Effect } from "./configuration-plan";
 import { DeclaredWarning } from "./declared";
 
 /** Kinds of values, by the type that the API tells. */
@@ -69,8 +70,8 @@ export function Edit({ of, onClose }: { of: ConfigurationKey; onClose(): void })
           void submit(read(of.type, text));
         }}
       >
-        <p class="quiet" lang="en">
-          <Meaning of={of.meaning} />
+        <p class="quiet">
+          <Description of={of.meaning} />
         </p>
         <DeclaredWarning kind="settings" name={of.key} />
         {action.failure && !error && <Problem of={action.failure} />}

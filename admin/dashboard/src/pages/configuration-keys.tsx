@@ -1,69 +1,67 @@
+import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { Pencil, SearchX } from "lucide";
+import { ChevronDown, ChevronRight, Pencil, SearchX } from "lucide";
 import { may } from "../api/session";
 import type { ConfigurationKey } from "../api/types";
-import { useAsked } from "../api/use";
+import type { Asked } from "../api/use";
+import { Description } from "../manual/Description";
+import { manualUrl } from "../manual/links";
 import { query, setQuery } from "../route";
 import { t } from "../text";
-import { Badge, Button, Card, Empty, Loading, Problem, SearchField, Select } from "../ui";
+import { num } from "../text/format";
+import { Badge, Button, Card, cut, Empty, Icon, Loading, Problem, SearchField } from "../ui";
 import { draft, written } from "./configuration-draft";
 import { Edit, EditList, EditOther, listMaySet } from "./configuration-edit";
-import { Effect, Meaning } from "./configuration-plan";
+import {
+  FILTERS,
+  GENERAL,
+  groupIntoSections,
+  isChanged,
+  isPending,
+  passes,
+  searchSettings,
+  type Section,
+} from "./configuration-sections";
 import { DeclaredBadge } from "./declared";
 
-type Show = "all" | "changed" | "settable" | "pending";
+/** A folded section shows this many of its changed settings. */
+const PREVIEWED_MAX = 3;
 
-/** What belongs together: keys with the same first part. */
-function groupOf(key: string): string {
-  return key.split(".")[0]!;
-}
-
-/** All keys, by the first part of their names. */
-export function Keys({ asked }: { asked: ReturnType<typeof useAsked<ConfigurationKey[]>> }) {
+/** All settings, in sections that are folded unless the user searches or filters. */
+export function Keys({ asked }: { asked: Asked<ConfigurationKey[]> }): JSX.Element {
   const words = t().system;
   const [editing, setEditing] = useState<ConfigurationKey | null>(null);
   const [list, setList] = useState<string | null>(null);
   const [other, setOther] = useState(false);
-  const text = query("q").toLowerCase();
-  const only = query("group");
-  const show = (query("show") || "all") as Show;
+  const search = query("q");
+  const filter = FILTERS.find((name) => name === query("show")) ?? "all";
   const keys = asked.data;
-  const groups = useMemo(() => {
-    const found = new Map<string, ConfigurationKey[]>();
-    for (const key of keys ?? []) {
-      const shown =
-        (text === "" || key.key.toLowerCase().includes(text) || key.meaning.toLowerCase().includes(text)) &&
-        (show === "all" ||
-          (show === "changed" && key.origin !== "default") ||
-          (show === "settable" && key.settable) ||
-          (show === "pending" && key.pending !== null && key.pending !== undefined));
-      if (shown) {
-        const group = groupOf(key.key);
-        found.set(group, [...(found.get(group) ?? []), key]);
-      }
-    }
-    return [...found];
-  }, [keys, text, show]);
-  const shown = groups.some(([group]) => group === only) ? groups.filter(([group]) => group === only) : groups;
+  const found = useMemo(() => searchSettings(keys ?? [], search), [keys, search]);
+  const sections = useMemo(() => groupIntoSections(found.filter((key) => passes(key, filter))), [found, filter]);
   if (!keys) {
     return asked.failure ? <Problem of={asked.failure} onRetry={asked.refresh} /> : <Loading />;
   }
+  // The `group` parameter lists the sections that the user has opened, or has folded if they start open.
+  const startsOpen = search !== "" || filter === "changed" || filter === "pending";
+  const toggled = query("group").split(",").filter(Boolean);
+  const toggle = (name: string): void =>
+    setQuery({ group: (toggled.includes(name) ? toggled.filter((other) => other !== name) : [...toggled, name]).join(",") });
+  const labels = { all: words.showAll, changed: words.showChanged, settable: words.showSettable, pending: words.showPending };
   return (
     <>
       <div class="row">
-        <SearchField label={words.findKey} value={query("q")} onSearch={(q) => setQuery({ q })} />
-        <div>
-          <Select
-            label={words.show}
-            value={show}
-            onChange={(next) => setQuery({ show: next === "all" ? "" : next })}
-            options={[
-              ["all", words.showAll],
-              ["changed", words.showChanged],
-              ["settable", words.showSettable],
-              ["pending", words.showPending],
-            ]}
-          />
+        <SearchField label={words.findKey} value={search} onSearch={(q) => setQuery({ q, group: "" })} />
+        <div class="key-filters" role="group" aria-label={words.show}>
+          {FILTERS.map((name) => {
+            const count = found.filter((key) => passes(key, name)).length;
+            return (
+              (name !== "pending" || count > 0 || filter === name) && (
+                <Button key={name} small pressed={name === filter} onClick={() => setQuery({ show: name === "all" ? "" : name, group: "" })}>
+                  {labels[name]} <span class="quiet num">{num(count)}</span>
+                </Button>
+              )
+            );
+          })}
         </div>
         {may("administrator") && (
           <span class="row-end">
@@ -71,60 +69,38 @@ export function Keys({ asked }: { asked: ReturnType<typeof useAsked<Configuratio
           </span>
         )}
       </div>
-      {groups.length > 1 && (
-        <div class="key-groups" role="group" aria-label={words.groups}>
-          {groups.map(([group, members]) => (
-            <Button
-              key={group}
-              small
-              pressed={group === only}
-              onClick={() => setQuery({ group: group === only ? "" : group })}
-            >
-              <span class="mono">{group}</span> <span class="quiet num">{members.length}</span>
-            </Button>
-          ))}
-        </div>
-      )}
       {asked.failure && <Problem of={asked.failure} onRetry={asked.refresh} />}
-      {groups.length === 0 && (
+      {sections.length === 0 ? (
         <Card>
           <Empty icon={SearchX} title={words.noKey}>
-            <Button onClick={() => setQuery({ q: "", show: "", group: "" })}>{words.showAll}</Button>
+            <p>
+              <a href={manualUrl("configuration")} target="_blank" rel="noopener">
+                {words.settingsReference}
+              </a>
+            </p>
+            <Button onClick={() => setQuery({ q: "", show: "", group: "" })}>{words.clearFilters}</Button>
           </Empty>
         </Card>
+      ) : (
+        <div class="card key-sections">
+          {sections.map((section) => {
+            const isOpen = startsOpen !== toggled.includes(section.name);
+            return (
+              <section class="key-section" key={section.name}>
+                <SectionHeading of={section} isOpen={isOpen} onToggle={() => toggle(section.name)} />
+                {isOpen && may("administrator") && <ListButtons of={section} keys={keys} onEdit={setList} />}
+                {isOpen && (
+                  <ul class="key-list">
+                    {section.settings.map((key) => (
+                      <Key key={key.key} of={key} onEdit={() => setEditing(key)} />
+                    ))}
+                  </ul>
+                )}
+              </section>
+            );
+          })}
+        </div>
       )}
-      {shown.map(([group, members]) => (
-        <Card
-          key={group}
-          flush
-          title={
-            <>
-              <span class="mono">{group}</span>{" "}
-              {Object.hasOwn(draft.value, group) && <Badge tone="accent">{words.inDraft}</Badge>}
-            </>
-          }
-          actions={
-            may("administrator")
-              ? // Lists of entries; one of plain values is a key, and changed like any.
-                [...new Set(members.filter((key) => key.list !== key.key).map((key) => key.list))]
-                  .filter((one) => typeof one === "string")
-                  .filter((one) => listMaySet(keys, one))
-                  .map((one) => (
-                    <Button key={one} small icon={Pencil} onClick={() => setList(one)}>
-                      {one === group ? words.editList : t().common.edit}
-                      {one !== group && <span class="mono key-entry">{one}</span>}
-                    </Button>
-                  ))
-              : undefined
-          }
-        >
-          <ul class="key-list">
-            {members.map((key) => (
-              <Key key={key.key} of={key} onEdit={() => setEditing(key)} />
-            ))}
-          </ul>
-        </Card>
-      ))}
       {editing && <Edit of={editing} onClose={() => setEditing(null)} />}
       {list !== null && <EditList list={list} keys={keys} onClose={() => setList(null)} />}
       {other && <EditOther keys={keys} onClose={() => setOther(false)} />}
@@ -132,27 +108,78 @@ export function Keys({ asked }: { asked: ReturnType<typeof useAsked<Configuratio
   );
 }
 
+function SectionHeading({ of, isOpen, onToggle }: { of: Section; isOpen: boolean; onToggle(): void }): JSX.Element {
+  const words = t().system;
+  const about = new Map(Object.entries(words.sections));
+  const changed = of.settings.filter(isChanged);
+  const isInDraft = of.settings.some(({ key, list }) => Object.hasOwn(draft.value, key) || Object.hasOwn(draft.value, list ?? key));
+  return (
+    <h2>
+      <button type="button" class="key-section-head" aria-expanded={isOpen} onClick={onToggle}>
+        <Icon of={isOpen ? ChevronDown : ChevronRight} />
+        <span class="key-section-name">{of.name === GENERAL ? words.generalSection : of.name}</span>
+        <span class="key-section-about">
+          <span class="quiet">{about.get(of.name) ?? about.get(of.name.split(".")[0] ?? "")}</span>
+          {!isOpen &&
+            changed.slice(0, PREVIEWED_MAX).map(({ key, value, pending }) => (
+              <span class="key-preview mono" key={key}>
+                {cut(key.replace(`${of.name}.`, ""), 40)}: {cut(value ?? words.noValue, 40)}
+                {typeof pending === "string" && ` → ${cut(pending, 40)}`}
+              </span>
+            ))}
+        </span>
+        <span class="key-section-counts">
+          {isInDraft && <Badge tone="accent">{words.inDraft}</Badge>}
+          {changed.length > 0 && <Badge tone="accent">{words.changedCount(changed.length)}</Badge>}
+          <span class="quiet num">{num(of.settings.length)}</span>
+        </span>
+      </button>
+    </h2>
+  );
+}
+
+/** Buttons for the lists of entries in a section. A list of plain values is edited like any other setting. */
+function ListButtons({ of, keys, onEdit }: { of: Section; keys: ConfigurationKey[]; onEdit(list: string): void }): JSX.Element | null {
+  const names = of.settings.flatMap(({ key, list }) => (list && list !== key ? [list] : []));
+  const lists = [...new Set(names)].filter((list) => listMaySet(keys, list));
+  return lists.length === 0 ? null : (
+    <div class="row key-lists">
+      {lists.map((list) => (
+        <Button key={list} small icon={Pencil} onClick={() => onEdit(list)}>
+          {t().common.edit} <span class="mono key-entry">{list}</span>
+        </Button>
+      ))}
+    </div>
+  );
+}
+
 function Key({ of, onEdit }: { of: ConfigurationKey; onEdit(): void }) {
   const words = t().system;
+  const effects: Record<string, string> = words.effects;
   const inDraft = Object.hasOwn(draft.value, of.key);
   const next = draft.value[of.key];
   return (
-    <li class="key">
+    <li class={isChanged(of) ? "key is-changed" : "key"}>
       <div class="key-name">
         <strong class="mono">{of.key}</strong>
-        <p class="quiet small" lang="en">
-          <Meaning of={of.meaning} />
+        <p class="quiet small">
+          <Description of={of.meaning} />
         </p>
       </div>
       <div class="key-value">
         <span class={inDraft ? "mono key-old" : "mono"}>{shownValue(of)}</span>
+        {isChanged(of) && of.standard && (
+          <p class="quiet small">
+            {words.standard(of.standard)}
+          </p>
+        )}
         {inDraft && (
           <div class="row">
             <span class="mono">{next === null ? words.takenBack : written(next)}</span>
             <Badge tone="accent">{words.inDraft}</Badge>
           </div>
         )}
-        {of.pending !== null && of.pending !== undefined && (
+        {isPending(of) && (
           <div class="row">
             <span class="mono">{of.pending}</span>
             <Badge tone="warn">{words.afterRestart}</Badge>
@@ -160,17 +187,19 @@ function Key({ of, onEdit }: { of: ConfigurationKey; onEdit(): void }) {
         )}
       </div>
       <div class="key-from stack-s">
-        <span class="row">
-          <Origin of={of} />
-          {of.origin === "api" && <DeclaredBadge kind="settings" name={of.key} />}
-          <Effect of={of.effect} calm />
-        </span>
+        {isChanged(of) && (
+          <span class="row">
+            <Origin of={of} />
+            {of.origin === "api" && <DeclaredBadge kind="settings" name={of.key} />}
+          </span>
+        )}
+        <span class="quiet small">{words.applies(effects[of.effect] ?? of.effect)}</span>
         {of.whyNot && may("administrator") && (
           <span class="quiet small">
             {of.where && of.origin !== "api" ? (
               words.changeThere(of.file ? `${of.file}:${of.line ?? ""}` : of.where)
             ) : of.list ? null : (
-              <span lang="en">{of.whyNot}</span>
+              <Description of={of.whyNot} />
             )}
           </span>
         )}
@@ -196,9 +225,9 @@ function Origin({ of }: { of: ConfigurationKey }) {
   const words = t().system;
   const origins: Record<string, string> = words.origins;
   return (
-    <Badge tone={of.origin === "default" ? undefined : "accent"}>
+    <Badge tone="accent">
       {origins[of.origin] ?? of.origin}
-      {of.where && of.origin !== "default" && of.origin !== "api" && <span class="mono">{of.file ? `${of.file}:${of.line ?? ""}` : of.where}</span>}
+      {of.where && of.origin !== "api" && <span class="mono">{of.file ? `${of.file}:${of.line ?? ""}` : of.where}</span>}
     </Badge>
   );
 }

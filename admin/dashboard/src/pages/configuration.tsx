@@ -2,7 +2,6 @@ import { useEffect, useState } from "preact/hooks";
 import { FileCog } from "lucide";
 import { call } from "../api/call";
 import { may } from "../api/session";
-import type { ConfigurationKey } from "../api/types";
 import { useAsked } from "../api/use";
 import { setQuery } from "../route";
 import { t } from "../text";
@@ -11,27 +10,17 @@ import { ConfigurationWarnings } from "./configuration-warnings";
 import { draft, written } from "./configuration-draft";
 import { Revisions } from "./configuration-history";
 import { Keys } from "./configuration-keys";
+import { loadSettings } from "./configuration-load";
 import { Plan } from "./configuration-plan";
+import { isPending } from "./configuration-sections";
 import "./draft.css";
 
-const PAGE = 1_000;
 /** Of the keys that wait for a restart, so many are named above the page. */
 const PENDING_SHOWN = 6;
 
-async function everyKey(abort: AbortSignal): Promise<ConfigurationKey[]> {
-  const keys: ConfigurationKey[] = [];
-  let cursor: string | null | undefined;
-  do {
-    const page = await call("GET /configuration", { query: { limit: PAGE, cursor }, signal: abort });
-    keys.push(...page.items);
-    cursor = page.next;
-  } while (cursor);
-  return keys;
-}
-
 export default function Configuration() {
   const words = t().system;
-  const keys = useAsked(everyKey, [], 30_000);
+  const keys = useAsked(loadSettings, [], 30_000);
   const [reloading, setReloading] = useState(false);
   const [reviewing, setReviewing] = useState(false);
   const changed = Object.keys(draft.value).length;
@@ -48,7 +37,7 @@ export default function Configuration() {
     addEventListener("beforeunload", ask);
     return () => removeEventListener("beforeunload", ask);
   }, [changed === 0]);
-  const pending = keys.data?.filter((key) => key.pending !== null && key.pending !== undefined) ?? [];
+  const pending = keys.data?.filter(isPending) ?? [];
   return (
     <Page
       title={t().frame.pages.configuration}

@@ -3,6 +3,7 @@ import { ChevronDown, ChevronRight, Play, SearchX } from "lucide";
 import { send } from "../api/call";
 import type { Calls } from "../api/types";
 import { useAction, useAsked } from "../api/use";
+import { Description } from "../manual/Description";
 import { query, setQuery } from "../route";
 import { t } from "../text";
 import {
@@ -151,8 +152,8 @@ function Told({ of, schemas }: { of: One; schemas: Schemas }) {
         </span>
         <span class="operation-text">
           <span class="operation-path mono">{of.path.slice(BASE.length)}</span>
-          <span class="quiet small" lang="en">
-            {of.operation.summary}
+          <span class="quiet small">
+            <Description of={of.operation.summary ?? ""} />
           </span>
         </span>
         <Icon of={open ? ChevronDown : ChevronRight} />
@@ -191,8 +192,8 @@ function Body({ of, schemas }: { of: One; schemas: Schemas }) {
                 {": "}
                 <Shape of={one.schema ?? {}} schemas={schemas} />
                 {one.description && (
-                  <div class="quiet small" lang="en">
-                    {one.description}
+                  <div class="quiet small">
+                    <Description of={one.description} />
                   </div>
                 )}
               </li>
