@@ -1,22 +1,24 @@
-import { useRef } from "preact/hooks";
+import { useState } from "preact/hooks";
+import { Footprints } from "lucide";
 import { call } from "../api/call";
 import { members, ownNode } from "../api/cluster";
 import { now } from "../api/live";
-import type { Overview as Figures } from "../api/types";
 import { useAsked } from "../api/use";
 import { query, setQuery } from "../route";
 import { t } from "../text";
-import { bytes, compact, duration, millis, num, paced, percent, rate } from "../text/format";
-import { Button, Card, Loading, Page, Problem, Select, Stat } from "../ui";
+import { bytes, compact, duration, percent, rate } from "../text/format";
+import { Button, Card, Loading, Page, Problem, Select } from "../ui";
 import { ConfigurationWarnings } from "./configuration-warnings";
 import { Chart, ZoomNote } from "../ui/Chart";
 import { useMetricHistory, zoomed, zoomTo } from "./metric-history";
 import { NodeTable } from "./node-table";
-import { steady } from "./rate-means";
+import { KeyFigures, OtherFigures, RECENT_METRICS } from "./overview-figures";
+import { HealthCard } from "./overview-health";
 import { usePastRates } from "./rates";
 import { FirstSteps } from "./start/first-steps";
 import { DevicesAtAGlance } from "./home/device-cards";
-import { Health } from "./home/health";
+import { AlarmSummary, useActiveAlarms } from "./home/health";
+import "./overview.css";
 
 /** In seconds. */
 const RANGES = { m5: 300, h1: 3_600, h6: 21_600, h24: 86_400 } as const;
@@ -35,10 +37,9 @@ const CHARTED = [
   "heapLiveBytes",
   "directBytes",
   "cpuPercent",
-  "messagesQueued",
 ] as const;
 
-const RATED = ["messagesReceived", "messagesSent", "messagesDropped", "payloadBytesReceived", "payloadBytesSent"] as const;
+const FIRST_STEPS_KEY = "relais.first-steps";
 
 export default function Overview() {
   const words = t().overview;
@@ -46,110 +47,49 @@ export default function Overview() {
   const nodes = useAsked((signal) => call("GET /nodes", { query: { limit: 100 }, signal }), [], 5_000);
   const node = nodes.data?.items.find((one) => one.id === figures?.node);
   const cluster = ownNode.value === null ? undefined : nodes.data && members.value;
-  // Decided once a visit, so that the page does not jump when a client comes or goes.
-  const empty = useRef<boolean | null>(null);
-  empty.current ??= figures ? figures.gauges["clientsConnected"] === 0 : null;
+  const active = useActiveAlarms();
+  const past = usePastRates(RECENT_METRICS);
+  const [isDismissed, setDismissed] = useState(() => localStorage.getItem(FIRST_STEPS_KEY) !== null);
+  const dismiss = (wanted: boolean): void => {
+    if (wanted) {
+      localStorage.setItem(FIRST_STEPS_KEY, "dismissed");
+    } else {
+      localStorage.removeItem(FIRST_STEPS_KEY);
+    }
+    setDismissed(wanted);
+    // The button that had the focus disappears.
+    document.getElementById("content")?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  };
   const about = cluster
     ? `${t().nodes.ready(cluster.filter((one) => one.state === "ready").length, cluster.length)} ${t().nodes.added}`
     : figures && node && words.about(node.id, node.version ?? "–", duration(figures.uptimeSeconds));
   return (
     <Page title={words.title} about={about}>
-      <Health />
+      <div class="stats">
+        <HealthCard alarms={active.alarms} nodes={nodes.data && !nodes.failure ? (cluster ?? []) : undefined} />
+        {figures && <KeyFigures of={figures} past={past} />}
+      </div>
+      {!figures && (nodes.failure ? <Problem of={nodes.failure} onRetry={nodes.refresh} /> : <Loading />)}
+      {active.alarms?.length ? <AlarmSummary {...active} /> : null}
       <ConfigurationWarnings />
+      {!isDismissed && <FirstSteps onDismiss={() => dismiss(true)} />}
+      {figures && <OtherFigures of={figures} past={past} />}
       <DevicesAtAGlance />
-      {empty.current && <FirstSteps />}
-      {figures ? <Now of={figures} /> : nodes.failure ? <Problem of={nodes.failure} onRetry={nodes.refresh} /> : <Loading />}
       {cluster && (
         <Card flush title={t().nodes.cluster} actions={<Button small href="/nodes">{t().nodes.show}</Button>}>
           <NodeTable nodes={cluster} />
         </Card>
       )}
       <Charts />
-    </Page>
-  );
-}
-
-function Now({ of }: { of: Figures }) {
-  const words = t().overview;
-  const past = usePastRates(RATED);
-  const measured = (name: (typeof RATED)[number]) => ({ now: of.rates[name] ?? 0, past: past(name) });
-  const payload = (way: "Received" | "Sent") => {
-    const messages = measured(`messages${way}`);
-    const size = steady(measured(`payloadBytes${way}`), messages);
-    const { perSecond, perMinute } = t().common;
-    return words.bytesNote(steady(messages) >= 1 ? bytes(size) + perSecond : bytes(size * 60) + perMinute);
-  };
-  const gauge = (name: string) => of.gauges[name] ?? 0;
-  const ack = of.gauges["ackMillisP99"];
-  const replication = of.gauges["replicationMillisP99"];
-  const sync = replication ?? of.gauges["storeSyncMillisP99"];
-  const syncName = replication === undefined ? words.latency : t().nodes.replication;
-  return (
-    <div class="stats stats-5">
-      <Stat
-        label={words.messagesIn}
-        {...paced(steady(measured("messagesReceived")))}
-        note={payload("Received")}
-        href="/topics"
-      />
-      <Stat
-        label={words.messagesOut}
-        {...paced(steady(measured("messagesSent")))}
-        note={payload("Sent")}
-        href="/subscriptions"
-      />
-      <Stat
-        label={words.dropped}
-        {...paced(steady(measured("messagesDropped")))}
-        note={words.droppedNote(num(of.counters["messagesDropped"] ?? 0))}
-        href="/drops"
-      />
-      <Stat
-        label={words.refusedMessages}
-        value={num(of.counters["messagesRefused"] ?? 0)}
-        note={words.sinceStartup}
-        href="/clients?only=refused"
-      />
-      <Stat
-        label={words.refusedLogins}
-        value={num(of.counters["connectsRefused"] ?? 0)}
-        note={words.sinceStartup}
-        href="/clients?only=refused"
-      />
-      <Stat
-        label={words.clients}
-        value={num(gauge("clientsConnected"))}
-        note={words.clientsNote(gauge("sessionsKept"), num(gauge("sessionsKept")))}
-        href="/clients"
-      />
-      <Stat
-        label={words.subscriptions}
-        value={num(gauge("subscriptions"))}
-        note={words.subscriptionsNote(gauge("subscriptionsKept"), num(gauge("subscriptionsKept")))}
-        href="/subscriptions"
-      />
-      <Stat
-        label={words.retained}
-        value={num(gauge("messagesRetained"))}
-        note={words.retainedNote(gauge("messagesDelayed"), num(gauge("messagesDelayed")))}
-        href="/retained"
-      />
-      <Stat
-        label={words.queued}
-        value={num(gauge("messagesQueued"))}
-        note={words.queuedNote}
-        href="/slow-subscribers"
-      />
-      {ack !== undefined ? (
-        <Stat label={words.ack} value={ack ? millis(ack) : "–"} note={sync ? `${syncName}: ${millis(sync)}` : ack ? undefined : t().home.notMeasured} />
-      ) : (
-        <Stat
-          label={sync === undefined ? words.cpu : words.latency}
-          value={sync === undefined ? percent(gauge("cpuPercent")) : sync ? millis(sync) : "–"}
-          note={sync === undefined ? words.cpuOf : words.latencyNote}
-        />
+      {isDismissed && (
+        <div class="row">
+          <Button kind="plain" small icon={Footprints} onClick={() => dismiss(false)}>
+            {t().start.showFirstSteps}
+          </Button>
+        </div>
       )}
-    </div>
+    </Page>
   );
 }
 
@@ -181,8 +121,8 @@ function Charts() {
             onZoom={onZoom}
             format={rate}
             lines={[
-              line(words.messagesIn, "messagesReceived"),
-              line(words.messagesOut, "messagesSent"),
+              line(words.incoming, "messagesReceived"),
+              line(words.outgoing, "messagesSent"),
               line(words.dropped, "messagesDropped"),
               line(words.refused, "messagesRefused"),
             ]}
@@ -195,7 +135,7 @@ function Charts() {
             onZoom={onZoom}
             format={compact}
             lines={[
-              line(words.clients, "clientsConnected"),
+              line(words.connected, "clientsConnected"),
               line(words.newConnections, "connectsAccepted"),
               line(words.refusedConnections, "connectsRefused"),
             ]}

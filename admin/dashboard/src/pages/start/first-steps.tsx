@@ -1,4 +1,4 @@
-import { Globe, GraduationCap, House, Plug } from "lucide";
+import { Globe, GraduationCap, House, Plug, X } from "lucide";
 import { useListeners } from "../../api/listeners";
 import { sample } from "../../frame/SampleNotice";
 import { t } from "../../text";
@@ -8,14 +8,17 @@ import { runSample, sampleTrouble } from "./sample";
 import "./start.css";
 
 /** Three ways to begin. On the page for devices, the WebSocket client takes the place of the link to that page. */
-export function FirstSteps({ withoutDevice }: { withoutDevice?: boolean }) {
+export function FirstSteps({ withoutDevice, onDismiss }: { withoutDevice?: boolean; onDismiss?(): void }) {
   const words = t().start;
   const pages = t().frame.pages;
   const asked = useListeners();
   const listeners = asked.data?.items ?? [];
   const start = () => void runSample(accessTo(listeners));
   return (
-    <Card title={withoutDevice ? words.noDevice : words.title}>
+    <Card
+      title={withoutDevice ? words.noDevice : words.title}
+      actions={onDismiss && <Button kind="plain" small icon={X} label={words.dismissFirstSteps} onClick={onDismiss} />}
+    >
       <div class="stack">
         <div class="first-steps">
           <div class="first-step">

@@ -28,6 +28,26 @@ class FirstStepsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @Test
+  void first_steps_stay_while_clients_are_connected_until_they_are_dismissed() {
+    try (var relais = EmbeddedRelais.start();
+        Api _ = Api.ready(relais);
+        MqttSocket _ = relais.clients().connected(MQTT_5);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Locator clients = visitor.page().locator(".stat:has-text('Connected clients') .stat-value");
+      assertThat(clients).hasText("1");
+      assertThat(visitor.page().locator("h2:text-is('First steps')")).isVisible();
+
+      press(visitor, "Dismiss first steps");
+      visitor.page().reload();
+
+      assertThat(clients).hasText("1");
+      assertThat(visitor.page().locator("h2:text-is('First steps')")).isHidden();
+      press(visitor, "Show first steps");
+      assertThat(visitor.page().locator("h2:text-is('First steps')")).isVisible();
+    }
+  }
+
+  @Test
   void the_six_lessons_show_what_they_say_and_leave_nothing_behind() {
     try (var relais = EmbeddedRelais.start();
         Api api = Api.ready(relais);
@@ -167,7 +187,7 @@ class FirstStepsTest {
       Page page = visitor.turn("/learn?tab=retained").page();
 
       press(visitor, "Publish 20 and retain it");
-      assertThat(page.locator("main")).containsText("did not let the client in");
+      assertThat(page.locator("main")).containsText("The broker refused the login");
       page.getByLabel("MQTT user").fill("ann");
       page.getByLabel("MQTT password").fill("anns password");
       press(visitor, "Try again");
