@@ -6,6 +6,7 @@ import { ownNode } from "../api/cluster";
 import { awaySince, liveState, now } from "../api/live";
 import { forget, session, tellTabsThatWeLeft } from "../api/session";
 import { useAsked } from "../api/use";
+import { ManualNavLink } from "../manual/ManualLinks";
 import { GROUPS } from "../pages";
 import { match, route } from "../route";
 import { t } from "../text";
@@ -77,6 +78,7 @@ export function Frame({ children }: { children: ComponentChildren }) {
             );
           })}
         </div>
+        <ManualNavLink />
       </nav>
       {open && <div class="nav-shade" onClick={() => setOpen(false)} />}
       <div class="body">
