@@ -1,6 +1,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { PluginKey } from "../../api/types";
+import { Description } from "../../manual/Description";
 import { t } from "../../text";
 import { CheckField, SelectField, TextField } from "../../ui";
 import { Entries } from "../telemetry/form-parts";
@@ -60,7 +61,7 @@ function KeyField({ of, keys, words, entry, onChange }: Form & { of: PluginKey }
   const input: Input = {
     of,
     label: labelOf(of.key, words),
-    hint: of.secret ? t().telemetry.secretHint : (words.hints[of.key] ?? <span lang="en">{withoutMarkdown(of.meaning)}</span>),
+    hint: of.secret ? t().telemetry.secretHint : (words.hints[of.key] ?? <Description of={of.meaning} />),
     value: valueAt(entry, of.key),
     onChange: (value) => onChange(edited(entry, of.key, value)),
   };
@@ -71,10 +72,6 @@ function KeyField({ of, keys, words, entry, onChange }: Form & { of: PluginKey }
     return of.choices.length > 0 ? <Checks {...input} /> : <Lines {...input} />;
   }
   return <Single {...input} />;
-}
-
-function withoutMarkdown(text: string): string {
-  return text.replaceAll("`", "").replace(/\[([^\]]+)\]\([^)]+\)/g, "$1");
 }
 
 function Single({ of, value, onChange, ...named }: Input): JSX.Element {
