@@ -25,3 +25,12 @@ test("a slow counter is watched for longer, and is not called idle too early", (
   assert.equal(eachTenSeconds(7, 7), null);
   assert.equal(eachTenSeconds(7, 7, 7, 7, 7, 7, 7), 0);
 });
+
+test("devices that report in regular bursts have the mean rate of one cycle", () => {
+  const cycles = [60, 0, 0, 60, 0, 0, 60];
+
+  assert.equal(steady({ now: 0, past: [...cycles, 0] }), 20);
+  assert.equal(steady({ now: 300, past: cycles }), 20);
+  assert.equal(steady({ now: 500, past: [...cycles, 500, 500] }), 500);
+  assert.equal(steady({ now: 0, past: [...cycles, 0, 0, 0, 0, 0, 0] }), 0);
+});
