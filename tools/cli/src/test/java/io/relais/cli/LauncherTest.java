@@ -241,6 +241,18 @@ class LauncherTest {
   }
 
   @Test
+  void a_changed_page_of_the_manual_starts_a_build() throws IOException, InterruptedException {
+    checkout.jdk("new", "25.0.1");
+    Path page = Files.createDirectories(repository.resolve("docs")).resolve("tls.md");
+    checkout.launch(repository, "./relais", "x");
+    inTheFuture(Files.writeString(page, "# TLS"));
+
+    Ran ran = checkout.launch(repository, "./relais", "x");
+
+    assertThat(ran.err()).contains("building");
+  }
+
+  @Test
   void options_of_the_build_reach_maven_and_others_build_again()
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
