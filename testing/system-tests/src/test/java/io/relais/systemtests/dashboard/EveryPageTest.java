@@ -3,6 +3,7 @@ package io.relais.systemtests.dashboard;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import io.relais.protocol.ProtocolVersion;
@@ -78,6 +79,7 @@ class EveryPageTest {
           "/listeners",
           "/bridges",
           "/configuration",
+          "/configuration?q=plugins",
           "/rewrite",
           "/webhooks",
           "/plugins",
@@ -92,6 +94,7 @@ class EveryPageTest {
 
   private final EmbeddedRelais relais =
       EmbeddedRelais.start(
+          "admin.trusted-proxies=127.0.0.1",
           "bridges.garage.url=mqtt://127.0.0.1:1",
           "bridges.garage.topics.0.filter=plant/#",
           "queues.jobs.filter=jobs/#",
@@ -169,6 +172,10 @@ class EveryPageTest {
   private static List<String> violations(Page page, ColorScheme colours, String rules) {
     page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(colours));
     page.locator("html[data-theme=" + colours.name().toLowerCase(Locale.ROOT) + "]").waitFor();
+    return axeViolations(page, rules).stream().map(text -> colours + " " + text).toList();
+  }
+
+  private static List<String> axeViolations(Page page, String rules) {
     Object found =
         page.evaluate(
             """
@@ -180,7 +187,7 @@ class EveryPageTest {
             }
             """,
             rules);
-    return ((List<?>) found).stream().map(text -> page.url() + " " + colours + " " + text).toList();
+    return ((List<?>) found).stream().map(text -> page.url() + " " + text).toList();
   }
 
   @ParameterizedTest
@@ -213,6 +220,49 @@ class EveryPageTest {
     }
   }
 
+  @Test
+  void the_search_and_the_help_links_lead_into_the_manual_below_a_path_prefix() throws IOException {
+    try (var proxy = new PrefixProxy(relais.api());
+        Visitor visitor =
+            Visitor.of(proxy.address(), "en-GB", ColorScheme.DARK, 360, 740)
+                .go(PrefixProxy.PREFIX + "/configuration")
+                .signIn("admin", Api.PASSWORD)) {
+      Page page = visitor.page();
+      String manual = visitor.base() + PrefixProxy.PREFIX + "/manual/";
+      assertThat(page.locator(".key-section").first()).isVisible();
+      assertThat(page.locator(".key")).hasCount(0);
+
+      page.keyboard().press("Control+k");
+      visitor.dialog().locator("input").fill("limits.payload-bytes");
+      visitor.dialog().locator("[role=option]:has-text('Setting')").first().click();
+      assertThat(page.locator(".key-name strong").first()).hasText("limits.payload-bytes");
+
+      page.keyboard().press("Control+k");
+      visitor.dialog().locator("input").fill("charts and rates");
+      Page section =
+          page.waitForPopup(
+              () ->
+                  visitor
+                      .dialog()
+                      .getByText("Charts and rates", new Locator.GetByTextOptions().setExact(true))
+                      .click());
+      assertThat(section).hasURL(manual + "dashboard.html#charts-and-rates");
+      assertThat(section.locator("#charts-and-rates")).isInViewport();
+      section.close();
+
+      // Only the visitor's own page reports failed requests and violations of the content security
+      // policy.
+      page.navigate(visitor.base() + page.locator(".page-help").getAttribute("href"));
+      assertThat(page).hasURL(manual + "configuration.html");
+      page.navigate(manual + "dashboard.html");
+      assertThat(page.evaluate("[...document.images].every(image => image.naturalWidth > 0)"))
+          .isEqualTo(true);
+      assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(360);
+      page.evaluate(Files.readString(AXE));
+      assertThat(axeViolations(page, "wcag2a wcag2aa wcag21a wcag21aa best-practice")).isEmpty();
+    }
+  }
+
   /// @return what is wrong with the page
   private static List<String> visit(Visitor visitor, String path, String locale) {
     List<String> wrong = new ArrayList<>();
@@ -242,7 +292,7 @@ class EveryPageTest {
     if (!Integer.valueOf(1).equals(seen.get("h1"))) {
       wrong.add(path + " has not one heading of level 1 but " + seen.get("h1"));
     }
-    for (String hole : List.of("undefined", "NaN", "[object", "Infinity", "function")) {
+    for (String hole : List.of("undefined", "NaN", "[object", "Infinity", "function", ".md)")) {
       if (text.contains(hole)) {
         wrong.add(path + " says " + hole);
       }
