@@ -68,6 +68,7 @@ final class Maven {
     for (Path module : modules) {
       String now =
           poms
+              + manualStamp(module)
               + stamp(
                   module,
                   path -> path.endsWith("src/main/java") || path.endsWith("src/test/java"),
@@ -83,6 +84,16 @@ final class Maven {
     for (Map.Entry<Path, String> module : changed.entrySet()) {
       Files.writeString(resourcesStamp(module.getKey()), module.getValue());
     }
+  }
+
+  /// The dashboard contains the manual, whose sources are outside its module.
+  private String manualStamp(Path module) throws IOException {
+    if (!module.endsWith("admin/dashboard")) {
+      return "";
+    }
+    return stamp(root.resolve("docs"), _ -> false, _ -> true)
+        + stamp(
+            root, _ -> true, file -> file.endsWith("CHANGELOG.md") || file.endsWith("SECURITY.md"));
   }
 
   private static Path resourcesStamp(Path module) {
