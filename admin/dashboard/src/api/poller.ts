@@ -6,7 +6,7 @@ const SLOW_MILLIS = 3_000;
 /** The same for data that has not been refreshed in time, as in a hidden tab or on a sleeping phone. */
 const OVERDUE_SLOW_MILLIS = 500;
 /** After these responses, the earlier data no longer exists for this user. */
-const GONE_STATUSES = [403, 404];
+const GONE_STATUSES = [401, 403, 404];
 
 export type Load<T> = (signal: AbortSignal, previous: T | undefined) => Promise<T>;
 

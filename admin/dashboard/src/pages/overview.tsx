@@ -67,7 +67,7 @@ export default function Overview() {
   return (
     <Page title={words.title} about={about}>
       <div class="stats">
-        <HealthCard alarms={active.alarms} nodes={nodes.data && !nodes.failure ? (cluster ?? []) : undefined} />
+        <HealthCard alarms={active.alarms} nodes={nodes.data && !nodes.stale ? (cluster ?? []) : undefined} />
         {figures && <KeyFigures of={figures} past={past} />}
       </div>
       {!figures && (nodes.failure ? <Problem of={nodes.failure} onRetry={nodes.refresh} /> : <Loading />)}

@@ -141,7 +141,7 @@ function Stored() {
         <p class="quiet">{words.storedAbout}</p>
         <Facts
           of={kept.map((one) => [
-            names[one.key] ?? one.key,
+            names[one.key.replace(/\/.*/, "")] ?? one.key,
             <span class="row">
               <span class="num">{bytes(one.bytes)}</span>
               <Badge>{one.where === "local" ? words.storedLocal : words.storedSession}</Badge>

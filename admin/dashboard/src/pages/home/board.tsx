@@ -92,8 +92,8 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
   };
   // Drawing hundreds of cards is expensive, so it happens only when a response arrives, not when a request starts.
   const shownTiles = useMemo(
-    () => asked.data && <Tiles of={withCurves(asked.data, curves.data)} isCurrent={!asked.failure} refresh={() => asked.refresh()} actions={isEditing ? actions : undefined} />,
-    [asked.data, curves.data, !asked.failure, isEditing, words],
+    () => asked.data && <Tiles of={withCurves(asked.data, curves.data)} isCurrent={!asked.stale} refresh={() => asked.refresh()} actions={isEditing ? actions : undefined} />,
+    [asked.data, curves.data, asked.stale, isEditing, words],
   );
   const tile = tiles[open];
   const values = asked.data?.tiles[open];
@@ -122,7 +122,7 @@ export default function BoardPage({ name = "" }: Record<string, string>): JSX.El
     >
       {board?.start && !isEditing && <Health />}
       <Unanswered of={asked} known={!!board} />
-      {board && !asked.failure && curves.failure && <Notice tone="warn">{words.oldCurves}</Notice>}
+      {board && !asked.failure && curves.failure && <Problem of={curves.failure} onRetry={curves.refresh} />}
       {change.failure && <Problem of={change.failure} />}
       {isEditing && warning}
       {board && isEditing && (

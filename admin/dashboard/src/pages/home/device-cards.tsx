@@ -30,7 +30,7 @@ function conditionOf(of: DiscoveredDevice): Condition {
   return { status: of.status, alarms: of.entities.flatMap((one) => one.alarms ?? []) };
 }
 
-/** `isCurrent` is false while the node does not answer. */
+/** `isCurrent` is false while the values are stale. */
 function DeviceCard({ of, isCurrent }: { of: DiscoveredDevice; isCurrent: boolean }): JSX.Element {
   const shown = of.entities
     .filter((one) => urgency(one) === 2 || (!one.minor && (one.value !== null || one.status === "missing")))
@@ -69,11 +69,11 @@ function cardsOf(devices: readonly DiscoveredDevice[], isCurrent: boolean): JSX.
 
 export function DevicesAtAGlance(): JSX.Element | null {
   const wanted = { order: "trouble", visible: true, limit: AT_A_GLANCE };
-  const { data, failure } = useAsked((signal) => call("GET /discovery/devices", { query: wanted, signal }), [], 5_000);
+  const { data, stale } = useAsked((signal) => call("GET /discovery/devices", { query: wanted, signal }), [], 5_000);
   return !data?.items.length ? null : (
     <>
       <h2 class="hidden-text">{t().frame.pages.devices}</h2>
-      <ul class="home-cards">{cardsOf(data.items, !failure)}</ul>
+      <ul class="home-cards">{cardsOf(data.items, !stale)}</ul>
       {data.next && <A href="/devices">{t().home.allDevices}</A>}
     </>
   );
@@ -110,7 +110,7 @@ export function NamedDevices(): JSX.Element {
           isTitleHidden: groups.size === 1 && title === words.noRoom,
           cells: members.length,
           hasWideCard: false,
-          cards: cardsOf(members, !devices.failure),
+          cards: cardsOf(members, !devices.stale),
         }))}
       />
       {devices.hasMore && <Button onClick={() => devices.more()}>{t().common.more}</Button>}

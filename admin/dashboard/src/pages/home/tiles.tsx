@@ -24,7 +24,7 @@ export type Actions = {
 
 type Props = {
   of: BoardValues;
-  /** False while the node does not respond. */
+  /** False while the values are stale. */
   isCurrent: boolean;
   /** Without it, no tile has controls. */
   refresh?: () => void;

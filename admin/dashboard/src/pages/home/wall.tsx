@@ -1,50 +1,27 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { call, Failure } from "../../api/call";
+import { call } from "../../api/call";
 import type { BoardValues } from "../../api/types";
+import { useAsked } from "../../api/use";
+import { isStale, StaleNotice } from "../../frame/StaleNotice";
 import { t } from "../../text";
-import { cut, Loading, Notice, Page } from "../../ui";
+import { cut, Notice, Page, Unanswered } from "../../ui";
 import { withCurves } from "./cards";
 import { CURVES_MILLIS, Tiles, VALUES_MILLIS } from "./tiles";
 
-const VALUES_TIMEOUT_MILLIS = 8_000;
-const CURVES_TIMEOUT_MILLIS = 60_000;
-const REVOKED_PAUSE_MILLIS = 60_000;
+/** A node that is restored or still catching up can know the link again, and nobody is there to reload the page. */
+const REVOKED_MILLIS = 60_000;
 
-type Polled = { values?: BoardValues | undefined; problem?: "revoked" | "unreachable" };
-
-/** Repeats a request after each response. It never gives up, because nobody is there to reload the page. */
-function useWall(curves: boolean, pauseMillis: number, timeoutMillis: number): Polled {
-  const [polled, setPolled] = useState<Polled>({});
-  useEffect(() => {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    let isStopped = false;
-    const request = async (): Promise<void> => {
-      let isRevoked = false;
-      try {
-        const signal = AbortSignal.timeout(timeoutMillis);
-        setPolled({ values: await call("GET /wall", { query: { curves }, token: location.hash.slice(1), signal }) });
-      } catch (error) {
-        isRevoked = error instanceof Failure && error.status === 401;
-        setPolled((before) => (isRevoked ? { problem: "revoked" } : { values: before.values, problem: "unreachable" }));
-      }
-      if (!isStopped) {
-        timer = setTimeout(() => void request(), isRevoked ? REVOKED_PAUSE_MILLIS : pauseMillis);
-      }
-    };
-    void request();
-    return (): void => {
-      isStopped = true;
-      clearTimeout(timer);
-    };
-  }, []);
-  return polled;
+function readWall(curves: boolean, signal: AbortSignal): Promise<BoardValues> {
+  return call("GET /wall", { query: { curves }, token: location.hash.slice(1), signal });
 }
 
 /** A board by its read-only link. */
 export default function Wall(): JSX.Element {
-  const { values, problem } = useWall(false, VALUES_MILLIS, VALUES_TIMEOUT_MILLIS);
-  const curves = useWall(true, CURVES_MILLIS, CURVES_TIMEOUT_MILLIS);
+  const [isRevoked, setRevoked] = useState(false);
+  const values = useAsked((signal) => readWall(false, signal), [], isRevoked ? REVOKED_MILLIS : VALUES_MILLIS);
+  const curves = useAsked((signal) => readWall(true, signal), [], isRevoked ? REVOKED_MILLIS : CURVES_MILLIS);
+  useEffect(() => setRevoked(values.failure?.status === 401), [values.failure]);
   useEffect(() => {
     // On a home screen, the manifest would open the sign-in page in place of this link.
     document.querySelector("link[rel=manifest]")?.remove();
@@ -54,11 +31,16 @@ export default function Wall(): JSX.Element {
     return (): void => removeEventListener("hashchange", reload);
   }, []);
   return (
-    <main class="main">
-      <Page title={cut(values?.board.name ?? t().boards.board)}>
-        {problem && <Notice tone="bad">{problem === "revoked" ? t().boards.linkEnded : t().boards.unreachable}</Notice>}
-        {!problem && curves.problem && <Notice tone="warn">{t().boards.oldCurves}</Notice>}
-        {values ? <Tiles of={withCurves(values, curves.values)} isCurrent={!problem} /> : !problem && <Loading />}
+    <main class={isStale() ? "main is-stale" : "main"}>
+      <StaleNotice />
+      <Page title={cut(values.data?.board.name ?? t().boards.board)}>
+        {values.data ? (
+          <Tiles of={withCurves(values.data, curves.data)} isCurrent={!values.stale} />
+        ) : values.failure?.status === 401 ? (
+          <Notice tone="bad">{t().boards.linkEnded}</Notice>
+        ) : (
+          <Unanswered of={values} known={false} />
+        )}
       </Page>
     </main>
   );

@@ -308,6 +308,7 @@ export const access = {
     what: "Action",
     subject: "Target",
     deeds: {
+      "DELETE /session/others": "Signed out their other devices",
       "PUT /session/password": "Changed their own password",
       "POST /nodes": "Allowed a node to join",
       "DELETE /nodes/{id}": "Removed a node",

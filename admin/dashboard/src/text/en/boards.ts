@@ -22,8 +22,6 @@ export const boards = {
   noTiles: "This board has no tiles yet.",
   search: "Search",
   nothingFound: "Nothing found.",
-  unreachable: "Relais is not responding. The values below may be out of date.",
-  oldCurves: "The charts could not be updated and may be out of date.",
   sources: { devices: "Devices", series: "Stored series" },
   editTile: "Edit tile",
   removeTile: "Remove tile",

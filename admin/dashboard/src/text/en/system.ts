@@ -331,7 +331,7 @@ export const system = {
   apiDocument: "API",
   stored: "Stored in this browser",
   storedAbout:
-    "The dashboard uses no cookies and shares nothing with others. Only this tab knows your session, and forgets it when you close it. Passwords are never stored.",
+    "The dashboard uses no cookies and shares nothing with others. Your session ends with this tab, unless you chose to stay signed in. Passwords are never stored.",
   storedLocal: "until removed",
   storedSession: "this tab",
   storedNames: {

@@ -306,6 +306,7 @@ export const access: typeof English = {
     what: "Acción",
     subject: "Objeto",
     deeds: {
+      "DELETE /session/others": "Cerró sus demás sesiones",
       "PUT /session/password": "Cambió su contraseña",
       "POST /nodes": "Autorizó un nodo nuevo",
       "DELETE /nodes/{id}": "Quitó un nodo",

@@ -23,8 +23,6 @@ export const boards: Text["boards"] = {
   noTiles: "Este tablero aún no tiene mosaicos.",
   search: "Buscar",
   nothingFound: "Sin resultados.",
-  unreachable: "Relais no responde. Los valores siguientes pueden estar obsoletos.",
-  oldCurves: "No se pudieron actualizar los gráficos y pueden estar obsoletos.",
   sources: { devices: "Dispositivos", series: "Series guardadas" },
   editTile: "Editar el mosaico",
   removeTile: "Quitar el mosaico",

@@ -333,7 +333,7 @@ export const system: typeof English = {
   apiDocument: "API",
   stored: "Guardado en este navegador",
   storedAbout:
-    "El panel no usa cookies ni comparte nada con otros. Solo esta pestaña conoce su sesión, y la olvida cuando usted la cierra. Las contraseñas no se guardan nunca.",
+    "El panel no usa cookies ni comparte nada con otros. Su sesión termina con esta pestaña, salvo que haya elegido mantenerla iniciada. Las contraseñas no se guardan nunca.",
   storedLocal: "hasta que se elimine",
   storedSession: "esta pestaña",
   storedNames: {

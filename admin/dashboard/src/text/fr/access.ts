@@ -310,6 +310,7 @@ export const access: typeof English = {
     what: "Action",
     subject: "Cible",
     deeds: {
+      "DELETE /session/others": "A déconnecté ses autres appareils",
       "PUT /session/password": "A changé son mot de passe",
       "POST /nodes": "A autorisé l’ajout d’un nœud",
       "DELETE /nodes/{id}": "A retiré un nœud",

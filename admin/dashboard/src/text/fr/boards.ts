@@ -24,8 +24,6 @@ export const boards: Text["boards"] = {
   noTiles: "Ce tableau n’a pas encore de tuile.",
   search: "Rechercher",
   nothingFound: "Aucun résultat.",
-  unreachable: "Relais ne répond pas. Les valeurs ci-dessous sont peut-être périmées.",
-  oldCurves: "Les graphiques n’ont pas pu être actualisés et sont peut-être périmés.",
   sources: { devices: "Appareils", series: "Séries enregistrées" },
   editTile: "Modifier la tuile",
   removeTile: "Retirer la tuile",

@@ -334,7 +334,7 @@ export const system: typeof English = {
   apiDocument: "API",
   stored: "Conservé dans ce navigateur",
   storedAbout:
-    "Le tableau de bord n’utilise pas de cookies et ne partage rien avec d’autres. Seul cet onglet connaît votre session, et il l’oublie quand vous le fermez. Les mots de passe ne sont jamais conservés.",
+    "Le tableau de bord n’utilise pas de cookies et ne partage rien avec d’autres. Votre session se termine avec cet onglet, sauf si vous avez choisi de rester connecté. Les mots de passe ne sont jamais conservés.",
   storedLocal: "jusqu’à suppression",
   storedSession: "cet onglet",
   storedNames: {
