@@ -9,6 +9,8 @@ export class Failure extends Error {
   readonly status: number;
   readonly problem: Problem | null;
   readonly retryAfterSeconds: number | null;
+  /** The time that the request waited in vain; null: it did not time out. */
+  readonly timeoutSeconds: number | null = null;
 
   constructor(status: number, problem: Problem | null, retryAfterSeconds: number | null = null) {
     super(problem?.detail ?? problem?.title ?? (status === 0 ? "no answer" : `status ${status}`));
@@ -28,6 +30,8 @@ export const TIMEOUT_SECONDS = 30;
 
 /** The node has not responded within `TIMEOUT_SECONDS`. */
 export class Timeout extends Failure {
+  override readonly timeoutSeconds = TIMEOUT_SECONDS;
+
   constructor() {
     super(0, null);
   }

@@ -1,7 +1,7 @@
 import type { IconNode } from "lucide";
 import type { ComponentChildren } from "preact";
 import { CircleCheck, CircleAlert, Inbox, Info, TriangleAlert } from "lucide";
-import { type Failure, Timeout, TIMEOUT_SECONDS } from "../api/call";
+import type { Failure } from "../api/call";
 import { t } from "../text";
 import { Button } from "./Button";
 import { Icon } from "./Icon";
@@ -83,7 +83,7 @@ export function said(failure: Failure): string {
   const words = t().common;
   switch (failure.status) {
     case 0:
-      return failure instanceof Timeout ? words.timedOut(TIMEOUT_SECONDS) : words.noAnswer;
+      return failure.timeoutSeconds === null ? words.noAnswer : words.timedOut(failure.timeoutSeconds);
     case 401:
       return words.signedOut;
     case 403:
