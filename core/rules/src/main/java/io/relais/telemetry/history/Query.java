@@ -32,6 +32,9 @@ public record Query(
   /// The aggregate that weights each value by the time until the next one.
   public static final String TIME_WEIGHTED_MEAN = "time-weighted-mean";
 
+  /// Instead of an aggregate: the points at which the value changes. The step limits their number.
+  public static final String CHANGES = "changes";
+
   private static final Pattern AGGREGATE =
       Pattern.compile("mean|time-weighted-mean|min|max|last|count|sum|increase|none|p[1-9]\\d?");
   private static final int POINTS = 600;
@@ -44,7 +47,7 @@ public record Query(
   };
 
   public Query {
-    if (!isAggregate(aggregate) || stepMillis < 1) {
+    if (!(isAggregate(aggregate) || CHANGES.equals(aggregate)) || stepMillis < 1) {
       throw new IllegalArgumentException(
           "No query has the aggregate " + aggregate + " with step " + stepMillis);
     }

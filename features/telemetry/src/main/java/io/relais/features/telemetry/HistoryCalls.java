@@ -148,7 +148,7 @@ final class HistoryCalls {
         .query(
             "aggregate",
             String.class,
-            "`mean` (default), `time-weighted-mean`, `min`, `max`, `last`, `count`, `sum`, `increase` for a counter, `p1` to `p99`, or `none` for raw points")
+            "`mean` (default), `time-weighted-mean`, `min`, `max`, `last`, `count`, `sum`, `increase` for a counter, `p1` to `p99`, `changes` for the changes of a state (not in exports), or `none` for raw points")
         .query(
             "step",
             String.class,
@@ -316,10 +316,10 @@ final class HistoryCalls {
     String aggregate =
         Objects.requireNonNullElse(call.query("aggregate"), field == null ? "none" : "mean");
     check.require(
-        Query.isAggregate(aggregate),
+        Query.isAggregate(aggregate) || (needsField && aggregate.equals(Query.CHANGES)),
         "aggregate",
-        "is '%s'; use mean, time-weighted-mean, min, max, last, count, sum, increase, p1 to p99, or none"
-            .formatted(aggregate));
+        "is '%s'; use mean, time-weighted-mean, min, max, last, count, sum, increase, p1 to p99, %sor none"
+            .formatted(aggregate, needsField ? "changes, " : ""));
     check.require(
         needsField || field != null || aggregate.equals("none"), "aggregate", "needs a field");
     boolean previous = call.flag("previous");
@@ -376,7 +376,8 @@ final class HistoryCalls {
                     new Curves.Gap(
                         Instant.ofEpochMilli(gap.fromMillis()),
                         Instant.ofEpochMilli(gap.toMillis())))
-            .toList());
+            .toList(),
+        query.aggregate());
   }
 
   private static String statement(Call call) {

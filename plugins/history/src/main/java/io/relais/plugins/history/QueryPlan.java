@@ -54,7 +54,7 @@ final class QueryPlan {
     String field = Objects.requireNonNullElse(query.field(), "");
     number = measurement.column(Column.Kind.NUMBER, field);
     text =
-        Set.of("last", "none", "count").contains(query.aggregate())
+        Set.of("last", "none", "count", Query.CHANGES).contains(query.aggregate())
             ? measurement.column(Column.Kind.TEXT, field)
             : null;
   }
@@ -66,9 +66,10 @@ final class QueryPlan {
     Map<Integer, Curves.Curve> curves = new LinkedHashMap<>();
     chosen.forEach(one -> curves.put(one.id, new Curves.Curve(one.tags(), new ArrayList<>())));
     String sql =
-        "SELECT series, at_nanos // 1000000, number, left(text, %s) FROM (%s) ORDER BY at_nanos LIMIT %s"
+        "SELECT series, at_nanos // 1000000, number, left(text, %s), %s AS omits FROM (%s) ORDER BY at_nanos, omits DESC LIMIT %s"
             .formatted(
                 StoredSeries.TEXT_CHARS_MAX,
+                isOfChanges() ? "omits" : "false",
                 values(chosen, StoredMeasurement.isOneOf(chosen)),
                 POINTS_MAX + 1);
     boolean hasMore =
@@ -82,9 +83,14 @@ final class QueryPlan {
                 String state = rows.getString(4);
                 double value = rows.getDouble(3);
                 if (state != null || Double.isFinite(value)) { // a sum can be too large for JSON
+                  long millis = rows.getLong(2);
+                  Object shown = state == null ? value : state;
                   requireNonNull(curves.get(rows.getInt(1)))
                       .points()
-                      .add(List.of(rows.getLong(2), state == null ? value : state));
+                      .add(
+                          rows.getBoolean(5)
+                              ? List.of(millis, shown, true)
+                              : List.of(millis, shown));
                 }
               }
               return false;
@@ -143,12 +149,29 @@ final class QueryPlan {
   ///
   /// @param series a condition for the chosen ones
   private String values(List<StoredSeries> chosen, String series) throws SQLException {
-    String inRange = valuesInRange(chosen, series);
+    String inRange = isOfChanges() ? changes(series) : valuesInRange(chosen, series);
     return query.withPrevious()
         ? inRange
-            + " UNION ALL SELECT series, epoch_ns(time), number, text FROM "
+            + " UNION ALL SELECT series, epoch_ns(time), number, text%s FROM "
+                .formatted(isOfChanges() ? ", false" : "")
             + previous(chosen, series)
         : inRange;
+  }
+
+  private boolean isOfChanges() {
+    return query.aggregate().equals(Query.CHANGES);
+  }
+
+  private String changes(String series) throws SQLException {
+    String summaries =
+        "%s WHERE slot = %s AND %s AND %s"
+            .formatted(
+                measurement.quarters(), number == null ? -1 : number.slot(), series, range.sql());
+    String values =
+        "(SELECT series, time, %s AS number, %s AS text, false AS omits FROM %s UNION ALL %s)"
+            .formatted(
+                numbers(), texts(), points(series, range), StateChanges.ofSummaries(summaries));
+    return "SELECT * FROM (" + StateChanges.of(values, steps, gaps()) + ")";
   }
 
   /// The last value of each series before the range.
