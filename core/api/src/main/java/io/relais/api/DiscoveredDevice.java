@@ -128,6 +128,7 @@ public record DiscoveredDevice(
   /// @param control null: it takes no commands, or the caller may not send them
   /// @param nameTerms the English terms in `name` that Relais chose, like `Switch` in `Switch 2`. A
   ///   client may translate them. The rest of the name comes from the device
+  /// @param stateClass as in Home Assistant, like `total_increasing` for a meter
   public record Entity(
       String name,
       String topic,
@@ -145,7 +146,8 @@ public record DiscoveredDevice(
       @JsonInclude(NON_NULL) @Nullable String problem,
       @JsonInclude(NON_NULL) @Nullable List<String> alarms,
       @JsonInclude(NON_NULL) @Nullable DeviceControl control,
-      @JsonInclude(NON_NULL) @Nullable List<String> nameTerms) {
+      @JsonInclude(NON_NULL) @Nullable List<String> nameTerms,
+      @JsonInclude(NON_NULL) @Nullable String stateClass) {
     public Entity(
         String name,
         String topic,
@@ -180,6 +182,7 @@ public record DiscoveredDevice(
           problem,
           alarms,
           control,
+          null,
           null);
     }
 

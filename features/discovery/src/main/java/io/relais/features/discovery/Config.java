@@ -33,6 +33,7 @@ record Config(@Nullable Object tree, @Nullable Config shared) {
       pl_not_avail=payload_not_available pl_off=payload_off pl_on=payload_on
       pos_t=position_topic pos_tpl=position_template stat_off=state_off stat_on=state_on
       stat_t=state_topic stat_tpl=state_template stat_val_tpl=state_value_template t=topic
+      stat_cla=state_class
       temp_stat_t=temperature_state_topic temp_stat_tpl=temperature_state_template
       temp_unit=temperature_unit unit_of_meas=unit_of_measurement val_tpl=value_template
       stat_locked=state_locked stat_unlocked=state_unlocked sa=suggested_area

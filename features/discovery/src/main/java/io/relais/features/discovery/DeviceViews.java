@@ -154,7 +154,8 @@ record DeviceViews(
           problem,
           stored == null ? List.of() : alarms(stored),
           control,
-          entity.nameTerms());
+          entity.nameTerms(),
+          entity.stateClass().isEmpty() ? null : entity.stateClass());
     }
 
     private List<String> alarms(StoredField stored) {

@@ -12,6 +12,7 @@ import java.util.List;
 /// @param offAndOn its two payloads; empty: it is not binary
 /// @param sources the newest value counts
 /// @param nameTerms the parts of the name that Relais chose, and the dashboard may translate
+/// @param stateClass as in Home Assistant, like `total_increasing`; empty: it is not announced
 record Entity(
     String id,
     String name,
@@ -22,7 +23,8 @@ record Entity(
     List<ValueSource> sources,
     List<DeviceCommand> commands,
     Liveness liveness,
-    List<String> nameTerms) {
+    List<String> nameTerms,
+    String stateClass) {
   private static final List<String> FIRST =
       List.of(
           "light",
@@ -51,10 +53,11 @@ record Entity(
     nameTerms = nameTerms.stream().map(Entity::label).toList();
     unit = label(unit);
     deviceClass = label(deviceClass);
+    stateClass = label(stateClass);
     offAndOn = offAndOn.stream().map(String::strip).toList();
   }
 
-  /// An entity whose name comes from its device.
+  /// An entity without a state class.
   Entity(
       String id,
       String name,
@@ -64,8 +67,20 @@ record Entity(
       List<String> offAndOn,
       List<ValueSource> sources,
       List<DeviceCommand> commands,
-      Liveness liveness) {
-    this(id, name, unit, deviceClass, category, offAndOn, sources, commands, liveness, List.of());
+      Liveness liveness,
+      List<String> nameTerms) {
+    this(
+        id,
+        name,
+        unit,
+        deviceClass,
+        category,
+        offAndOn,
+        sources,
+        commands,
+        liveness,
+        nameTerms,
+        "");
   }
 
   /// A text of a device, as people may get it.
@@ -88,7 +103,8 @@ record Entity(
         sources,
         commands,
         liveness,
-        usesPath ? List.of(other) : nameTerms);
+        usesPath ? List.of(other) : nameTerms,
+        stateClass);
   }
 
   String pathWords() {

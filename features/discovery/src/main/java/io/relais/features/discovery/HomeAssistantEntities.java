@@ -215,7 +215,8 @@ final class HomeAssistantEntities {
             source.stream().toList(),
             commands.stream().filter(one -> one.action() != Action.LEVEL).toList(),
             liveness,
-            config.text("name").isBlank() ? List.of(name) : List.of()));
+            config.text("name").isBlank() ? List.of(name) : List.of(),
+            config.text("state_class")));
   }
 
   private void addLevel(String title, Optional<ValueSource> source) {

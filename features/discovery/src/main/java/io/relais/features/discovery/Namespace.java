@@ -51,7 +51,8 @@ record Namespace(@Nullable Mount mount, boolean hasLocalTopics, boolean hasOwnId
         entity.sources().stream().map(this::apply).toList(),
         entity.commands().stream().map(this::apply).toList(),
         apply(entity.liveness()),
-        entity.nameTerms());
+        entity.nameTerms(),
+        entity.stateClass());
   }
 
   private Liveness apply(Liveness liveness) {
