@@ -76,7 +76,7 @@ final class HistoryCommands implements Callable<Integer> {
         names = "--aggregate",
         paramLabel = "FUNCTION",
         description =
-            "mean, time-weighted-mean, min, max, last, count, sum, increase, p1 to p99, or none. Default: mean.")
+            "mean, time-weighted-mean, min, max, last, count, sum, increase, p1 to p99, changes (not in exports), or none. Default: mean.")
     @Nullable String aggregate;
 
     @Option(
@@ -209,6 +209,13 @@ final class HistoryCommands implements Callable<Integer> {
           asked.print(asked.json ? curves : rows, "time", "value", "tags");
           if (rows.isEmpty()) {
             asked.warn(EmptyQuery.reason(api, measurement, field, tags));
+          }
+          if (curves
+              .get("series")
+              .valueStream()
+              .flatMap(series -> series.get("points").valueStream())
+              .anyMatch(point -> point.path(2).asBoolean(false))) {
+            asked.warn("some changes are omitted; choose a shorter --step to see them");
           }
           if (curves.get("truncated").booleanValue()) {
             asked.warn("there are more values; choose fewer series or a shorter time");
