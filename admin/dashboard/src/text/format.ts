@@ -119,8 +119,20 @@ export function timeExact(iso: string | number): string {
   ).format(new Date(iso));
 }
 
-/** Hours and minutes, for the axis of a chart; days where it spans some. */
+/** The name of the day or month that contains a time. */
+export function calendarPeriod(millis: number, unit: "day" | "month"): string {
+  const options: Intl.DateTimeFormatOptions = unit === "day" ? { dateStyle: "full" } : { month: "long", year: "numeric" };
+  return once(`period ${unit}`, (l) => new Intl.DateTimeFormat(l, options)).format(millis);
+}
+
+/** A label of a time axis, as precise as the step between labels. Among months, January shows its year. */
 export function axisTime(epochSeconds: number, stepSeconds: number): string {
+  if (stepSeconds >= 28 * 86_400) {
+    const date = new Date(epochSeconds * 1_000);
+    return date.getMonth() === 0
+      ? String(date.getFullYear())
+      : once("axis month", (l) => new Intl.DateTimeFormat(l, { month: "short" })).format(date);
+  }
   const options: Intl.DateTimeFormatOptions =
     stepSeconds >= 86_400
       ? { day: "numeric", month: "short" }
