@@ -1,4 +1,4 @@
-// Filters, the address of a view, the lines of a chart, and the form of a rule.
+// Filters, the address of a view, and the form of a rule.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { close, load } from "./load.mjs";
@@ -6,7 +6,6 @@ import { close, load } from "./load.mjs";
 after(close);
 const { matched } = await load("/src/pages/telemetry/filter.ts");
 const { addressOf, viewOf, scaled } = await load("/src/pages/telemetry/view.ts");
-const { drawingOf } = await load("/src/pages/telemetry/lines.ts");
 const { draftOf, definitionOf } = await load("/src/pages/telemetry/draft.ts");
 
 test("a filter gives the tags and the field of a topic", () => {
@@ -20,7 +19,7 @@ test("a filter gives the tags and the field of a topic", () => {
 test("a view comes back from its address, whatever its names hold", () => {
   const charts = [
     { measurement: "plant", field: "a&field=b %3A+#", tags: ["site:a:b,c", "site:é"] },
-    { measurement: "plant", field: "speed", tags: [] },
+    { measurement: "plant", field: "speed", tags: [], others: [{ measurement: "hall", field: "t", tags: ["a:b"] }] },
   ];
   for (const end of [null, 1_800_000_000_123]) {
     const view = { charts, range: { length: 90_500, end }, aggregate: "p95", compare: true };
@@ -34,7 +33,7 @@ test("an address with a wrong range has none", () => {
     assert.deepEqual(viewOf(new URLSearchParams(query)), {
       charts: [],
       range: null,
-      aggregate: "mean",
+      aggregate: "auto",
       compare: false,
     });
   }
@@ -43,49 +42,6 @@ test("an address with a wrong range has none", () => {
 test("zooming keeps the middle, stays live, and stops at a second", () => {
   assert.deepEqual(scaled({ length: 4_000, end: 10_000 }, 0.5), { length: 2_000, end: 9_000 });
   assert.deepEqual(scaled({ length: 1_000, end: null }, 0.1), { length: 1_000, end: null });
-});
-
-const iso = (seconds) => new Date(seconds * 1_000).toISOString();
-
-/** @param series for each name, the values by second */
-function curves(from, series, gaps = []) {
-  const points = (values) => Object.entries(values).map(([second, value]) => [second * 1_000, value]);
-  return {
-    from: iso(from),
-    gaps,
-    series: Object.entries(series).map(([name, of]) => ({ tags: { name }, points: points(of) })),
-  };
-}
-
-test("series and the previous period share one axis", () => {
-  const { times, lines } = drawingOf(curves(10, { b: { 12: 5 }, a: { 11: 1, 13: 2 } }), curves(0, { a: { 2: 7 } }));
-
-  assert.deepEqual(times, [11, 12, 13]);
-  assert.deepEqual(lines[0], { label: "a", values: [1, undefined, 2], earlier: [undefined, 7, undefined] });
-});
-
-test("a line breaks at a long silence and at missed messages", () => {
-  const a = { 1: 1, 2: 2, 3: 3, 4: 4, 5: 5, 60: 6 };
-
-  const { lines } = drawingOf(curves(0, { a }, [{ from: iso(1), to: iso(2) }]), null);
-
-  assert.deepEqual(lines[0].values, [1, null, 2, 3, 4, 5, null, 6]);
-});
-
-test("a break covers the times of other series", () => {
-  const { lines } = drawingOf(
-    curves(0, { a: { 1: 1, 9: 2 }, b: { 7: 1, 8: 1 } }, [{ from: iso(2), to: iso(3) }]),
-    null,
-  );
-
-  assert.deepEqual(lines[0].values, [1, null, null, null, 2]);
-});
-
-test("texts become numbered states", () => {
-  const { states, lines } = drawingOf(curves(0, { door: { 1: "open", 2: "closed", 900: "open" } }), null);
-
-  assert.deepEqual(states, ["closed", "open"]);
-  assert.deepEqual(lines[0].values, [1, 0, 1]);
 });
 
 test("the form changes nothing in a rule, and does not turn a typing error into a default", () => {

@@ -1,10 +1,9 @@
-import uPlot from "uplot";
-import "uplot/dist/uPlot.min.css";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { axisTime, bytes, compact, dateTime, period } from "../text/format";
+import type uPlot from "uplot";
+import { useMemo, useRef, useState } from "preact/hooks";
+import { bytes, compact, dateTime, period } from "../text/format";
 import { language, t } from "../text";
-import { theme } from "../theme";
 import { Button } from "./Button";
+import { type Configuration, Plot, type Style, type Zoom } from "./Plot";
 import { cut } from "./Told";
 
 /** One for each time. Null breaks the line. Undefined does not: the time belongs to another line. */
@@ -19,13 +18,12 @@ export type Line = {
   band?: readonly [Values, Values] | undefined;
 };
 
-/** Seconds since 1970. */
-export type Zoom = [from: number, to: number];
+export type { Zoom };
 
 /** A line with more values has dots only where a value stands alone. */
 const DOTS_MAX = 40;
 
-/** Steps of a scale of bytes or states: 1, 2, 4, and so on. */
+/** Steps of a scale of bytes: 1, 2, 4, and so on. */
 const POWERS_OF_TWO = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
 /** Values over time. Up to ten lines; what they are now, or where the pointer is, stands above them. */
@@ -37,7 +35,6 @@ export function Chart({
   height = 180,
   min = 0,
   range,
-  stepped,
   unit,
   thresholds = [],
   onZoom,
@@ -53,31 +50,18 @@ export function Chart({
   min?: number | null;
   /** The seconds that it shows, also where there are no values. */
   range?: Zoom | undefined;
-  /** The values number states. Each lasts until the next. */
-  stepped?: boolean;
   unit?: string | null | undefined;
   /** Values that get a dashed line. */
   thresholds?: readonly number[];
   /** Somebody has dragged over these seconds. Charts that zoom share their crosshair. */
   onZoom?: ((from: number, to: number) => void) | undefined;
 }) {
-  const place = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot | null>(null);
   const [pointed, setPointed] = useState<number | null>(null);
-  const shown = useRef({ format, range, onZoom });
-  shown.current = { format, range, onZoom };
+  const plotted = useMemo(() => data(times, lines), [times, lines]);
+  const shown = useRef(format);
+  shown.current = format;
 
-  useEffect(() => {
-    const element = place.current!;
-    const colour = (name: string) => {
-      element.style.color = `var(${name})`;
-      const found = getComputedStyle(element).color;
-      element.style.color = "";
-      return found;
-    };
-    const grid = { stroke: colour("--line"), width: 1 };
-    const alarming = colour("--bad");
-    const font = `12px ${getComputedStyle(document.body).fontFamily}`;
+  const configure = ({ colour }: Style): Configuration => {
     const drawn = (index: number): uPlot.Series => {
       const stroke = colour(`--chart-${index + 1}`);
       return {
@@ -87,129 +71,46 @@ export function Chart({
           show: false,
           size: 6,
           fill: stroke,
-          filter: (u, line) => (range || u.data[0].length === 1 ? dots(u.data[line] as Values) : null),
+          filter: (u, line) => dots(u.data[line] as Values, !!range),
         },
         spanGaps: false,
-        ...(stepped ? { paths: uPlot.paths.stepped!({ align: 1 }) } : {}),
       };
     };
-    const made = new uPlot(
-      {
-        width: Math.max(100, element.clientWidth),
-        height,
-        // The last label of the time axis can be centred on the right edge.
-        padding: [null, 38, null, null],
-        legend: { show: false },
-        cursor: {
-          y: false,
-          points: { size: 7 },
-          drag: { x: !!onZoom, y: false, setScale: false, dist: 8 },
-          ...(onZoom ? { sync: { key: "zoom", filters: { pub: (type) => !/down|up|click/.test(type) } } } : {}),
-        },
-        scales: {
-          x: {
-            time: true,
-            range: ({ data: [all] }, from, to) =>
-              shown.current.range ?? (all.length === 1 ? [all[0]! - 60, all[0]!] : [from, to]),
-          },
-          y: {
-            range: (_, least, most) => {
-              const low = Math.min(least, ...thresholds);
-              const high = Math.max(most, ...thresholds);
-              if (range) {
-                const margin = stepped ? 0.4 : (high - low) * 0.08 || Math.abs(high) * 0.05 || 1;
-                return [low - margin, high + margin];
-              }
-              const from = min ?? low;
-              // A line at nothing is drawn at the bottom, not in the middle.
-              return high <= from ? [from, from + 1] : [from, high + (high - from) * 0.08];
-            },
-          },
-        },
-        axes: [
-          {
-            stroke: colour("--text-2"),
-            grid: { show: false },
-            ticks: { show: false },
-            font,
-            size: 26,
-            values: (_, splits, __, ___, step) => splits.map((at) => axisTime(at, isMidnight(at) ? 86_400 : step)),
-            space: 80,
-          },
-          {
-            stroke: colour("--text-2"),
-            grid,
-            ticks: { show: false },
-            font,
-            size: 62,
-            space: stepped ? 18 : 36,
-            ...(stepped ? { incrs: POWERS_OF_TWO } : {}),
-            ...(format === bytes ? { incrs: POWERS_OF_TWO } : {}),
-            values: (_, splits) =>
-              splits.map((value) => {
-                const text = shown.current.format(value);
-                return stepped ? cut(text, 7) : range && Math.abs(value) >= 1e6 ? compact(value) : text;
-              }),
-          },
-        ],
-        series: [
-          {},
-          ...lines.flatMap((line, index) =>
-            line.earlier ? [drawn(index), { ...drawn(index), dash: [4, 4], width: 1, alpha: 0.7 }] : [drawn(index)],
-          ),
-          ...lines.flatMap((line) => line.band ?? []).map(() => ({ stroke: "transparent", points: { show: false } })),
-        ],
-        bands: lines
-          .filter((line) => line.band)
-          .map((line, index) => {
-            const low = 1 + lines.length + lines.filter((one) => one.earlier).length + 2 * index;
-            return { series: [low + 1, low], fill: colour(`--chart-${lines.indexOf(line) + 1}`).replace(")", ", 0.18)") };
-          }),
-        hooks: {
-          draw: [(u) => drawThresholds(u, thresholds, alarming)],
-          setCursor: [(u) => setPointed(u.cursor.idx ?? null)],
-          setSelect: [
-            (u) => {
-              const { left, width } = u.select;
-              if (width > 0) {
-                uPlot
-                  .sync("zoom")
-                  .plots.forEach((one) => one.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false));
-                shown.current.onZoom?.(u.posToVal(left, "x"), u.posToVal(left + width, "x"));
-              }
-            },
-          ],
+    return {
+      marksPoints: true,
+      scale: {
+        range: (_, least, most) => {
+          const low = Math.min(least, ...thresholds);
+          const high = Math.max(most, ...thresholds);
+          if (range) {
+            const margin = (high - low) * 0.08 || Math.abs(high) * 0.05 || 1;
+            return [low - margin, high + margin];
+          }
+          const from = min ?? low;
+          // A line at nothing is drawn at the bottom, not in the middle.
+          return high <= from ? [from, from + 1] : [from, high + (high - from) * 0.08];
         },
       },
-      data(times, lines),
-      element,
-    );
-    plot.current = made;
-    const observer = new ResizeObserver(() => {
-      if (element.clientWidth > 0) {
-        made.setSize({ width: element.clientWidth, height });
-      }
-    });
-    observer.observe(element);
-    return () => {
-      observer.disconnect();
-      made.destroy();
-      plot.current = null;
+      axis: {
+        ...(format === bytes ? { incrs: POWERS_OF_TWO } : {}),
+        values: (_, splits) =>
+          splits.map((value) => (range && Math.abs(value) >= 1e6 ? compact(value) : shown.current(value))),
+      },
+      series: [
+        {},
+        ...lines.flatMap((line, index) =>
+          line.earlier ? [drawn(index), { ...drawn(index), dash: [4, 4], width: 1, alpha: 0.7 }] : [drawn(index)],
+        ),
+        ...lines.flatMap((line) => line.band ?? []).map(() => ({ stroke: "transparent", points: { show: false } })),
+      ],
+      bands: lines
+        .filter((line) => line.band)
+        .map((line, index) => {
+          const low = 1 + lines.length + lines.filter((one) => one.earlier).length + 2 * index;
+          return { series: [low + 1, low], fill: colour(`--chart-${lines.indexOf(line) + 1}`).replace(")", ", 0.18)") };
+        }),
     };
-    // What is drawn with: another of these makes another chart; values alone do not.
-  }, [
-    lines.map((line) => `${line.label} ${!line.earlier} ${!line.band}`).join("\n"),
-    thresholds.join(),
-    height,
-    min,
-    stepped,
-    theme.value,
-    language.value,
-  ]);
-
-  useEffect(() => {
-    plot.current?.setData(data(times, lines));
-  }, [times, lines, range?.[0], range?.[1]]);
+  };
 
   // Each value has the room of the longest one. Otherwise the legend would wrap differently under the pointer.
   const widths = useMemo(
@@ -237,12 +138,17 @@ export function Chart({
           </span>
         ))}
       </div>
-      <div class="chart-plot">
-        {pointed !== null && times[at] !== undefined && (
-          <span class="chart-time num">{dateTime(times[at] * 1_000)}</span>
-        )}
-        <div ref={place} style={{ height: `${height}px` }} />
-      </div>
+      <Plot
+        data={plotted}
+        height={height}
+        range={range}
+        shape={JSON.stringify([lines.map((line) => [line.label, !line.earlier, !line.band]), thresholds, min])}
+        configure={configure}
+        draw={(plot, style) => drawThresholds(plot, thresholds, style.colour("--bad"))}
+        note={pointed !== null && times[at] !== undefined ? dateTime(times[at] * 1_000) : null}
+        onPointer={(plot) => setPointed(plot.cursor.idx ?? null)}
+        onZoom={onZoom}
+      />
     </div>
   );
 }
@@ -264,7 +170,6 @@ export function ZoomNote({ zoom, onReset }: { zoom: Zoom | null; onReset(): void
 
 function drawThresholds(plot: uPlot, values: readonly number[], colour: string): void {
   const { ctx, bbox } = plot;
-  ctx.save();
   ctx.strokeStyle = colour;
   ctx.lineWidth = devicePixelRatio;
   ctx.setLineDash([6 * devicePixelRatio, 4 * devicePixelRatio]);
@@ -274,7 +179,6 @@ function drawThresholds(plot: uPlot, values: readonly number[], colour: string):
     ctx.lineTo(bbox.left + bbox.width, y);
   }
   ctx.stroke();
-  ctx.restore();
 }
 
 function longest(values: Values, format: (value: number) => string): number {
@@ -289,15 +193,11 @@ function data(times: readonly number[], lines: readonly Line[]): uPlot.AlignedDa
   ] as uPlot.AlignedData;
 }
 
-function isMidnight(seconds: number): boolean {
-  return new Date(seconds * 1_000).setHours(0, 0, 0, 0) === seconds * 1_000;
-}
-
 /** The values that get a dot. */
-function dots(values: Values): number[] {
+function dots(values: Values, marksFew: boolean): number[] {
   const own = [...values.keys()].filter((index) => values[index] !== undefined);
   const has = (place: number) => typeof values[own[place] ?? -1] === "number";
-  return own.filter((_, place) => has(place) && (own.length <= DOTS_MAX || !(has(place - 1) || has(place + 1))));
+  return own.filter((_, place) => has(place) && ((marksFew && own.length <= DOTS_MAX) || !(has(place - 1) || has(place + 1))));
 }
 
 function summary(lines: readonly Line[], format: (value: number) => string): string {

@@ -2,40 +2,49 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { BoardTile, BoardValuesTile } from "../../api/types";
 import { t } from "../../text";
-import { value } from "../../text/format";
 import { cut } from "../../ui";
-import { Chart, type Values } from "../../ui/Chart";
 import { aggregateName } from "../telemetry/curve";
-import { type Drawing, drawingOf } from "../telemetry/lines";
+import { Panel } from "../telemetry/panel";
+import { hasOnlyStates } from "../telemetry/segments";
+import type { Subject } from "../telemetry/subjects";
+import { type Trace, tracesOf } from "../telemetry/traces";
+import { statesOf } from "./readings";
 
-type Filled = { tile: BoardTile; values: BoardValuesTile };
+const HEIGHT = 180;
 
-export function TileChart({ tile, values: { curves } }: Filled): JSX.Element {
-  const [drawing, low, high] = useMemo(() => curves.map((one) => drawingOf(one, null)), [curves]);
-  const [first] = curves;
-  if (!first || !drawing?.lines.length) {
-    return <p class="quiet">{t().telemetry.noPoints}</p>;
-  }
-  const edge = (of: Drawing, label: string): Values => {
-    const line = of.lines.find((one) => one.label === label);
-    const byTime = new Map(of.times.map((seconds, index) => [seconds, line?.values[index]]));
-    return drawing.times.map((seconds) => byTime.get(seconds));
-  };
-  const states = drawing.states ?? (tile.states?.length ? tile.states : null);
-  return (
-    <Chart
-      label={cut(tile.title)}
-      times={drawing.times}
-      lines={drawing.lines.map((line) => ({
-        ...line,
-        label: cut(line.label || aggregateName(tile.aggregate ?? (states ? "last" : "mean")), 40),
-        band: low && high && [edge(low, line.label), edge(high, line.label)],
-      }))}
-      format={states ? (place): string => cut(states[place] ?? "", 30) : value}
-      stepped={states !== null || tile.aggregate === "increase"}
-      range={[Date.parse(first.from) / 1_000, Date.parse(first.to) / 1_000]}
-      unit={tile.unit}
-      thresholds={states ? [] : (tile.thresholds ?? [])}
-    />
+type Props = { tile: BoardTile; values: BoardValuesTile };
+
+export function TileChart({ tile, values }: Props): JSX.Element {
+  const words = t().telemetry;
+  const { traces, band } = useMemo(() => contentOf({ tile, values }), [tile, values, words]);
+  return traces.length === 0 ? (
+    <p class="quiet">{words.noPoints}</p>
+  ) : (
+    <Panel label={cut(tile.title)} traces={traces} band={band} height={HEIGHT} />
   );
+}
+
+function contentOf({ tile, values: { curves, live } }: Props): { traces: Trace[]; band?: [Trace[], Trace[]] } {
+  const deviceClass = live?.deviceClass ?? "";
+  const isBinary = typeof live?.value === "boolean";
+  const usesDeviceWords = tile.states?.length ? tile.entity && deviceClass : isBinary;
+  const states = usesDeviceWords ? statesOf({ binary: true, deviceClass }) : tile.states;
+  const subject: Subject = {
+    name: tile.title,
+    kind: "measurement",
+    unit: tile.unit ?? null,
+    thresholds: tile.thresholds ?? [],
+    stateNames: new Map(states?.entries()),
+    deviceClass,
+  };
+  const shown =
+    curves.find(({ aggregate }) => aggregate === "increase" && !deviceClass.endsWith("_storage")) ??
+    curves.find((curve) => curve.aggregate === "changes" && hasOnlyStates(subject, curve)) ??
+    curves[0];
+  const traces = (shown ? tracesOf(subject, shown, null) : []).map((trace) => ({
+    ...trace,
+    label: cut(trace.label || (trace.aggregate === "changes" ? t().common.state : aggregateName(trace.aggregate)), 40),
+  }));
+  const [, low, high] = curves;
+  return low && high ? { traces, band: [tracesOf(subject, low, null), tracesOf(subject, high, null)] } : { traces };
 }

@@ -8,19 +8,21 @@ import { useAction, useAsked } from "../../api/use";
 import { at, go } from "../../route";
 import { t } from "../../text";
 import { A, Ago, Button, Card, cut, Facts, Icon, Name, Notice, Page, Problem, State, toast, Unanswered } from "../../ui";
-import { More } from "../telemetry/form-parts";
 import { allRules } from "../telemetry/shared";
-import { addressOf } from "../telemetry/view";
+import { isMeter } from "../telemetry/subjects";
+import { localZone } from "../telemetry/view";
 import { storedField, AlarmDialog } from "./alarm-form";
 import { ClassIcon } from "./class-icon";
 import { Control } from "./control";
+import { DeviceCharts } from "./device-charts";
 import { tileOf } from "./layout";
 import { removeDevice } from "./leftovers";
 import { NamesDialog } from "./names-form";
 import { entityName, reading, translated } from "./readings";
-import { cardClass, Flags, isOld, urgency } from "./status";
+import { Flags, isOld, urgency } from "./status";
 import { AddToBoard } from "./tile-form";
 import "./home.css";
+import "./device.css";
 
 export default function NamedDevice({ id = "" }: Record<string, string>): JSX.Element {
   const words = t().home;
@@ -38,14 +40,14 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
   const isMissing = device?.entities.some((one) => one.recordable && (!one.history || device.detached));
   const [isEditing, setEditing] = useState(false);
   const refresh = (): void => asked.refresh();
-  const isFolded = (one: DiscoveredDeviceEntity): boolean => one.minor && urgency(one) < 2;
-  const cards = (of: DiscoveredDevice, folded: boolean): JSX.Element => (
-    <ul class="home-cards">
+  const isMinor = (one: DiscoveredDeviceEntity): boolean => one.minor && urgency(one) < 2;
+  const rows = (of: DiscoveredDevice, minor: boolean): JSX.Element => (
+    <ul>
       {of.entities
-        .filter((one) => isFolded(one) === folded)
+        .filter((one) => isMinor(one) === minor)
         .toSorted((one, other) => urgency(other) - urgency(one))
         .map((one) => (
-          <EntityCard key={one.id} device={of} of={asked.failure ? { ...one, status: "unknown" } : one} rules={rules} refresh={refresh} />
+          <EntityRow key={one.id} device={of} of={asked.failure ? { ...one, status: "unknown" } : one} rules={rules} refresh={refresh} />
         ))}
     </ul>
   );
@@ -83,9 +85,20 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
             </Notice>
           )}
           {!may("operator") && <Notice>{words.valuesHidden}</Notice>}
-          {cards(device, false)}
-          {device.entities.some(isFolded) && <More title={words.diagnostics}>{cards(device, true)}</More>}
-          <About of={device} />
+          <div class="device-page">
+            <Card title={t().telemetry.currentValues} flush>
+              {rows(device, false)}
+            </Card>
+            <DeviceCharts key={device.id} device={device} />
+            <div class="stack">
+              {device.entities.some(isMinor) && (
+                <Card title={words.diagnostics} flush>
+                  {rows(device, true)}
+                </Card>
+              )}
+              <About of={device} />
+            </div>
+          </div>
           {isEditing && (
             <NamesDialog
               only={device}
@@ -103,47 +116,45 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
 
 type EntityProps = { device: DiscoveredDevice; of: DiscoveredDeviceEntity; rules: readonly TelemetryRule[]; refresh: () => void };
 
-function EntityCard({ device, of, rules, refresh }: EntityProps): JSX.Element {
+function EntityRow({ device, of, rules, refresh }: EntityProps): JSX.Element {
   const [isAdding, setAdding] = useState(false);
   const { history } = of;
   const rule = rules.find((one) => one.name === history?.measurement);
   const quiet = rule?.definition.alarms?.filter((one) => one.field === history?.field && !of.alarms?.includes(one.name)) ?? [];
-  const tile = tileOf(device, of);
+  const tile = { ...tileOf(device, of), ...(isMeter(of.name, of.unit ?? null, of) && { aggregate: "increase", timeZone: localZone() }) };
   const mayStore = of.recordable && may("administrator");
   return (
-    <li class={cardClass(of)}>
-      <h2 class="home-title">
-        <ClassIcon of={of.deviceClass} isOn={of.value === true && !isOld(of)} />
-        {cut(entityName(of))}
-      </h2>
-      <div class="home-line">
+    <li class={["device-value", "device-value has-warning", "device-value has-alarm"][urgency(of)]}>
+      <ClassIcon of={of.deviceClass} isOn={of.value === true && !isOld(of)} />
+      <div>
+        <h3>
+          <bdi>{cut(entityName(of))}</bdi>
+          {of.updatedAt && (
+            <>
+              {" · "}
+              <Ago of={of.updatedAt} />
+            </>
+          )}
+        </h3>
         {of.topic && <p class={isOld(of) ? "home-value home-old" : "home-value"}>{reading(translated(of.value, of.deviceClass), of.unit, tile.states)}</p>}
-        {of.control && <Control of={of.control} device={device.id} entity={of.id ?? ""} name={tile.title} state={of} refresh={refresh} />}
       </div>
-      <Flags of={of} />
-      {of.problem && (
-        <p class="small" lang="en">
-          {cut(of.problem, 400)}
-        </p>
-      )}
-      {of.updatedAt && (
-        <p class="quiet small">
-          <Ago of={of.updatedAt} />
-        </p>
-      )}
-      {quiet.map((one) => (
-        <A href="/alarms?tab=set" class="small" key={one.name}>
-          <Icon of={Bell} /> {cut(one.name)}
-        </A>
-      ))}
-      <div class="row home-foot">
-        {mayStore && (
-          <Button small icon={BellPlus} onClick={() => setAdding(true)}>
-            {t().telemetry.addAlarm}
-          </Button>
-        )}
-        {history && <Button kind="plain" icon={ChartLine} label={t().boards.kinds.chart} href={addressOf({ charts: [history] })} />}
+      <div class="device-actions">
+        {mayStore && <Button kind="plain" icon={BellPlus} label={t().telemetry.addAlarm} onClick={() => setAdding(true)} />}
         <AddToBoard of={tile} stored={mayStore ? (): Promise<StoredField> => storedField(device, of) : undefined} />
+      </div>
+      <div class="device-notes">
+        {of.control && <Control of={of.control} device={device.id} entity={of.id ?? ""} name={tile.title} state={of} refresh={refresh} />}
+        <Flags of={of} />
+        {of.problem && (
+          <p class="small" lang="en">
+            {cut(of.problem, 400)}
+          </p>
+        )}
+        {quiet.map((one) => (
+          <A href="/alarms?tab=set" class="small" key={one.name}>
+            <Icon of={Bell} /> {cut(one.name)}
+          </A>
+        ))}
       </div>
       {isAdding && <AlarmDialog device={device} entity={of} onClose={() => setAdding(false)} />}
     </li>

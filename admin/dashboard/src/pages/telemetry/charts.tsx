@@ -1,27 +1,35 @@
 import { useRef, useState } from "preact/hooks";
-import { CalendarRange, ChevronLeft, ChevronRight, ListFilter, Pause, Play, Plus, X, ZoomIn, ZoomOut } from "lucide";
+import { CalendarRange, ChevronLeft, ChevronRight, GitCompareArrows, ListFilter, Pause, Play, Plus, X, ZoomIn, ZoomOut } from "lucide";
 import { call, send } from "../../api/call";
 import { may } from "../../api/session";
-import type { Measurement } from "../../api/types";
+import type { BoardTile, Measurement } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { go, route } from "../../route";
 import { t } from "../../text";
 import { dateTime, duration, num } from "../../text/format";
 import { Button, Card, CheckField, cut, Dialog, FormActions, Problem, Select, TextField, Unanswered } from "../../ui";
 import { save } from "../save";
-import { aggregateName, Curve, fittingRange, mostTelling, queryOf } from "./curve";
+import { fieldsOf, measurementOptions, nameOf } from "./candidates";
+import { CompareDialog } from "./compare";
+import { aggregateName, Curve, fittingRange, mostTelling } from "./curve";
 import { DeleteRange } from "./deletions";
-import { LINES_MAX } from "./lines";
 import { SeriesDialog } from "./series";
 import { DownloadMenu } from "./shared";
+import type { Loaded } from "./stored-curves";
+import type { DeviceIndex } from "./subjects";
 import {
   addressOf,
   aggregating,
   between,
   bounds,
+  chartOf,
   CHARTS_MAX,
   type Choice,
+  choicesOf,
+  keyOf,
   LENGTHS,
+  LINES_MAX,
+  queryOf,
   type Range,
   scaled,
   tagList,
@@ -30,19 +38,12 @@ import {
 } from "./view";
 import { AddToBoard, charting } from "../home/tile-form";
 
-/** The aggregates that texts have. */
-const OF_TEXTS = ["last", "none"];
-
-function fieldsOf(measurement: Measurement | undefined): string[] {
-  return measurement ? [...new Set([...measurement.fields, ...measurement.textFields])] : [];
-}
-
 /** The options of a list. The chosen one is always among them, because an address can name anything. */
 function options(names: readonly string[], chosen: string, text: (name: string) => string = (name) => cut(name, 50)) {
   return [...new Set([...names, chosen])].map((name) => [name, text(name)] as const);
 }
 
-export function Charts({ measurements }: { measurements: readonly Measurement[] }) {
+export function Charts({ measurements, devices }: { measurements: readonly Measurement[]; devices: DeviceIndex }) {
   const words = t().telemetry;
   const view = viewOf(route.value.query);
   const { charts, range } = view;
@@ -52,7 +53,7 @@ export function Charts({ measurements }: { measurements: readonly Measurement[] 
       if (isOpen) {
         const asked = route.peek();
         const given = charts.length > 0 ? charts : [{ measurement: measurements[0]!.name, field: "", tags: [] }];
-        const all = await Promise.all(given.map((chart) => (chart.field ? chart : completed(chart, signal))));
+        const all = await Promise.all(given.map((chart) => (chart.field ? chart : completed(chart, devices, signal))));
         const next = { ...view, charts: all, range: range ?? (await fittingRange(all[0]!, LENGTHS.slice(1), signal)) };
         if (route.peek() === asked) {
           go(addressOf(next), "replace");
@@ -69,7 +70,7 @@ export function Charts({ measurements }: { measurements: readonly Measurement[] 
     const field = fieldsOf(measurements.find((one) => one.name === last.measurement)).find(
       (one) => !shown.includes(one),
     );
-    change({ charts: [...charts, { ...last, field: field ?? last.field }] });
+    change({ charts: [...charts, { measurement: last.measurement, field: field ?? last.field, tags: last.tags }] });
   };
   if (range === null || charts.length === 0 || completing.failure) {
     return <Unanswered of={completing} known={false} />;
@@ -98,6 +99,7 @@ export function Charts({ measurements }: { measurements: readonly Measurement[] 
           view={{ ...view, range }}
           index={index}
           measurements={measurements}
+          devices={devices}
           onChange={change}
           onEnd={(millis) => (end.current = millis)}
         />
@@ -113,10 +115,12 @@ export function Charts({ measurements }: { measurements: readonly Measurement[] 
 }
 
 /** Chooses a field. Of too many series, it chooses one. */
-async function completed(chart: Choice, signal: AbortSignal): Promise<Choice> {
+async function completed(chart: Choice, devices: DeviceIndex, signal: AbortSignal): Promise<Choice> {
   const query = { measurement: chart.measurement, tag: chart.tags, limit: LINES_MAX + 1 };
   const { items } = await call("GET /history/latest", { query, signal });
-  const best = mostTelling(items[0]?.values ?? []);
+  const values = items[0]?.values ?? [];
+  const announced = devices.valuesIn(chart.measurement).map(({ choice }) => choice);
+  const best = announced.find(({ field }) => values.some((one) => one.field === field)) ?? mostTelling(values);
   return {
     ...chart,
     field: best?.field ?? "value",
@@ -204,72 +208,92 @@ function ChartCard({
   view,
   index,
   measurements,
+  devices,
   onChange,
   onEnd,
 }: {
   view: View & { range: Range };
   index: number;
   measurements: readonly Measurement[];
+  devices: DeviceIndex;
   onChange(part: Partial<View>): void;
   onEnd(millis: number): void;
 }) {
   const words = t().telemetry;
   const { charts, range } = view;
   const chart = charts[index]!;
-  const [choosing, setChoosing] = useState(false);
+  const choices = choicesOf(chart);
+  /** The choice whose series are being chosen. */
+  const [filtering, setFiltering] = useState<Choice | null>(null);
+  const [isComparing, setComparing] = useState(false);
   const [deletions, setDeletions] = useState(0);
-  const measurement = measurements.find((one) => one.name === chart.measurement);
-  const isText = measurement?.textFields.includes(chart.field) && !measurement.fields.includes(chart.field);
-  const aggregate = isText && !OF_TEXTS.includes(view.aggregate) ? "last" : view.aggregate;
-  const change = (part: Partial<Choice>) => onChange({ charts: charts.with(index, { ...chart, ...part }) });
+  const [loaded, setLoaded] = useState<readonly Loaded[]>([]);
+  const loadedOf = (choice: Choice) => loaded.find((one) => keyOf(one.choice) === keyOf(choice));
+  const measurementOf = (choice: Choice) => measurements.find((one) => one.name === choice.measurement);
+  const measurement = measurementOf(chart);
+  const setChoices = (next: readonly Choice[]) => onChange({ charts: charts.with(index, chartOf(next)) });
+  const change = (part: Partial<Choice>) => setChoices([{ ...choices[0]!, ...part }]);
   const download = useAction(async (format: string) => {
-    const response = await send("GET /history/export", {
-      query: { ...queryOf(chart), ...bounds(range), ...aggregating(aggregate, range), format },
-    });
-    save(await response.blob(), `${chart.measurement}-${chart.field}.${format}`);
+    for (const choice of choices) {
+      const drawn = loadedOf(choice)?.now.aggregate ?? "none";
+      const form = drawn === "changes" ? { aggregate: "none", previous: true } : aggregating(drawn, range);
+      const response = await send("GET /history/export", {
+        query: { ...queryOf(choice), ...bounds(range), ...form, format },
+      });
+      save(await response.blob(), `${choice.measurement}-${choice.field}.${format}`);
+    }
   });
+  const single = choices.length === 1 ? loadedOf(chart) : undefined;
   return (
     <Card>
       <div class="stack">
         <div class="history-choice">
           <div class="row">
-            <Select
-              label={words.measurement}
-              value={chart.measurement}
-              options={options(
-                measurements.map((one) => one.name),
-                chart.measurement,
-              )}
-              onChange={(name) => change({ measurement: name, field: "", tags: [] })}
-            />
-            <Select
-              label={words.field}
-              value={chart.field}
-              options={options(fieldsOf(measurement), chart.field)}
-              onChange={(field) => change({ field })}
-            />
-            {measurement && measurement.tags.length > 0 && (
-              <Button icon={ListFilter} onClick={() => setChoosing(true)}>
-                {chart.tags.length > 0 ? words.series : words.allSeries(num(measurement.series))}
-              </Button>
-            )}
-            {chart.tags.map((tag) => (
-              <span class="history-tag">
-                <bdi>{cut(tag.replace(":", ": "))}</bdi>
-                <Button
-                  kind="plain"
-                  small
-                  icon={X}
-                  label={words.removeOne(cut(tag))}
-                  onClick={() => change({ tags: chart.tags.filter((one) => one !== tag) })}
+            {choices.length === 1 ? (
+              <>
+                <Select
+                  label={words.deviceOrMeasurement}
+                  value={chart.measurement}
+                  options={measurementOptions([...measurements, { name: chart.measurement }], devices)}
+                  onChange={(name) => change({ measurement: name, field: "", tags: [] })}
                 />
-              </span>
-            ))}
+                <Select
+                  label={words.field}
+                  value={chart.field}
+                  options={options(fieldsOf(measurement), chart.field, (field) =>
+                    cut(devices.fieldName({ ...chart, field }), 50),
+                  )}
+                  onChange={(field) => change({ field })}
+                />
+                {measurement && measurement.tags.length > 0 && (
+                  <Button icon={ListFilter} onClick={() => setFiltering(chart)}>
+                    {chart.tags.length > 0 ? words.series : words.allSeries(num(measurement.series))}
+                  </Button>
+                )}
+                {chart.tags.map((tag) => (
+                  <Chip
+                    text={tag.replace(":", ": ")}
+                    onRemove={() => change({ tags: chart.tags.filter((one) => one !== tag) })}
+                  />
+                ))}
+              </>
+            ) : (
+              choices.map((choice, place) => (
+                <Chip
+                  text={nameOf(choice, devices)}
+                  onFilter={measurementOf(choice)?.tags.length ? () => setFiltering(choice) : undefined}
+                  onRemove={() => setChoices(choices.toSpliced(place, 1))}
+                />
+              ))
+            )}
+            <Button icon={GitCompareArrows} disabled={chart.field === ""} onClick={() => setComparing(true)}>
+              {words.compareWith}
+            </Button>
           </div>
           <div class="history-buttons">
-            <AddToBoard of={{ ...chart, tags: [...chart.tags], ...charting(aggregate, range) }} />
+            {single && <AddToBoard of={tileOf(single, range, devices)} />}
             <DownloadMenu onChoose={download.run} />
-            {may("administrator") && chart.field !== "" && (
+            {may("administrator") && choices.length === 1 && chart.field !== "" && (
               <DeleteRange choice={chart} range={range} onDeleted={() => setDeletions(deletions + 1)} />
             )}
             {charts.length > 1 && (
@@ -286,19 +310,60 @@ function ChartCard({
         {chart.field !== "" && (
           <Curve
             key={deletions}
-            choice={chart}
+            choices={choices}
+            devices={devices}
             range={range}
-            aggregate={aggregate}
+            aggregate={view.aggregate}
             compare={view.compare}
-            height={charts.length > 1 ? 220 : 380}
+            height={charts.length > 1 ? 220 : 340}
             onZoom={(next) => onChange({ range: next })}
-            onEnd={onEnd}
+            onLoad={(fields) => {
+              setLoaded(fields);
+              onEnd(Date.parse(fields[0]!.now.to));
+            }}
           />
         )}
       </div>
-      {choosing && (
-        <SeriesDialog chart={chart} onChange={(tags) => change({ tags })} onClose={() => setChoosing(false)} />
+      {filtering && (
+        <SeriesDialog
+          chart={filtering}
+          onChange={(tags) => setChoices(choices.map((one) => (keyOf(one) === keyOf(filtering) ? { ...one, tags } : one)))}
+          onClose={() => setFiltering(null)}
+        />
+      )}
+      {isComparing && (
+        <CompareDialog
+          chosen={choices}
+          measurements={measurements}
+          devices={devices}
+          onChange={setChoices}
+          onClose={() => setComparing(false)}
+        />
       )}
     </Card>
   );
+}
+
+function Chip({ text, onFilter, onRemove }: { text: string; onFilter?: (() => void) | undefined; onRemove(): void }) {
+  const words = t().telemetry;
+  return (
+    <span class="history-tag">
+      <bdi>{cut(text)}</bdi>
+      {onFilter && <Button kind="plain" small icon={ListFilter} label={words.seriesOf(cut(text))} onClick={onFilter} />}
+      <Button kind="plain" small icon={X} label={words.removeOne(cut(text))} onClick={onRemove} />
+    </span>
+  );
+}
+
+/** A tile that draws a field as its chart does. */
+function tileOf({ choice, subject, now }: Loaded, range: Range, devices: DeviceIndex): BoardTile {
+  const isState = now.aggregate === "changes";
+  const states = Array.from(subject.stateNames, (_, number) => subject.stateNames.get(number));
+  return {
+    ...choice,
+    tags: [...choice.tags],
+    ...charting(isState ? "last" : (now.aggregate ?? "mean"), range),
+    title: devices.find(choice) ? nameOf(choice, devices).slice(0, 200) : "",
+    states: isState && states.every((name) => name !== undefined) ? states : null,
+  };
 }

@@ -1,22 +1,21 @@
-import { useEffect, useMemo, useRef } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
 import { call } from "../../api/call";
 import { useAsked } from "../../api/use";
 import { t } from "../../text";
-import { dateTime, duration, millis, value } from "../../text/format";
+import { dateTime, duration, millis } from "../../text/format";
 import { cut, Loading, Notice, Problem } from "../../ui";
-import { Chart } from "../../ui/Chart";
-import { drawingOf, LINES_MAX } from "./lines";
-import { aggregating, between, bounds, type Choice, durationText, millisOf, type Range } from "./view";
 import { byInterest } from "../telling";
-import { useMarks } from "./marks";
+import { nameOf } from "./candidates";
+import { Panel } from "./panel";
+import { describe, labelledTraces, load, type Loaded } from "./stored-curves";
+import type { DeviceIndex } from "./subjects";
+import { panelsOf, type Trace } from "./traces";
+import { barUnit, between, type Choice, keyOf, LINES_MAX, millisOf, queryOf, type Range } from "./view";
 
 /** The history is always a moment behind. More than this is worth telling. */
 const LAG_MILLIS = 10_000;
 const GAPS_TOLD = 3;
-
-export function queryOf({ measurement, field, tags }: Choice) {
-  return { measurement, field, tag: tags };
-}
+const PANEL_HEIGHT_MAX = 200;
 
 /** A live range that the newest points fill well. */
 export async function fittingRange(choice: Choice, lengths: readonly number[], signal: AbortSignal): Promise<Range> {
@@ -32,108 +31,115 @@ export async function fittingRange(choice: Choice, lengths: readonly number[], s
   return { length: 3_600_000, end: null };
 }
 
-/** The stored values of a field, and what is missing from them. */
+/** The stored values of some fields, and what is missing from them. Each unit gets its own panel. */
 export function Curve({
-  choice,
+  choices,
+  devices,
+  namesDevices = true,
   range,
   aggregate,
-  compare,
+  compare = false,
   height,
   onZoom,
-  onEnd,
+  onLoad,
 }: {
-  choice: Choice;
+  choices: readonly Choice[];
+  devices: DeviceIndex;
+  /** False on the page of a device. */
+  namesDevices?: boolean;
   range: Range;
+  /** `auto` chooses one for each field. */
   aggregate: string;
   compare?: boolean;
   height: number;
   onZoom?(range: Range): void;
-  /** Where the range ends by the clock of the node. */
-  onEnd?(millis: number): void;
+  onLoad?(fields: readonly Loaded[]): void;
 }) {
   const words = t().telemetry;
-  const query = { ...queryOf(choice), ...bounds(range), ...aggregating(aggregate, range) };
-  const marks = useMarks(choice);
+  const kept = useRef<Loaded[] | undefined>(undefined);
+  const keys = choices.map(keyOf).join();
+  const pause = Math.min(Math.max(range.length / 600, 1_000), 30_000);
   const asked = useAsked(
     async (signal) => {
-      const now = await call("GET /history/query", { query, signal });
-      onEnd?.(Date.parse(now.to));
-      const step = now.stepMillis > 0 ? durationText(now.stepMillis) : null;
-      const earlier = { ...query, ...bounds({ length: range.length, end: Date.parse(now.from) }), step };
-      const previous = compare ? await call("GET /history/query", { query: earlier, signal }) : null;
-      return { now, previous };
+      const fields = await Promise.all(
+        choices.map(async (choice) => load(await describe(choice, devices, signal), { range, aggregate, compare }, signal)),
+      );
+      if (!signal.aborted) {
+        onLoad?.(fields);
+      }
+      return fields;
     },
-    [JSON.stringify(query), compare],
+    [keys, range.length, range.end, aggregate, compare],
+    range.end === null || lagging(kept.current) ? pause : undefined,
   );
   // The old picture stays until the new one is there, so the page does not jump.
-  const kept = useRef(asked.data);
-  const data = (kept.current = asked.data ?? (asked.failure ? undefined : kept.current));
-  const drawing = useMemo(() => data && drawingOf(data.now, data.previous), [data]);
-  const lines = useMemo(
-    () => drawing?.lines.map((line) => ({ ...line, label: cut(line.label || choice.field, 40) })),
-    [drawing],
-  );
-  const lags = !!data && Math.min(Date.parse(data.now.to), Date.now()) - Date.parse(data.now.upTo) > LAG_MILLIS;
-
-  // The pause begins after the answer, so slow queries do not pile up.
-  useEffect(() => {
-    if (asked.loading || (range.end !== null && !lags)) {
-      return undefined;
-    }
-    const pause = Math.min(Math.max(range.length / 600, 1_000), 30_000);
-    const timer = setInterval(() => document.visibilityState === "visible" && asked.refresh(), pause);
-    return () => clearInterval(timer);
-  }, [asked.loading, range.end, range.length, lags]);
+  const fields = (kept.current = asked.data ?? (asked.failure ? undefined : kept.current));
+  const traces = useMemo(() => labelledTraces(fields ?? [], devices, namesDevices), [fields, devices, words]);
+  const panels = useMemo(() => panelsOf(traces.slice(0, LINES_MAX)), [traces]);
 
   const problem = asked.failure && <Problem of={asked.failure} onRetry={asked.refresh} />;
-  if (!data || !drawing || !lines) {
+  if (!fields) {
     return problem || <Loading />;
   }
-  const { now, previous } = data;
-  const { states } = drawing;
-  const gaps = [...now.gaps, ...(previous?.gaps ?? [])];
-  const step = now.stepMillis < 1_000 ? millis(now.stepMillis) : duration(now.stepMillis / 1_000);
+  const responses = fields.flatMap(({ now, previous }) => (previous ? [now, previous] : [now]));
+  const gaps = [
+    ...new Set(responses.flatMap((curves) => curves.gaps.map((gap) => words.gap(dateTime(gap.from), dateTime(gap.to))))),
+  ];
+  const empty = fields.filter(({ subject }) => !traces.some((trace) => trace.subject === subject));
+  const emptyNames = empty.map(({ choice, subject }) => (namesDevices ? nameOf(choice, devices) : subject.name));
+  const lag = lagging(fields);
   return (
     <div class="stack-s curve" aria-busy={!asked.data}>
       {problem}
-      {lines.length === 0 ? (
-        <p class="curve-none" style={{ height: `${height}px` }}>
-          {words.noPoints}
-        </p>
-      ) : (
-        <Chart
-          label={cut(choice.field)}
-          times={drawing.times}
-          lines={lines}
-          format={states ? (place) => cut(states[place] ?? "", 30) : value}
-          unit={states || aggregate === "count" ? null : marks.unit}
-          thresholds={states || /count|sum|increase/.test(aggregate) ? [] : marks.thresholds}
-          stepped={states !== null || aggregate === "increase"}
-          height={states ? Math.min(height, 70 + 30 * states.length) : height}
-          range={[Date.parse(now.from) / 1_000, Date.parse(now.to) / 1_000]}
-          onZoom={onZoom && ((from, to) => onZoom(between(from * 1_000, to * 1_000)))}
-        />
-      )}
-      {onZoom && lines.length > 0 && (
-        <p class="quiet small">
-          {aggregateName(aggregate)}
-          {now.stepMillis > 0 && ` · ${words.step(step)}`}
-          {previous && ` · ${previous.series.some((one) => one.points.length > 0) ? words.dashed : words.noPrevious}`}
+      {panels.map((panel, index) => (
+        <div class="stack-s" key={index}>
+          <Panel
+            label={cut([...new Set(panel.map((trace) => trace.subject.name))].join(", "))}
+            traces={panel}
+            height={panels.length > 1 ? Math.min(height, PANEL_HEIGHT_MAX) : height}
+            onZoom={onZoom && ((from, to) => onZoom(between(from * 1_000, to * 1_000)))}
+          />
+          <Caption traces={panel} />
+        </div>
+      ))}
+      {empty.length > 0 && (
+        <p class={traces.length > 0 ? "quiet small" : "curve-none"} style={{ height: traces.length > 0 ? "" : `${height}px` }}>
+          {words.noPointsOf(cut(emptyNames.join(", "), 300))}
         </p>
       )}
-      {drawing.crowded && <Notice>{words.crowded(LINES_MAX)}</Notice>}
-      {(now.truncated || previous?.truncated) && <Notice tone="warn">{words.truncated}</Notice>}
-      {lags && <Notice tone="warn">{words.lags(dateTime(now.upTo))}</Notice>}
+      {traces.length > LINES_MAX && <Notice>{words.crowded(LINES_MAX)}</Notice>}
+      {responses.some((curves) => curves.truncated) && <Notice tone="warn">{words.truncated}</Notice>}
+      {lag && <Notice tone="warn">{words.lags(dateTime(lag.now.upTo))}</Notice>}
       {gaps.length > 0 && (
         <Notice tone="warn">
           {gaps.slice(0, GAPS_TOLD).map((gap) => (
-            <p>{words.gap(dateTime(gap.from), dateTime(gap.to))}</p>
+            <p>{gap}</p>
           ))}
           {gaps.length > GAPS_TOLD && words.moreGaps(gaps.length - GAPS_TOLD)}
         </Notice>
       )}
     </div>
   );
+}
+
+/** A field whose history is noticeably behind. */
+function lagging(fields: readonly Loaded[] | undefined): Loaded | undefined {
+  return fields?.find(({ now }) => Math.min(Date.parse(now.to), Date.now()) - Date.parse(now.upTo) > LAG_MILLIS);
+}
+
+/** Says what a bar or a point of a line stands for. A timeline has its own legend. */
+function Caption({ traces }: { traces: readonly Trace[] }) {
+  const words = t().telemetry;
+  const { aggregate, now, earlier } = traces[0]!;
+  if (aggregate === "changes") {
+    return null;
+  }
+  const step = now.stepMillis < 1_000 ? millis(now.stepMillis) : duration(now.stepMillis / 1_000);
+  const parts = aggregate === "increase"
+    ? [words.consumption[barUnit(now.to - now.from)], words.paleBars]
+    : [aggregateName(aggregate), now.stepMillis > 0 && words.step(step)];
+  const comparison = earlier && (traces.some((trace) => trace.earlier?.points.length) ? words.dashed : words.noPrevious);
+  return <p class="curve-caption">{[...parts, comparison].filter(Boolean).join(" · ")}</p>;
 }
 
 export function aggregateName(aggregate: string): string {

@@ -6,8 +6,7 @@ import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
 import { dateTime, num } from "../../text/format";
 import { Button, confirm, cut, Notice, Problem, toast } from "../../ui";
-import { queryOf } from "./curve";
-import { bounds, type Choice, type Range } from "./view";
+import { bounds, type Choice, queryOf, type Range } from "./view";
 
 const NOTICES_MAX = 3;
 const REFRESH_MILLIS = 10_000;

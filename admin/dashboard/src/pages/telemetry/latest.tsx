@@ -1,29 +1,57 @@
 import { SearchX, Trash2 } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
-import type { Measurement } from "../../api/types";
+import type { LatestValues, Measurement } from "../../api/types";
 import { usePaged } from "../../api/use";
 import { query, setQuery } from "../../route";
 import { t } from "../../text";
 import { A, Ago, Button, Card, type Column, confirm, cut, Empty, List, Name, SearchField, Select } from "../../ui";
+import { reading, statesOf, translated } from "../home/readings";
+import { measurementOptions } from "./candidates";
 import { Reading, REFRESH_MILLIS, Tags } from "./shared";
+import type { DeviceIndex } from "./subjects";
 import { addressOf, tagList } from "./view";
 
+const SEARCHED_PER_REQUEST = 1_000;
+
 /** The newest value of each field of each series. */
-export function Latest({ measurements, onDeleted }: { measurements: readonly Measurement[]; onDeleted(): void }) {
+export function Latest({
+  measurements,
+  devices,
+  onDeleted,
+}: {
+  measurements: readonly Measurement[];
+  devices: DeviceIndex;
+  onDeleted(): void;
+}) {
   const words = t().telemetry;
   const filter = query("find");
   const only = measurements.find((one) => one.name === query("in"))?.name ?? "";
+  const contains = (text: string) => text.toLowerCase().includes(filter.toLowerCase());
+  // The node searches measurements and tags. It knows no device names, so a search for those happens here.
+  const searchesNames = measurements.some(
+    ({ name }) => !contains(name) && devices.valuesIn(name).some(({ deviceName }) => contains(deviceName)),
+  );
+  const matches = ({ measurement, tags, values }: LatestValues) =>
+    [measurement, ...Object.entries(tags).flat()].some(contains) ||
+    values.some(({ field }) => contains(devices.find({ measurement, field, tags: tagList(tags) })?.deviceName ?? ""));
   const series = usePaged(
-    (page, signal) => call("GET /history/latest", { query: { ...page, filter, measurement: only }, signal }),
-    [filter, only],
+    async (page, signal) => {
+      const search = searchesNames ? { limit: SEARCHED_PER_REQUEST } : { filter };
+      const found = await call("GET /history/latest", { query: { ...page, ...search, measurement: only }, signal });
+      return searchesNames ? { ...found, items: found.items.filter(matches) } : found;
+    },
+    [filter, only, searchesNames],
     REFRESH_MILLIS,
   );
   const rows = series.items.flatMap(({ measurement, tags, values }) =>
-    values.map((reading, index) => ({ measurement, tags, ...reading, isFirst: index === 0 })),
+    values.map((latest, index) => {
+      const choice = { measurement, field: latest.field, tags: tagList(tags) };
+      return { measurement, tags, ...latest, choice, recorded: devices.find(choice), isFirst: index === 0 };
+    }),
   );
   type Row = (typeof rows)[number];
-  const href = (row: Row) => addressOf({ charts: [{ ...row, tags: tagList(row.tags) }] });
+  const href = (row: Row) => addressOf({ charts: [row.choice] });
   const remove = (name: string, tag: string[]) =>
     confirm({
       title: tag.length > 0 ? words.deleteSeries : words.deleteMeasurement,
@@ -38,28 +66,48 @@ export function Latest({ measurements, onDeleted }: { measurements: readonly Mea
     });
   const columns: Column<Row>[] = [
     {
-      key: "measurement",
-      title: words.measurement,
-      width: "14%",
-      wide: true,
-      cell: (row) => <Name of={row.measurement} />,
-    },
-    {
       key: "series",
-      title: words.series,
-      width: "34%",
-      cell: (row) => (Object.keys(row.tags).length > 0 ? <Tags of={row.tags} /> : <Name of={row.measurement} />),
+      title: words.deviceOrSeries,
+      width: "30%",
+      cell: ({ recorded, tags, measurement }) =>
+        recorded || Object.keys(tags).length === 0 ? (
+          <Name of={recorded?.deviceName ?? devices.measurementName(measurement)} />
+        ) : (
+          <Tags of={tags} />
+        ),
     },
     {
       key: "field",
       title: words.field,
       cell: (row) => (
         <A href={href(row)}>
-          <Name of={row.field} />
+          <Name of={devices.fieldName(row.choice)} />
         </A>
       ),
     },
-    { key: "value", title: t().system.value, end: true, cell: (row) => <Reading of={row.value} /> },
+    {
+      key: "value",
+      title: t().system.value,
+      end: true,
+      cell: ({ recorded, value }) =>
+        recorded ? (
+          <bdi class="num">
+            {reading(translated(value, recorded.entity.deviceClass), recorded.entity.unit, statesOf(recorded.entity))}
+          </bdi>
+        ) : (
+          <Reading of={value} />
+        ),
+    },
+    {
+      key: "measurement",
+      title: words.measurement,
+      wide: true,
+      cell: (row) => (
+        <span class="quiet">
+          <Name of={row.measurement} />
+        </span>
+      ),
+    },
     { key: "age", title: words.updated, width: "11rem", end: true, wide: true, cell: (row) => <Ago of={row.time} /> },
   ];
   if (may("administrator")) {
@@ -88,10 +136,7 @@ export function Latest({ measurements, onDeleted }: { measurements: readonly Mea
           <Select
             label={words.measurement}
             value={only}
-            options={[
-              ["", words.allMeasurements],
-              ...measurements.map((one) => [one.name, cut(one.name, 30)] as const),
-            ]}
+            options={[["", words.allMeasurements], ...measurementOptions(measurements, devices)]}
             onChange={(name) => setQuery({ in: name })}
           />
         </div>

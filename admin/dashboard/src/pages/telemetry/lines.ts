@@ -1,76 +1,87 @@
-import type { Curves } from "../../api/types";
-import type { Line } from "../../ui/Chart";
-import { tagList } from "./view";
+import type { Line, Values } from "../../ui/Chart";
+import type { Samples, Trace } from "./traces";
 
-/** As many as there are colours. */
-export const LINES_MAX = 10;
-/** A line breaks where a series is silent this many times longer than usual. */
-const SILENCE = 10;
+/** A line breaks at a pause that is this many times longer than usual. */
+const SILENCE_FACTOR = { regular: 3.5, irregular: 10 };
+/** The silence after which a value counts as old, if the series has no usual pause. */
+const SILENCE_MILLIS = 2 * 3_600_000;
 
-type Point = [millis: number, value: number | string | null];
+/** `times` are in seconds. */
+export type Drawing = { times: number[]; lines: Line[] };
 
-export type Drawing = {
-  /** In seconds. */
-  times: number[];
-  lines: Line[];
-  /** If there are texts, the values of the lines are places in this list. */
-  states: string[] | null;
-  /** Whether series were left out. */
-  crowded: boolean;
-};
+type Vertices = Map<number, number | null>;
 
-/** Puts series with different times on one axis. The previous period is moved onto this one. */
-export function drawingOf(now: Curves, previous: Curves | null): Drawing {
-  const keyOf = (tags: Record<string, string>) => JSON.stringify(tagList(tags).sort());
-  const all = [...now.series, ...(previous?.series ?? [])].filter((one) => one.points.length > 0);
-  const tags = new Map(all.map((one) => [keyOf(one.tags), one.tags]));
-  const keys = [...tags.keys()].sort((a, b) => a.localeCompare(b, "en", { numeric: true })).slice(0, LINES_MAX);
-  const hasTexts = all.some((one) => one.points.some(([, value]) => typeof value === "string"));
-
-  const pointsOf = (curves: Curves, key: string) => {
-    const points = (curves.series.find((one) => keyOf(one.tags) === key)?.points ?? []) as Point[];
-    const from = Date.parse(curves.from);
-    const shift = Date.parse(now.from) - from;
-    // The first step can begin before the range does.
-    return new Map(broken(points, curves.gaps, hasTexts).map(([at, value]) => [Math.max(at, from) + shift, value]));
-  };
-  const current = keys.map((key) => pointsOf(now, key));
-  const earlier = previous ? keys.map((key) => pointsOf(previous, key)) : [];
-  const points = [...current, ...earlier].flatMap((one) => [...one]);
-  const times = [...new Set(points.map(([at]) => at))].sort((a, b) => a - b);
-  const states = hasTexts
-    ? [...new Set(points.flatMap(([, value]) => (value === null ? [] : String(value))))].sort()
-    : null;
-  const places = new Map(states?.map((state, place) => [state, place]));
-  const aligned = (of: Map<number, Point[1]>) => {
+/** Puts series with different times on one axis. */
+export function drawingOf(traces: readonly Trace[], band?: readonly [low: Trace[], high: Trace[]]): Drawing {
+  const vertices = traces.map(({ now, earlier, aggregate }) => ({
+    now: verticesOf(now, aggregate),
+    earlier: earlier && verticesOf(earlier, aggregate),
+  }));
+  const times = [...new Set(vertices.flatMap(({ now, earlier }) => [...now.keys(), ...(earlier?.keys() ?? [])]))].sort(
+    (first, second) => first - second,
+  );
+  const aligned = (line: Vertices): Values => {
     let isBroken = false;
     return times.map((at) => {
-      const value = of.get(at);
+      const value = line.get(at);
       isBroken = value === undefined ? isBroken : value === null;
-      return isBroken ? null : value === undefined ? value : states ? places.get(String(value)) : Number(value);
+      return isBroken ? null : value;
     });
+  };
+  const edge = (edges: Trace[], { tags }: Trace): Values => {
+    const found = edges.find((other) => JSON.stringify(other.tags) === JSON.stringify(tags));
+    return aligned(found ? verticesOf(found.now, found.aggregate) : new Map());
   };
   return {
     times: times.map((at) => at / 1_000),
-    lines: keys.map((key, index) => ({
-      label: Object.values(tags.get(key)!).join(" · "),
-      values: aligned(current[index]!),
-      earlier: earlier[index] && aligned(earlier[index]),
-    })),
-    states,
-    crowded: tags.size > LINES_MAX,
+    lines: traces.map((trace, index) => {
+      const { now, earlier } = vertices[index]!;
+      return {
+        label: trace.label,
+        values: aligned(now),
+        earlier: earlier ? aligned(earlier) : undefined,
+        band: band && [edge(band[0], trace), edge(band[1], trace)],
+      };
+    }),
   };
 }
 
-/** Adds a null where a line would pretend to know. A state lasts through silence, but not through missed messages. */
-function broken(points: Point[], gaps: Curves["gaps"], isState: boolean): Point[] {
-  const pauses = points.slice(1).map(([at], index) => at - points[index]![0]);
-  const usual = isState ? Infinity : (pauses.toSorted((a, b) => a - b)[Math.floor(pauses.length * 0.75)] ?? 0);
-  const missed = gaps.map((gap) => (Date.parse(gap.from) + Date.parse(gap.to)) / 2);
-  return points.flatMap((point, index): Point[] => {
-    const [at] = point;
-    const pause = pauses[index] ?? 0;
-    const breaks = pause > SILENCE * Math.max(usual, 1) || missed.some((middle) => at < middle && middle < at + pause);
-    return breaks ? [point, [at + 0.5, null]] : [point];
+/** The points of a line, with a null wherever the device was silent or the node missed messages. */
+function verticesOf({ points, from, knownUntil, stepMillis, gaps }: Samples, aggregate: string): Vertices {
+  const numbers = points.flatMap(([at, value]) => (typeof value === "number" ? { at, value } : []));
+  const pauses = numbers.slice(1).map(({ at }, index) => at - numbers[index]!.at);
+  const longest = longestPause(pauses, stepMillis);
+  const round = aggregate.endsWith("mean") ? rounding(numbers.map(({ value }) => value)) : Number;
+  const vertices: Vertices = new Map();
+  numbers.forEach(({ at, value }, index) => {
+    const next = numbers[index + 1]?.at;
+    const isSilent = next === undefined ? knownUntil - at > Math.max(longest, SILENCE_MILLIS) : next - at > longest;
+    const hasMissed = gaps.some((gap) => at < (gap.from + gap.to) / 2 && (gap.from + gap.to) / 2 < (next ?? at));
+    // The first step can begin before the range does.
+    const shownAt = Math.max(at, from);
+    vertices.set(shownAt, round(value));
+    if (isSilent || hasMissed) {
+      vertices.set(shownAt + 0.5, null);
+    }
   });
+  return vertices;
+}
+
+/** The longest pause that a line spans. Devices that report only changes have irregular pauses. */
+function longestPause(pauses: readonly number[], stepMillis: number): number {
+  if (pauses.length < 2) {
+    return Math.max(SILENCE_MILLIS, SILENCE_FACTOR.regular * stepMillis);
+  }
+  const sorted = pauses.toSorted((first, second) => first - second);
+  const quantile = (share: number): number => Math.max(1, sorted[Math.floor((sorted.length - 1) * share)]!);
+  const isRegular = sorted.length >= 10 && quantile(0.95) <= 1.5 * quantile(0.25);
+  return quantile(0.75) * (isRegular ? SILENCE_FACTOR.regular : SILENCE_FACTOR.irregular);
+}
+
+/** Rounds means to two decimals, or to more if the values differ by less than 1. */
+function rounding(values: readonly number[]): (value: number) => number {
+  const most = values.reduce((found, value) => Math.max(found, value), -Infinity);
+  const span = most - values.reduce((found, value) => Math.min(found, value), Infinity);
+  const decimals = Math.max(2, 2 - Math.floor(Math.log10(span)));
+  return (value) => (decimals <= 20 ? Number(value.toFixed(decimals)) : value);
 }

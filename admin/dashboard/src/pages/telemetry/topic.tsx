@@ -9,11 +9,13 @@ import { t } from "../../text";
 import { A, Button, cut, Empty, Notice, Problem, Select, Unanswered, visible } from "../../ui";
 import type { Last, TopicTree } from "../topic-tree";
 import { Curve, fittingRange, mostTelling } from "./curve";
+import { useDeviceIndex } from "./devices";
 import { RuleEditor } from "./editor";
 import { matched, splitTopic } from "./filter";
 import type { Sample } from "./preview";
 import { type Answers, Questions } from "./questions";
 import { allRules, destinations, HISTORY, REFRESH_MILLIS } from "./shared";
+import type { DeviceIndex } from "./subjects";
 import { addressOf, type Choice, LENGTHS, localZone } from "./view";
 
 /** What a request for a proposal can carry. */
@@ -125,6 +127,8 @@ function Stored({ rule, topic, isNew }: { rule: TelemetryRule; topic: string; is
     const source = rule.definition.fields?.find((mapping) => mapping.name === one.field)?.from ?? one.field;
     return field === null || source === field || source.startsWith(`${field}.`);
   });
+  const devices = useDeviceIndex();
+  const fieldName = (name: string) => devices.data?.fieldName({ measurement: rule.name, field: name, tags }) ?? name;
   const [chosen, setChosen] = useState<string>();
   const reading = readings.find((one) => one.field === chosen) ?? mostTelling(readings);
   const choice = reading && { measurement: rule.name, field: reading.field, tags };
@@ -153,11 +157,12 @@ function Stored({ rule, topic, isNew }: { rule: TelemetryRule; topic: string; is
           <Select
             label={words.field}
             value={choice.field}
-            options={readings.map((one) => [one.field, cut(one.field, 40)])}
+            options={readings.map((one) => [one.field, cut(fieldName(one.field), 40)])}
             onChange={setChosen}
           />
         )}
-        {choice && <Recent choice={choice} isText={typeof reading.value === "string"} />}
+        {choice && <Unanswered of={devices} known={!!devices.data} />}
+        {choice && devices.data && <Recent choice={choice} devices={devices.data} />}
         {latest.data && !choice && (
           <Empty icon={Hourglass} title={words.waiting}>
             <p>{words.waitingText}</p>
@@ -176,10 +181,10 @@ function Stored({ rule, topic, isNew }: { rule: TelemetryRule; topic: string; is
   );
 }
 
-function Recent({ choice, isText }: { choice: Choice; isText: boolean }) {
+function Recent({ choice, devices }: { choice: Choice; devices: DeviceIndex }) {
   const range = useAsked((signal) => fittingRange(choice, LENGTHS, signal), [JSON.stringify(choice)], 10_000);
   return range.data ? (
-    <Curve choice={choice} range={range.data} aggregate={isText ? "last" : "mean"} height={180} />
+    <Curve choices={[choice]} devices={devices} range={range.data} aggregate="auto" height={180} />
   ) : (
     <Unanswered of={range} known={false} />
   );

@@ -1,13 +1,21 @@
-/** What one chart shows. Tags are like `site:lyon`: different names must all match, the same name twice means either. */
+/** A stored field. Tags are like `site:lyon`: different names must all match, the same name twice means either. */
 export type Choice = { measurement: string; field: string; tags: readonly string[] };
+
+/** What one chart shows: a field, and the fields that it is compared with. */
+export type ChartChoice = Choice & { others?: readonly Choice[] };
+
+/** The period that one bar of a meter covers. */
+export type BarUnit = "minute" | "hour" | "day" | "month";
 
 /** In milliseconds. Without an end, it follows the present. */
 export type Range = { length: number; end: number | null };
 
 /** All that the page History shows. Without charts or a range, the page chooses them. */
-export type View = { charts: readonly Choice[]; range: Range | null; aggregate: string; compare: boolean };
+export type View = { charts: readonly ChartChoice[]; range: Range | null; aggregate: string; compare: boolean };
 
 export const CHARTS_MAX = 6;
+/** As many as there are colours. */
+export const LINES_MAX = 10;
 
 const UNITS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
 const LENGTH_MAX = 3_650 * UNITS.d;
@@ -25,23 +33,25 @@ export function durationText(millis: number): string {
   return `${millis / size}${unit}`;
 }
 
-/** The parameters are those of `history/query`. Each `measurement` begins a chart. */
+/** The parameters are those of `history/query`. Each `measurement` begins a chart, and each `and` adds one to it. */
 export function viewOf(query: URLSearchParams): View {
-  const charts: Choice[] = [];
+  const charts: Choice[][] = [];
   for (const [name, value] of query) {
-    const chart = charts.at(-1);
+    const choice = charts.at(-1)?.at(-1);
     if (name === "measurement") {
-      charts.push({ measurement: value, field: "", tags: [] });
-    } else if (chart && name === "field") {
-      chart.field = value;
-    } else if (chart && name === "tag") {
-      chart.tags = [...chart.tags, value];
+      charts.push([{ measurement: value, field: "", tags: [] }]);
+    } else if (choice && name === "and") {
+      charts.at(-1)!.push({ measurement: value, field: choice.field, tags: [] });
+    } else if (choice && name === "field") {
+      choice.field = value;
+    } else if (choice && name === "tag") {
+      choice.tags = [...choice.tags, value];
     }
   }
   return {
-    charts: charts.slice(0, CHARTS_MAX),
+    charts: charts.slice(0, CHARTS_MAX).map((choices) => chartOf(choices.slice(0, LINES_MAX))),
     range: rangeOf(query.get("from") ?? "", query.get("to") ?? ""),
-    aggregate: query.get("aggregate") || "mean",
+    aggregate: query.get("aggregate") || "auto",
     compare: query.has("compare"),
   };
 }
@@ -55,18 +65,37 @@ function rangeOf(from: string, to: string): Range | null {
   return time(from) < time(to) ? between(time(from), time(to)) : null;
 }
 
-export function addressOf({ charts, range, aggregate = "mean", compare }: Partial<View>): string {
+export function addressOf({ charts, range, aggregate = "auto", compare }: Partial<View>): string {
   const query = new URLSearchParams([
-    ...(charts ?? []).flatMap((chart) => [
-      ["measurement", chart.measurement],
-      ...(chart.field ? [["field", chart.field]] : []),
-      ...chart.tags.map((tag) => ["tag", tag]),
-    ]),
+    ...(charts ?? []).flatMap((chart) =>
+      choicesOf(chart).flatMap(({ measurement, field, tags }, index) => [
+        [index === 0 ? "measurement" : "and", measurement],
+        ...(field ? [["field", field]] : []),
+        ...tags.map((tag) => ["tag", tag]),
+      ]),
+    ),
     ...(range ? Object.entries(bounds(range)) : []),
-    ...(aggregate === "mean" ? [] : [["aggregate", aggregate]]),
+    ...(aggregate === "auto" ? [] : [["aggregate", aggregate]]),
     ...(compare ? [["compare", "previous"]] : []),
   ]);
   return `/history?${query.toString().replaceAll("%3A", ":")}`;
+}
+
+export function choicesOf({ measurement, field, tags, others = [] }: ChartChoice): Choice[] {
+  return [{ measurement, field, tags }, ...others];
+}
+
+/** @param choices at least one */
+export function chartOf([first, ...others]: readonly Choice[]): ChartChoice {
+  return others.length > 0 ? { ...first!, others } : first!;
+}
+
+export function keyOf({ measurement, field, tags }: Choice): string {
+  return JSON.stringify([measurement, field, tags.toSorted()]);
+}
+
+export function queryOf({ measurement, field, tags }: Choice) {
+  return { measurement, field, tag: tags };
 }
 
 /** A range as the API takes it. */
@@ -96,10 +125,18 @@ export function localZone(): string | null {
   return zone && zone !== "Etc/Unknown" ? zone : null;
 }
 
-/** What a query needs besides its aggregate. Consumption is told by local hours and days, and a state lasts. */
+export function barUnit(rangeMillis: number): BarUnit {
+  if (rangeMillis > 3 * UNITS.d) {
+    return rangeMillis > 92 * UNITS.d ? "month" : "day";
+  }
+  return rangeMillis > UNITS.h ? "hour" : "minute";
+}
+
+/** The parameters for an aggregate. Consumption follows the local calendar, and a state begins before the range. */
 export function aggregating(aggregate: string, { length }: Range) {
   if (aggregate === "increase") {
-    return { aggregate, step: length > 3 * UNITS.d ? "1d" : length > UNITS.h ? "1h" : "1m", timeZone: localZone() };
+    const steps = { minute: "1m", hour: "1h", day: "1d", month: "1mo" };
+    return { aggregate, step: steps[barUnit(length)], timeZone: localZone() };
   }
-  return { aggregate, previous: aggregate === "last" || null };
+  return { aggregate, previous: aggregate === "changes" || null };
 }

@@ -36,7 +36,7 @@ class HistoryPagesTest {
       assertThat(page.locator(".topic-rows")).containsText("robot");
       page.locator(".topic-rows").getByText("press").click();
 
-      visitor.button("Keep history").click();
+      visitor.button("Record history").click();
       assertThat(input(visitor, "Topic filter")).hasValue("plant/{site}/{machine}");
       assertThat(visitor.dialog().locator("tbody tr")).containsText(new String[] {"21.5", "19.5"});
       visitor.button("Start recording").click();
@@ -56,6 +56,58 @@ class HistoryPagesTest {
 
       publish(api, "plant/lyon/press", "{\"temperature\": 23.5}");
       assertThat(value).hasText("23.5");
+    }
+  }
+
+  @Test
+  void devices_have_timelines_and_bars_and_can_be_compared_by_name() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      record(api, "Front door", "binary_sensor", "'device_class': 'door'", "ON", "OFF");
+      String rain = "'name': 'Rain', 'unit_of_measurement': 'mm', 'stat_cla': 'total_increasing'";
+      record(api, "Roof gauge", "sensor", rain, "100", "103", "2");
+      awaitSeries(api, 2);
+      Page page = visitor.turn("/history?measurement=front-door&from=-30d").page();
+      Locator states = page.locator(".chart-timeline .chart-states bdi");
+      assertThat(states).hasText(new String[] {"Closed", "Open"});
+
+      page.getByText("Compare", new Page.GetByTextOptions().setExact(true)).click();
+      input(visitor, "Search by device, room or value").fill("roof rain");
+      visitor.dialog().getByText("Roof gauge · Rain").click();
+      visitor.button("Show").click();
+      page.reload();
+
+      assertThat(page.locator(".chart-key bdi"))
+          .hasText(new String[] {"Front door · Door", "Roof gauge · Rain"});
+      assertThat(page.locator(".chart-key strong")).hasText(new String[] {"Closed", "5 mm"});
+      assertThat(page.locator("main .curve")).containsText("Consumption per day");
+      visitor.turn("/history?tab=latest&find=front%20door");
+      assertThat(page.locator("main tbody tr")).containsText(new String[] {"Closed"});
+      visitor.turn("/devices").page().getByText("Front door").click();
+      assertThat(states).hasText(new String[] {"Closed", "Open"});
+      String tile =
+          "{'kind': 'chart', 'title': 'Door', 'measurement': 'front-door', 'field': 'door'}";
+      api.put("/api/v1/boards/Hall", Api.json("{'tiles': [" + tile + "]}")).is(204);
+      visitor.turn("/boards/Hall");
+      assertThat(states).hasText(new String[] {"Closed", "Open"});
+    }
+  }
+
+  /// Announces a device with one value, records it, and publishes some readings.
+  private static void record(
+      Api api, String name, String platform, String settings, String... readings) {
+    String id = name.replace(' ', '_');
+    String config =
+        "{'state_topic': '%s', %s, 'device': {'identifiers': ['%s'], 'name': '%s'}}"
+            .formatted(id, settings, id, name);
+    publish(api, "homeassistant/%s/%s/config".formatted(platform, id), Api.json(config));
+    String search = "/api/v1/discovery/devices?filter=" + name.replace(" ", "%20");
+    Awaitility.await().until(() -> !api.get(search).get("items").isEmpty());
+    String device = api.get(search).get("items").get(0).get("id").asString();
+    api.post("/api/v1/discovery/devices/" + device + "/history", "").is(200);
+    for (String reading : readings) {
+      publish(api, id, reading);
     }
   }
 
@@ -91,7 +143,7 @@ class HistoryPagesTest {
         Visitor visitor = Visitor.of(relais).signedIn()) {
       Plant.recordDay(api);
       Page page = visitor.turn("/history?measurement=plant&field=power&from=-1d").page();
-      visitor.button("Add a chart").click();
+      visitor.button("Add chart").click();
       assertThat(page.locator(".chart-key")).hasCount(6);
       assertThat(page.locator(".u-over")).hasCount(2);
       Locator curve = page.locator(".curve").first();
@@ -148,12 +200,12 @@ class HistoryPagesTest {
         Api api = Api.ready(relais);
         Visitor visitor = Visitor.of(relais).signedIn()) {
       Locator main = visitor.page().locator("main");
-      visitor.turn("/sinks").button("Add a sink").click();
+      visitor.turn("/sinks").button("Add sink").click();
       input(visitor, "Name").fill("away");
       assertThat(visitor.button("Add")).isDisabled();
       input(visitor, "InfluxDB version").selectOption("1");
       input(visitor, "Database").fill("plant");
-      input(visitor, "Keep its secret in a file instead").check();
+      input(visitor, "Read the secret from a file").check();
       input(visitor, "User name").fill("relais");
       input(visitor, "URL").fill("http://127.0.0.1:70000");
       visitor.expecting(fault -> fault.contains("400")).button("Check and show the YAML").click();
@@ -161,7 +213,7 @@ class HistoryPagesTest {
       input(visitor, "URL").fill("http://127.0.0.1:1");
       visitor.button("Check and show the YAML").click();
       assertThat(visitor.dialog()).containsText("password-file");
-      input(visitor, "Keep its secret in a file instead").uncheck();
+      input(visitor, "Read the secret from a file").uncheck();
       input(visitor, "Password").fill("hush");
       visitor.button("Add").click();
       assertThat(main).containsText("The test failed");
@@ -193,7 +245,7 @@ class HistoryPagesTest {
       visitor.button("Remove").click();
       assertThat(visitor.button("Test")).hasCount(0);
 
-      visitor.turn("/rules").button("Add a rule").click();
+      visitor.turn("/rules").button("Add rule").click();
       api.put("/api/v1/rules/plant", Api.json("{'filter': 'plant/#'}")).is(204);
       input(visitor, "Name").fill("plant");
       input(visitor, "Topic filter").fill("fridge/{room}");
@@ -204,7 +256,7 @@ class HistoryPagesTest {
 
       visitor.button("Edit").click();
       visitor.dialog().locator("summary").getByText("Alarms").click();
-      visitor.button("Add an alarm").click();
+      visitor.button("Add alarm").click();
       input(visitor, "Field").fill("value");
       input(visitor, "Upper limit").fill("8");
       visitor.button("Save").click();
@@ -288,7 +340,7 @@ class HistoryPagesTest {
       assertThat(page.locator("main")).containsText("Listening");
       publish(api, "meter", "{\"count\": \"0398\"}");
       page.locator(".topic-rows").getByText("meter").click();
-      visitor.button("Keep history").click();
+      visitor.button("Record history").click();
       assertThat(visitor.dialog().locator("tbody")).containsText("0398");
 
       visitor.dialog().getByText("count is a code").click();
