@@ -84,7 +84,7 @@ export function Table<T>({ label, columns: given, rows, rowKey, href, onOpen, on
           </tr>
         </thead>
         <tbody onMouseOver={showIfCut}>
-          {first > 0 && <Spacer rows={first} columns={columns.length} />}
+          {first > 0 && <Spacer rows={first} />}
           {rows.slice(first, last).map((row, index) => (
             <tr
               key={rowKey(row)}
@@ -109,7 +109,7 @@ export function Table<T>({ label, columns: given, rows, rowKey, href, onOpen, on
               ))}
             </tr>
           ))}
-          {last < rows.length && <Spacer rows={rows.length - last} columns={columns.length} />}
+          {last < rows.length && <Spacer rows={rows.length - last} />}
         </tbody>
       </table>
     </div>
@@ -147,10 +147,11 @@ function named<T>(column: Column<T>): string | undefined {
   return [column.end && "end", column.wide && "wide"].filter(Boolean).join(" ") || undefined;
 }
 
-function Spacer({ rows, columns }: { rows: number; columns: number }) {
+/** Spans no columns, because that would keep room for those that a phone hides. */
+function Spacer({ rows }: { rows: number }) {
   return (
     <tr class="spacer" aria-hidden="true">
-      <td colSpan={columns} style={{ height: `${rows * ROW}px` }} />
+      <td style={{ height: `${rows * ROW}px` }} />
     </tr>
   );
 }
