@@ -122,10 +122,10 @@ class EntryFormsTest {
       service.status = 204;
       test(visitor, "The test passed");
       assertThat(service.bodies).containsExactly("[]");
-      input(visitor, "Keep its secret in a file instead").check();
+      input(visitor, "Read the secret from a file").check();
       visitor.button("Check and show the YAML").click();
       assertThat(visitor.dialog()).containsText("value-file: \"/etc/relais/office-token\"");
-      input(visitor, "Keep its secret in a file instead").uncheck();
+      input(visitor, "Read the secret from a file").uncheck();
 
       String other =
           Api.json(

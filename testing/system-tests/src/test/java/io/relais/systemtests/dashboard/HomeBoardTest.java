@@ -65,7 +65,7 @@ class HomeBoardTest {
               });
       save(visitor);
       named(page, AriaRole.LINK, "Freezer").click();
-      visitor.button("Add an alarm").first().click();
+      visitor.button("Add alarm").first().click();
       save(visitor);
       named(page, AriaRole.LINK, "Devices").first().click();
       visitor.button("Create board").click();

@@ -51,7 +51,7 @@ class HomePagesTest {
       MqttSocket gateway = Zigbee.start(relais);
       assertThat(page.locator(".home-card").first()).containsText("-18 °C");
       page.getByText("Freezer").click();
-      visitor.button("Add an alarm").first().click();
+      visitor.button("Add alarm").first().click();
       assertThat(input(page, "Upper limit")).hasValue("-12");
       input(page, "For").fill("1s");
       visitor.button("Add channel").click();

@@ -57,7 +57,7 @@ class NeighbourPagesTest {
       main.getByLabel("Type").selectOption("rabbitmq");
       assertThat(main).containsText("queue: commands");
 
-      visitor.turn("/sinks").button("Add a sink").click();
+      visitor.turn("/sinks").button("Add sink").click();
       HistoryPagesTest.input(visitor, "Name").fill("routed");
       visitor.dialog().getByLabel("Type").selectOption("RabbitMQ");
       visitor.dialog().getByLabel("URL").fill("amqp://127.0.0.1:1");
@@ -134,7 +134,7 @@ class NeighbourPagesTest {
   void a_redis_sink_takes_a_maximum_length_and_a_mistake_names_its_key_once() {
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("400")).signedIn()) {
-      visitor.turn("/sinks").button("Add a sink").click();
+      visitor.turn("/sinks").button("Add sink").click();
       HistoryPagesTest.input(visitor, "Name").fill("recent");
       visitor.dialog().getByLabel("Type").selectOption("Redis");
       visitor.dialog().getByLabel("URL").fill("127.0.0.1:1");
@@ -196,7 +196,7 @@ class NeighbourPagesTest {
       Locator cells = main.locator("td");
       assertThat(cells).containsText(new String[] {"odd", "Not configured", "1.0", "sink lines"});
 
-      visitor.turn("/sinks").button("Add a sink").click();
+      visitor.turn("/sinks").button("Add sink").click();
       HistoryPagesTest.input(visitor, "Name").fill("notes");
       visitor.dialog().getByLabel("Type").selectOption("Lines in a file");
       assertThat(visitor.dialog()).containsText("Begins each line.");
