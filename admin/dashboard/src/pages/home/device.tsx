@@ -47,7 +47,7 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
         .filter((one) => isMinor(one) === minor)
         .toSorted((one, other) => urgency(other) - urgency(one))
         .map((one) => (
-          <EntityRow key={one.id} device={of} of={asked.failure ? { ...one, status: "unknown" } : one} rules={rules} refresh={refresh} />
+          <EntityRow key={one.id} device={of} of={asked.stale ? { ...one, status: "unknown" } : one} rules={rules} refresh={refresh} />
         ))}
     </ul>
   );

@@ -35,7 +35,8 @@ class PlainPathTest {
             List.of(),
             List.of(new ValueSource("t", template)),
             List.of(),
-            new Liveness(Liveness.Mode.ALL, List.of(), 0, 0));
+            new Liveness(Liveness.Mode.ALL, List.of(), 0, 0),
+            List.of());
 
     assertThat(PlainPath.of(entity))
         .isEqualTo(path == null ? null : new PlainPath(path, scale, List.of()));

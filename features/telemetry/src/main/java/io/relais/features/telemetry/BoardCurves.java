@@ -22,6 +22,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Queries and caches the charts and sparklines of boards. Boards take turns query by query, and
@@ -135,8 +136,12 @@ final class BoardCurves {
     long seconds = requireNonNullElse(tile.rangeSeconds(), DAY_SECONDS);
     try {
       return new OfTile(
-          aggregates(tile, latest).stream()
-              .map(aggregate -> curves(tile, aggregate, seconds, now))
+          Stream.concat(
+                  aggregates(tile, latest).stream()
+                      .map(aggregate -> curves(tile, aggregate, seconds, now)),
+                  TileCurves.additional(tile, BoardReader.tagsOf(tile), latest, now)
+                      .map(this::curves)
+                      .stream())
               .toList(),
           hasSparkline ? sparkline(tile, latest.getFirst().values().getFirst(), now) : null,
           null);
@@ -216,19 +221,23 @@ final class BoardCurves {
         aggregate.equals("increase")
             ? 1_000 * (seconds > 3 * DAY_SECONDS ? DAY_SECONDS : seconds > 3_600 ? 3_600 : 60)
             : Query.stepFor(1_000 * seconds * 600 / POINTS);
+    return curves(
+        new Query(
+            tile.measurement(),
+            tile.field(),
+            BoardReader.tagsOf(tile),
+            nowMillis - 1_000 * seconds,
+            nowMillis,
+            aggregate,
+            stepMillis,
+            Times.zone("timeZone", tile.timeZone()),
+            aggregate.equals("last")));
+  }
+
+  private Curves curves(Query query) {
     turns.acquireUninterruptibly();
     try {
-      return history.apply(
-          new Query(
-              tile.measurement(),
-              tile.field(),
-              BoardReader.tagsOf(tile),
-              nowMillis - 1_000 * seconds,
-              nowMillis,
-              aggregate,
-              stepMillis,
-              Times.zone("timeZone", tile.timeZone()),
-              aggregate.equals("last")));
+      return history.apply(query);
     } finally {
       turns.release();
     }
