@@ -22,6 +22,13 @@
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>
+      <artifactId>relais-node</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
       <artifactId>relais-runtime</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

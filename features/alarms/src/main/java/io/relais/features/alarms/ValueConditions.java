@@ -15,7 +15,7 @@ public interface ValueConditions {
   /// @param watch null if the alarm is about the whole condition, not a series
   record Condition(List<String> channels, Alarm.@Nullable Watch watch) {}
 
-  /// @return null if it was deleted
+  /// @return null if the condition was deleted, or the device of the series was removed
   @Nullable Condition find(Trouble.Origin origin);
 
   /// Whether the values of an earlier alarm are known to be in order.

@@ -56,6 +56,11 @@ final class DeviceChoices {
     return requireNonNullElse(devices.get(device.id()), new Choice("", null, false, Map.of()));
   }
 
+  /// Whether somebody has named, moved, hidden or switched this device.
+  boolean has(String deviceId) {
+    return devices.ids().contains(deviceId);
+  }
+
   String name(Announced device) {
     String chosen = of(device).name;
     return chosen.isEmpty() ? device.name() : chosen;
@@ -91,8 +96,8 @@ final class DeviceChoices {
     devices.put(device.id(), new Choice(before.name, before.room, before.hidden, confirmed));
   }
 
-  void forget(List<Announced> gone) {
-    devices.dropAll(gone.stream().map(Announced::id).filter(devices.ids()::contains).toList());
+  void forget(List<String> deviceIds) {
+    devices.dropAll(deviceIds.stream().filter(devices.ids()::contains).toList());
   }
 
   List<String> ignored() {
@@ -111,6 +116,15 @@ final class DeviceChoices {
 
   void record(@Nullable List<String> filters) {
     putList("filters", filters, Topics::problemWithFilter);
+  }
+
+  /// The sinks that also get the values below the [#recorded] filters.
+  List<String> sinks() {
+    return list("sinks");
+  }
+
+  void setSinks(List<String> sinks) {
+    putList("sinks", sinks, unused -> null);
   }
 
   private List<String> list(String name) {
@@ -152,6 +166,16 @@ final class DeviceChoices {
     owners.put(rule, device.id());
   }
 
+  /// Forgets the devices of deleted rules, so that a new rule with such a name belongs to nobody.
+  void disown(List<String> rules) {
+    owners.dropAll(rules);
+    automatic.dropAll(rules);
+  }
+
+  boolean isAutomatic(String rule) {
+    return automatic.ids().contains(rule);
+  }
+
   Selection selection() {
     Set<String> used = new HashSet<>();
     devices
@@ -170,9 +194,7 @@ final class DeviceChoices {
     Set<String> kept = new HashSet<>();
     for (Rule rule : dataRules.get()) {
       Optional.ofNullable(byRule.get(rule.name()))
-          .ifPresent(
-              (automatic.ids().contains(rule.name()) && rule.alarms().isEmpty() ? kept : used)
-                  ::add);
+          .ifPresent((isAutomatic(rule.name()) && rule.alarms().isEmpty() ? kept : used)::add);
     }
     kept.addAll(used);
     return new Selection(used, kept, ignored());

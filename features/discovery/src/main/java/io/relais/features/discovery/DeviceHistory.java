@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,13 @@ final class DeviceHistory implements Worker.Task {
   /// The data rules of the node.
   interface Recorder {
     /// @param call null: nobody has asked for this one
-    void put(@Nullable Call call, RulePlan.Wanted rule);
+    /// @param sinks where a new rule sends its points besides the history
+    /// @param sinkTags the tags that sinks get with the points of a new rule
+    void put(
+        @Nullable Call call,
+        RulePlan.Wanted rule,
+        List<String> sinks,
+        Map<String, String> sinkTags);
 
     void add(String rule, List<Message> messages);
 
@@ -47,29 +54,54 @@ final class DeviceHistory implements Worker.Task {
   private final DocumentStore store;
   private final Discovery discovery;
   private final DeviceChoices choices;
+  private final DeviceDestinations destinations;
   private final Recorder recorder;
   private final AtomicLong failures = new AtomicLong();
   private volatile @Nullable String problem;
 
-  DeviceHistory(
-      DocumentStore store, Discovery discovery, DeviceChoices choices, Recorder recorder) {
-    this.store = store;
-    this.discovery = discovery;
-    this.choices = choices;
+  DeviceHistory(DeviceDestinations destinations, Recorder recorder) {
+    store = destinations.store();
+    discovery = destinations.discovery();
+    choices = destinations.choices();
+    this.destinations = destinations;
     this.recorder = recorder;
   }
 
-  synchronized void keep(@Nullable Call call, Announced device) {
-    put(call, device, plan(choices.rules(), device, unused -> true), false);
+  void keep(@Nullable Call call, Announced device) {
+    keep(call, device, List.of());
+  }
+
+  /// @param sinks are added to the destinations of the device's rules
+  synchronized void keep(@Nullable Call call, Announced device, List<String> sinks) {
+    destinations.check("sink", sinks);
+    put(call, device, plan(choices.rules(), device, unused -> true), sinks, false);
     discovery.onChosen(false);
+    if (!sinks.isEmpty()) {
+      destinations.add(call, device, sinks);
+    }
   }
 
   void keepBelow(@Nullable List<String> filters) {
+    keepBelow(null, filters, null);
+  }
+
+  /// @param sinks null: the choice of sinks does not change
+  synchronized void keepBelow(
+      @Nullable Call call, @Nullable List<String> filters, @Nullable List<String> sinks) {
     if (!store.hasFormat(ClusterFormats.FOURTH)) {
       throw ApiException.invalid("filters", "cannot be set: " + Store.NOT_FINALIZED);
     }
+    destinations.check("sinks", requireNonNullElse(sinks, List.of()));
     choices.record(filters);
+    if (sinks != null) {
+      destinations.choose(call, sinks.stream().distinct().toList());
+    }
     var unused = step(); // so that a home is complete when the answer comes
+  }
+
+  /// The sinks that automatic rules send to.
+  List<String> sinks() {
+    return destinations.chosen();
   }
 
   @Override
@@ -95,7 +127,7 @@ final class DeviceHistory implements Worker.Task {
               : plan(rules, device, isBelow);
       try {
         if (!missing.isEmpty()) {
-          put(null, device, missing, true);
+          put(null, device, missing, sinks(), true);
           rules = choices.rules();
           begun++;
         }
@@ -121,9 +153,13 @@ final class DeviceHistory implements Worker.Task {
   }
 
   private void put(
-      @Nullable Call call, Announced device, List<RulePlan.Wanted> rules, boolean isAutomatic) {
+      @Nullable Call call,
+      Announced device,
+      List<RulePlan.Wanted> rules,
+      List<String> sinks,
+      boolean isAutomatic) {
     for (RulePlan.Wanted rule : rules) {
-      recorder.put(call, rule);
+      recorder.put(call, rule, sinks, destinations.tags(device));
       if (rule.before() == null) {
         choices.own(rule.name(), device, isAutomatic);
       }
@@ -161,12 +197,17 @@ final class DeviceHistory implements Worker.Task {
   synchronized void end(List<Announced> devices) {
     Set<String> used = choices.selection().used();
     DeviceRules rules = choices.rules();
-    recorder.drop(
+    List<String> unusedRules =
         devices.stream()
             .filter(one -> !used.contains(one.id()))
             .flatMap(one -> rules.own(one).stream())
             .map(Rule::name)
-            .toList());
+            .toList();
+    recorder.drop(unusedRules);
+    // The node keeps a rule that has moved to the configuration.
+    Set<String> remaining =
+        choices.rules().all.stream().map(Rule::name).collect(Collectors.toSet());
+    choices.disown(unusedRules.stream().filter(rule -> !remaining.contains(rule)).toList());
   }
 
   /// Filters that cover the values of today's devices: up to the first level that is no wildcard.
@@ -182,7 +223,7 @@ final class DeviceHistory implements Worker.Task {
   }
 
   @Nullable String problem() {
-    return problem;
+    return problem == null ? destinations.problem() : problem;
   }
 
   List<LimitCount> limits() {

@@ -51,6 +51,19 @@ final class DeviceRules {
     return byOwner.getOrDefault(device.id(), List.of());
   }
 
+  /// The device that a rule was made for, unless its filter was widened to cover several series.
+  @Nullable String exclusiveOwner(Rule rule) {
+    String owner = owners.get(rule.name());
+    return owner != null && new NamedFilter(rule.filter()).tags().isEmpty() ? owner : null;
+  }
+
+  /// The rules that record only this device.
+  List<Rule> exclusive(String deviceId) {
+    return byOwner.getOrDefault(deviceId, List.of()).stream()
+        .filter(rule -> exclusiveOwner(rule) != null)
+        .toList();
+  }
+
   private List<Known> known(String owner) {
     return known.computeIfAbsent(
         owner,

@@ -42,15 +42,17 @@ final class DiscoveredDevices {
   private final DeviceChoices choices;
   private final DeviceViews views;
   private final DeviceHistory history;
+  private final DeviceAlarms alarms;
   private final Clock clock;
   private final Interval ranking;
   private Map<String, Integer> ranks = Map.of();
 
-  DiscoveredDevices(DeviceViews views, DeviceHistory history, Clock clock) {
+  DiscoveredDevices(DeviceViews views, DeviceHistory history, DeviceAlarms alarms, Clock clock) {
     discovery = views.discovery();
     choices = views.choices();
     this.views = views;
     this.history = history;
+    this.alarms = alarms;
     this.clock = clock;
     ranking = new Interval(clock, Duration.ofSeconds(1));
   }
@@ -140,7 +142,7 @@ final class DiscoveredDevices {
         discovery.isAtLimit());
   }
 
-  /// Deletes their discovery messages, and for Homie all that they have retained.
+  /// Deletes their discovery messages, and for Homie all that they have retained. Their alarms end.
   void remove(List<Announced> devices) {
     Set<String> topics = new HashSet<>();
     devices.forEach(one -> topics.addAll(one.configs()));
@@ -152,8 +154,9 @@ final class DiscoveredDevices {
                     root.substring(0, root.lastIndexOf('/')) + "/#",
                     (topic, unused) -> topics.add(topic)));
     remove(topics);
-    choices.forget(devices);
+    choices.forget(devices.stream().map(Announced::id).toList());
     history.end(devices);
+    alarms.end(devices);
   }
 
   /// A device with the ID `5` would take all devices of Homie 5 with it.

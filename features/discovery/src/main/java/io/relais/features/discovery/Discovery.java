@@ -78,6 +78,7 @@ final class Discovery implements Worker.Task {
   private volatile Runnable onRead = () -> {};
   private volatile Selection selection = Selection.NONE;
   private volatile boolean isFull;
+  private volatile boolean isLoaded;
   private long prunedMillis;
   private long followed; // of the refreshes
 
@@ -210,6 +211,7 @@ final class Discovery implements Worker.Task {
         kept.update(selection.kept(), inventory);
         follow();
         followed = count;
+        isLoaded = true;
         onRead.run();
       }
       prune(now);
@@ -409,6 +411,11 @@ final class Discovery implements Worker.Task {
             "admin.discovery",
             leftOut.get(),
             "there is no room for further discovered devices or their values; a device can have 200. Ignore or remove strangers under Devices, Clean up"));
+  }
+
+  /// Whether the inventory has the devices that were announced before this node started.
+  boolean isLoaded() {
+    return isLoaded;
   }
 
   boolean isAtLimit() {

@@ -3,6 +3,7 @@ package io.relais.features.discovery;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.api.DeviceBelongings;
 import io.relais.api.DeviceChange;
 import io.relais.api.DeviceControl;
 import io.relais.api.DiscoveredDevice;
@@ -15,6 +16,7 @@ import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.Operations;
 import io.relais.rest.Pages;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +33,7 @@ final class DiscoveryCalls {
   private final DiscoveredDevices devices;
   private final DeviceViews views;
   private final DeviceChoices choices;
+  private final DeviceOwnership ownership;
   private final DeviceHistory history;
   private final String prefix;
   private final AuditLog audit;
@@ -38,12 +41,14 @@ final class DiscoveryCalls {
   DiscoveryCalls(
       DiscoveredDevices devices,
       DeviceViews views,
+      DeviceOwnership ownership,
       DeviceHistory history,
       String prefix,
       AuditLog audit) {
     this.devices = devices;
     this.views = views;
     choices = views.choices();
+    this.ownership = ownership;
     this.history = history;
     this.prefix = prefix;
     this.audit = audit;
@@ -76,13 +81,34 @@ final class DiscoveryCalls {
         .delete(
             DEVICES + "/{device}",
             Role.OPERATOR,
-            "Delete the discovery messages of a device; Home Assistant forgets it too")
+            "Delete the discovery messages of a device and end its alarms; Home Assistant forgets it too")
+        .query(
+            "tiles", boolean.class, "Also remove its tiles from boards. A key must have no scopes")
+        .query(
+            "rules",
+            boolean.class,
+            "Also delete its data rules and alarm definitions, but not its history. Needs the administrator role, and a key must have no scopes")
         .does(this::remove);
+    operations
+        .get(
+            DEVICES + "/{device}/belongings",
+            Role.OPERATOR,
+            "List the tiles, data rules and alarms of a device; a key also needs the scopes boards:read and rules:read")
+        .gives(DeviceBelongings.class)
+        .by(this::belongings);
+    operations
+        .get(
+            "/api/v1/discovery/leftovers",
+            Role.OPERATOR,
+            "List removed devices that still have tiles, data rules or alarms; a key also needs the scopes boards:read and rules:read")
+        .givesPageOf(DeviceBelongings.class)
+        .by(this::leftovers);
     operations
         .post(
             DEVICES + "/{device}/history",
             Role.ADMINISTRATOR,
             "Add the data rules that keep the history of a device")
+        .query("sink", String[].class, "Also send its values to this sink. Repeatable")
         .unbounded()
         .gives(DiscoveredDevice.class)
         .by(this::keepHistory);
@@ -102,7 +128,7 @@ final class DiscoveryCalls {
         .patch(
             DEVICES + "/{device}",
             Role.OPERATOR,
-            "Rename or hide a discovered device, or put it into a room")
+            "Rename or hide a discovered device, or put it into a room; its tiles follow")
         .takes(DeviceChange.class)
         .gives(DiscoveredDevice.class)
         .by(this::change);
@@ -127,14 +153,7 @@ final class DiscoveryCalls {
             Role.VIEWER,
             "Show which devices are ignored, and which get a history by themselves")
         .gives(DiscoverySettings.class)
-        .by(
-            unused ->
-                new DiscoverySettings(
-                    prefix,
-                    choices.ignored(),
-                    choices.recorded(),
-                    history.proposed(),
-                    history.problem()));
+        .by(unused -> settings());
     operations
         .put(
             "/api/v1/discovery/ignored", Role.OPERATOR, "Set the patterns of the devices to ignore")
@@ -144,10 +163,21 @@ final class DiscoveryCalls {
         .put(
             "/api/v1/discovery/history",
             Role.ADMINISTRATOR,
-            "Keep the history of all devices below some topic filters, also of those to come")
+            "Record all devices below some topic filters, including future devices")
         .unbounded()
         .takes(DiscoverySettings.Recorded.class)
         .does(this::keepAll);
+  }
+
+  private DiscoverySettings settings() {
+    List<String> sinks = history.sinks();
+    return new DiscoverySettings(
+        prefix,
+        choices.ignored(),
+        choices.recorded(),
+        history.proposed(),
+        history.problem(),
+        sinks.isEmpty() ? null : sinks);
   }
 
   private Items<DiscoveredDevice> list(Call call) {
@@ -190,7 +220,7 @@ final class DiscoveryCalls {
   private DiscoveredDevice change(Call call) {
     Announced device = device(call);
     DeviceChange before = shown(device);
-    choices.change(device, call.body(DeviceChange.class));
+    ownership.change(device, call.body(DeviceChange.class));
     if (choices.of(device).hidden()) {
       history.end(List.of(device));
     }
@@ -227,11 +257,59 @@ final class DiscoveryCalls {
                         request.confirm() != null)));
   }
 
+  private DeviceBelongings belongings(Call call) {
+    needsToReadBelongings(call);
+    return belongingsOf(call.path("device"));
+  }
+
+  private Items<DeviceBelongings> leftovers(Call call) {
+    needsToReadBelongings(call);
+    Belongings belongings = ownership.belongings();
+    // Until discovery has loaded, every device would look removed.
+    return Pages.of(
+        views.discovery().isLoaded() ? belongings.leftovers() : Collections.emptyNavigableSet(),
+        call,
+        belongings::of);
+  }
+
+  private static void needsToReadBelongings(Call call) {
+    call.caller().needs(Role.OPERATOR, "boards:read");
+    call.caller().needs(Role.OPERATOR, "rules:read");
+  }
+
+  private DeviceBelongings belongingsOf(String deviceId) {
+    DeviceBelongings found = ownership.belongings().of(deviceId);
+    if (!found.announced() && Belongings.isEmpty(found) && !choices.has(deviceId)) {
+      throw ApiException.notFound("There is no discovered device '" + deviceId + "'");
+    }
+    return found;
+  }
+
+  /// With `tiles` or `rules`, this also cleans up after a device that was removed earlier.
   private void remove(Call call) {
-    Announced device = device(call);
-    String name = choices.name(device);
-    devices.remove(List.of(device));
-    audit.note(call, Map.of("name", name), null);
+    boolean removesTiles = call.flag("tiles");
+    boolean removesRules = call.flag("rules");
+    if (removesTiles || removesRules) {
+      call.caller().needs(removesRules ? Role.ADMINISTRATOR : Role.OPERATOR, null);
+    }
+    DeviceBelongings found = belongingsOf(call.path("device"));
+    List<Announced> announced =
+        found.announced() || !(removesTiles || removesRules) ? List.of(device(call)) : List.of();
+    // The tiles go first, so that an automatic rule which only they used is deleted too.
+    if (removesTiles) {
+      ownership.removeTiles(found.id());
+    }
+    devices.remove(announced);
+    choices.forget(List.of(found.id()));
+    audit.note(
+        call,
+        removesTiles
+            ? Map.of("name", found.name(), "boards", found.boards())
+            : Map.of("name", found.name()),
+        null);
+    if (removesRules) {
+      ownership.removeRules(call, found);
+    }
   }
 
   private DiscoverySettings.Removed removeMany(Call call) {
@@ -255,14 +333,14 @@ final class DiscoveryCalls {
   }
 
   private DiscoveredDevice keepHistory(Call call) {
-    history.keep(call, device(call));
+    history.keep(call, device(call), call.repeated("sink").stream().distinct().toList());
     return one(call);
   }
 
   private void keepAll(Call call) {
-    var before = new DiscoverySettings.Recorded(choices.recorded());
+    var before = new DiscoverySettings.Recorded(choices.recorded(), history.sinks());
     var after = call.body(DiscoverySettings.Recorded.class);
-    history.keepBelow(after.filters());
+    history.keepBelow(call, after.filters(), after.sinks());
     audit.note(call, before, after);
   }
 

@@ -18,6 +18,7 @@ import io.relais.storage.Message;
 import io.relais.storage.StreamState;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Knows the devices that announce themselves. It runs only on a node with an API to show them.
@@ -32,6 +33,7 @@ public final class DiscoveryFeature implements Feature {
   private final Discovery discovery;
   private final Worker worker;
   private final Worker recording;
+  private final Worker owning;
 
   private DiscoveryFeature(FeatureContext context) throws IOException {
     TelemetryFeature telemetry = context.require(new TelemetryFeature.Factory());
@@ -63,16 +65,17 @@ public final class DiscoveryFeature implements Feature {
             choices,
             new DeviceControls(discovery, choices, context.taps(), context.clock()),
             context.require(new AlarmsFeature.Factory())::watches);
+    var destinations =
+        new DeviceDestinations(context.documents(), discovery, choices, telemetry.ruleChanges());
     var history =
-        new DeviceHistory(
-            context.documents(),
-            discovery,
-            choices,
-            new NodeRecorder(broker, telemetry.ruleChanges()));
+        new DeviceHistory(destinations, new NodeRecorder(broker, telemetry.ruleChanges()));
+    var alarms = new DeviceAlarms(context.documents(), discovery, choices, context.clock());
+    var ownership = new DeviceOwnership(destinations, alarms);
     context.routes(
         new DiscoveryCalls(
-                new DiscoveredDevices(views, history, context.clock()),
+                new DiscoveredDevices(views, history, alarms, context.clock()),
                 views,
+                ownership,
                 history,
                 keys.discoveryPrefix(),
                 context.node().api().audit())
@@ -81,13 +84,20 @@ public final class DiscoveryFeature implements Feature {
     context.limits(discovery::limits);
     worker = Worker.virtual("discovery", discovery);
     recording = Worker.virtual("discovery-history", history);
+    owning = Worker.virtual("discovery-ownership", ownership);
     if (keys.discovery() && options.hasAdmin()) {
       telemetry.showOnTiles(views::look);
       broker.documentChanges().follow(DeviceChoices.DEVICES, () -> discovery.onChosen(false));
       broker.documentChanges().follow(DeviceChoices.LISTS, () -> discovery.onChosen(true));
-      discovery.listen(worker::wake, recording::wake);
+      discovery.listen(
+          worker::wake,
+          () -> {
+            recording.wake();
+            owning.wake();
+          });
       worker.start();
       recording.start();
+      owning.start();
     }
   }
 
@@ -99,6 +109,7 @@ public final class DiscoveryFeature implements Feature {
 
   @Override
   public void close() {
+    owning.close();
     recording.close();
     worker.close();
     discovery.saveLastValues();
@@ -107,8 +118,13 @@ public final class DiscoveryFeature implements Feature {
   private record NodeRecorder(Administration broker, RuleChangeCalls rules)
       implements DeviceHistory.Recorder {
     @Override
-    public void put(@Nullable Call call, RulePlan.Wanted rule) {
-      rules.putForDevice(call, rule.name(), rule.filter(), rule.fields(), rule.before());
+    public void put(
+        @Nullable Call call,
+        RulePlan.Wanted rule,
+        List<String> sinks,
+        Map<String, String> sinkTags) {
+      rules.putForDevice(
+          call, rule.name(), rule.filter(), rule.fields(), rule.before(), sinks, sinkTags);
     }
 
     @Override

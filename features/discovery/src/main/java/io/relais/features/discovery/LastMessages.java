@@ -88,6 +88,12 @@ final class LastMessages {
     return heard == null || heard.payload().length == 0 ? null : heard;
   }
 
+  /// Whether the last message of a topic was empty, which deletes a retained message.
+  boolean isEmptied(String topic) {
+    Heard heard = byTopic.get(topic);
+    return heard != null && heard.payload().length == 0;
+  }
+
   Set<String> topics() {
     return Collections.unmodifiableSet(byTopic.keySet());
   }

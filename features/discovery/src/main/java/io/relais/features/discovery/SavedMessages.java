@@ -76,15 +76,11 @@ final class SavedMessages {
       times.put(SINCE, now);
     }
     if (store.leads()) {
-      Predicate<String> isGone = isDue ? topic -> !kept.contains(topic) : this::isEmptied;
+      Predicate<String> isGone = isDue ? topic -> !kept.contains(topic) : messages::isEmptied;
       documents.dropAll(stored.stream().filter(isGone).toList());
     }
     documents.putAll(changed);
     resumesMillis = 0;
     savedMillis = isDue ? now : savedMillis;
-  }
-
-  private boolean isEmptied(String topic) {
-    return messages.topics().contains(topic) && messages.get(topic) == null;
   }
 }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -38,6 +39,7 @@ final class Home implements DeviceHistory.Recorder {
   final MemoryDocuments store = new MemoryDocuments();
   final MemoryTaps taps = new MemoryTaps(store.clock);
   final Map<String, Rule> rules = new TreeMap<>();
+  final MemoryRuleEditor editor = new MemoryRuleEditor(rules);
   final List<Alarm.Watch> alarms = new ArrayList<>();
   final DeviceChoices choices =
       new DeviceChoices(store, () -> List.copyOf(rules.values()), List::of);
@@ -48,6 +50,8 @@ final class Home implements DeviceHistory.Recorder {
   Discovery discovery;
   DeviceViews views;
   DeviceHistory history;
+  DeviceAlarms deviceAlarms;
+  DeviceOwnership ownership;
   DiscoveredDevices listed;
   Tenancy tenancy = Tenancy.NONE;
   String prefix = "homeassistant";
@@ -77,8 +81,11 @@ final class Home implements DeviceHistory.Recorder {
             choices,
             new DeviceControls(discovery, choices, taps, store.clock),
             () -> alarms);
-    history = new DeviceHistory(store, discovery, choices, this);
-    listed = new DiscoveredDevices(views, history, store.clock);
+    var destinations = new DeviceDestinations(store, discovery, choices, editor);
+    history = new DeviceHistory(destinations, this);
+    deviceAlarms = new DeviceAlarms(store, discovery, choices, store.clock);
+    ownership = new DeviceOwnership(destinations, deviceAlarms);
+    listed = new DiscoveredDevices(views, history, deviceAlarms, store.clock);
     discovery.listen(() -> wakes++, () -> {});
   }
 
@@ -115,6 +122,7 @@ final class Home implements DeviceHistory.Recorder {
     store.clock.advance(time);
     discovery.step();
     history.step();
+    ownership.step();
   }
 
   List<DiscoveredDevice> devices() {
@@ -150,9 +158,17 @@ final class Home implements DeviceHistory.Recorder {
   }
 
   @Override
-  public void put(@Nullable Call call, RulePlan.Wanted rule) {
+  public void put(
+      @Nullable Call call, RulePlan.Wanted rule, List<String> sinks, Map<String, String> sinkTags) {
+    List<String> to =
+        rule.before() == null
+            ? Stream.concat(Stream.of(Rule.HISTORY), sinks.stream()).toList()
+            : rule.before().to();
+    if (rule.before() == null) {
+      editor.setSinkTags(Map.of(rule.name(), sinkTags));
+    }
     JsonNode setting =
-        Json.MAPPER.valueToTree(Map.of("filter", rule.filter(), "fields", rule.fields()));
+        Json.MAPPER.valueToTree(Map.of("filter", rule.filter(), "fields", rule.fields(), "to", to));
     setting.get("fields").forEach(field -> ((ObjectNode) field).removeNulls());
     rules.put(rule.name(), ConfigurationLoader.rule(rule.name(), setting).rule(rule.name()));
   }

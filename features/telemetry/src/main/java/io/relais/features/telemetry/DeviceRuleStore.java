@@ -7,10 +7,12 @@ import io.relais.broker.control.DocumentStore;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.storage.ClusterFormats;
 import io.relais.telemetry.rule.Rule;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -20,23 +22,34 @@ import tools.jackson.databind.JsonNode;
 /// Owner: any thread that may wait. Limits: [#RULES_MAX].
 final class DeviceRuleStore {
   static final String COLLECTION = "device-rules";
+  static final String SINK_TAGS = "device-rule-tags";
   static final int RULES_MAX = 5_000;
 
   private record Parsed(String text, Rule rule) {}
 
+  record SinkTags(Map<String, String> tags) {}
+
+  private record ParsedTags(String text, Map<String, String> tags) {}
+
   private final DocumentStore store;
   private final DocumentCollection<JsonNode> documents;
+  private final DocumentCollection<SinkTags> sinkTags; // by rule, also one in the configuration
   private Map<String, Parsed> parsed = Map.of();
+  private Map<String, ParsedTags> parsedTags = Map.of();
 
   DeviceRuleStore(DocumentStore store) {
     this.store = store;
     documents = new DocumentCollection<>(store, COLLECTION, JsonNode.class);
+    sinkTags = new DocumentCollection<>(store, SINK_TAGS, SinkTags.class);
   }
 
-  /// The configuration must know a rule that needs a sink, so that nobody deletes that.
-  boolean takes(Rule rule) {
-    return store.hasFormat(ClusterFormats.FOURTH)
-        && rule.to().equals(List.of(Rule.HISTORY))
+  /// A rule that this store does not take belongs in the configuration, which validates it.
+  ///
+  /// @param sinks see [DeviceSinks#usable]
+  boolean takes(Rule rule, Set<String> sinks) {
+    return store.hasFormat(rule.to().size() == 1 ? ClusterFormats.FOURTH : ClusterFormats.FIFTH)
+        && rule.to().contains(Rule.HISTORY)
+        && rule.to().stream().allMatch(to -> to.equals(Rule.HISTORY) || sinks.contains(to))
         && rule.republish() == null;
   }
 
@@ -60,8 +73,45 @@ final class DeviceRuleStore {
     documents.put(name, setting);
   }
 
+  /// Replaces existing rules with one sync.
+  void replaceAll(Map<String, JsonNode> settings) {
+    documents.putAll(settings);
+  }
+
   void drop(String name) {
     documents.drop(name);
+  }
+
+  /// Does nothing during a rolling upgrade, because an older leader would send untagged rows.
+  void putSinkTags(Map<String, Map<String, String>> byRule) {
+    if (store.hasFormat(ClusterFormats.FIFTH)) {
+      Map<String, SinkTags> changed = new HashMap<>();
+      byRule.forEach((rule, tags) -> changed.put(rule, new SinkTags(tags)));
+      sinkTags.putAll(changed);
+    }
+  }
+
+  void dropSinkTags(List<String> rules) {
+    sinkTags.dropAll(rules.stream().filter(sinkTags.ids()::contains).toList());
+  }
+
+  /// By rule. Parses only the documents that have changed.
+  synchronized Map<String, Map<String, String>> sinkTags() {
+    Map<String, ParsedTags> next = new HashMap<>();
+    Map<String, Map<String, String>> byRule = new HashMap<>();
+    store
+        .texts(SINK_TAGS)
+        .forEach(
+            (rule, text) -> {
+              ParsedTags known = parsedTags.get(rule);
+              if (known == null || !known.text.equals(text)) {
+                known = new ParsedTags(text, Json.MAPPER.readValue(text, SinkTags.class).tags);
+              }
+              next.put(rule, known);
+              byRule.put(rule, known.tags);
+            });
+    parsedTags = next;
+    return byRule;
   }
 
   /// Reads only those that have changed.

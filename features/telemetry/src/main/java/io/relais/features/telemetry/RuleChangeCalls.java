@@ -1,5 +1,6 @@
 package io.relais.features.telemetry;
 
+import io.relais.api.Json;
 import io.relais.api.Problem.FieldError;
 import io.relais.api.ProposalRequest;
 import io.relais.api.ProposedRule;
@@ -9,6 +10,7 @@ import io.relais.api.RulePreview;
 import io.relais.api.RuleSamples;
 import io.relais.broker.AccessControl;
 import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
 import io.relais.features.telemetry.proposal.Questions;
 import io.relais.features.telemetry.proposal.RuleProposal;
@@ -17,6 +19,7 @@ import io.relais.features.telemetry.stream.TelemetrySettings;
 import io.relais.node.ConfigurationCalls;
 import io.relais.node.Node;
 import io.relais.node.RunningConfiguration;
+import io.relais.node.declared.Declarations;
 import io.relais.protocol.Topics;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
@@ -37,13 +40,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// API calls that propose, try, set and delete telemetry rules. Rules are part of the
 /// configuration, so each change is a revision, unless they are in the [DeviceRuleStore].
-public final class RuleChangeCalls {
+public final class RuleChangeCalls implements DeviceRuleEditor {
   private static final String RULES = "telemetry.rules.";
   private static final int SAMPLES_MAX = 100;
 
@@ -56,6 +61,7 @@ public final class RuleChangeCalls {
   private final AccessControl access;
   private final AuditLog audit;
   private final DeviceRuleStore deviceRules;
+  private final DocumentStore documents;
   private final Runnable refresh;
 
   /// @param refresh puts the rules of devices into effect
@@ -63,6 +69,7 @@ public final class RuleChangeCalls {
     this.telemetry = telemetry;
     this.deviceRules = deviceRules;
     this.refresh = refresh;
+    documents = DocumentStore.of(node.broker().administration());
     births = node.broker().administration().store().births();
     access = node.broker().administration().access();
     running = node.running();
@@ -103,7 +110,7 @@ public final class RuleChangeCalls {
             Role.ADMINISTRATOR,
             "Delete a data rule; its history stays until it expires")
         .unbounded()
-        .does(this::delete);
+        .does(call -> delete(call, call.path("name")));
   }
 
   /// One at a time, because an expression may take much memory.
@@ -165,6 +172,10 @@ public final class RuleChangeCalls {
 
   private void put(Call call) {
     String name = call.path("name");
+    if (telemetry.settings().rules().stream().noneMatch(rule -> rule.name().equals(name))) {
+      deviceRules.dropSinkTags(List.of(name)); // of a deleted rule with this name
+      new EndedAlarms(documents).forgetRule(name);
+    }
     put(call, name, RuleDefinitions.setting(call.body(RuleDefinition.class)), isOfDevice(name));
   }
 
@@ -175,18 +186,28 @@ public final class RuleChangeCalls {
   /// Creates or replaces the rule of one device. One that is in the configuration stays there.
   ///
   /// @param call null: nobody has asked for this one, so the configuration must not change
+  /// @param sinks where a new rule sends its points besides the history
+  /// @param sinkTags the tags that sinks get with the points of a new rule
   public void putForDevice(
       @Nullable Call call,
       String name,
       String filter,
       List<RuleDefinition.Field> fields,
-      @Nullable Rule before) {
+      @Nullable Rule before,
+      List<String> sinks,
+      Map<String, String> sinkTags) {
+    List<String> to =
+        before != null || sinks.isEmpty()
+            ? null
+            : Stream.concat(Stream.of(Rule.HISTORY), sinks.stream()).toList();
     var setting =
         (ObjectNode)
             RuleDefinitions.setting(
-                new RuleDefinition(filter, null, null, fields, null, null, null, null));
-    if (before != null) {
-      setting = ((ObjectNode) RuleDefinitions.setting(RuleDefinitions.of(before))).setAll(setting);
+                new RuleDefinition(filter, to, null, fields, null, null, null, null));
+    if (before == null) {
+      deviceRules.putSinkTags(Map.of(name, sinkTags));
+    } else {
+      setting = settingOf(before).setAll(setting);
     }
     put(call, name, setting, before == null || isOfDevice(name));
   }
@@ -194,7 +215,60 @@ public final class RuleChangeCalls {
   /// Their history stays until it expires.
   public void dropOfDevices(List<String> names) {
     names.forEach(deviceRules::drop);
+    deviceRules.dropSinkTags(names);
     refresh.run();
+  }
+
+  private static ObjectNode settingOf(Rule rule) {
+    return (ObjectNode) RuleDefinitions.setting(RuleDefinitions.of(rule));
+  }
+
+  @Override
+  public Set<String> sinks() {
+    return DeviceSinks.usable(running.configuration().telemetry());
+  }
+
+  @Override
+  public boolean isDeclared(String rule) {
+    return !isOfDevice(rule)
+        && (running.setElsewhere(RULES + rule) != null
+            || Declarations.isDeclared(documents, "configuration", RULES + rule));
+  }
+
+  @Override
+  public void setDestinations(@Nullable Call call, Map<Rule, List<String>> destinations) {
+    Map<String, JsonNode> stored = new HashMap<>();
+    destinations.forEach(
+        (rule, to) -> {
+          JsonNode setting = settingOf(rule).set("to", Json.MAPPER.valueToTree(to));
+          if (isOfDevice(rule.name())) {
+            stored.put(rule.name(), setting);
+          } else {
+            put(call, rule.name(), setting, false);
+          }
+        });
+    deviceRules.replaceAll(stored);
+    refresh.run();
+  }
+
+  @Override
+  public Map<String, Map<String, String>> sinkTags() {
+    return deviceRules.sinkTags();
+  }
+
+  @Override
+  public void setSinkTags(Map<String, Map<String, String>> byRule) {
+    if (!byRule.isEmpty()) {
+      deviceRules.putSinkTags(byRule);
+      refresh.run();
+    }
+  }
+
+  @Override
+  public void deleteAlarms(Call call, Rule rule, Set<String> alarms) {
+    ObjectNode setting = settingOf(rule);
+    setting.withArray("alarms").removeIf(alarm -> alarms.contains(alarm.get("name").asString()));
+    put(call, rule.name(), setting, isOfDevice(rule.name()));
   }
 
   /// The fields of a rule as the API has them.
@@ -211,7 +285,7 @@ public final class RuleChangeCalls {
               throw ApiException.invalid("name", "differs only in case from the rule " + other);
             });
     if (isOfDevice
-        && deviceRules.takes(rule)
+        && deviceRules.takes(rule, sinks())
         && running.configuration().telemetry().history() != null) {
       JsonNode before = deviceRules.get(name);
       deviceRules.put(name, setting);
@@ -228,7 +302,7 @@ public final class RuleChangeCalls {
       throw ApiException.conflict(
           "The rule '"
               + name
-              + "' needs a change of the configuration; click Keep history on the page of its device");
+              + "' needs a change of the configuration; click Record history on the page of its device");
     }
     try {
       configuration.put(call, RULES + name, setting);
@@ -241,8 +315,8 @@ public final class RuleChangeCalls {
     }
   }
 
-  private void delete(Call call) {
-    String name = call.path("name");
+  @Override
+  public void delete(Call call, String name) {
     JsonNode ofDevice = isOfDevice(name) ? deviceRules.get(name) : null;
     if (ofDevice != null) {
       deviceRules.drop(name);
@@ -251,6 +325,7 @@ public final class RuleChangeCalls {
     } else if (!configuration.remove(call, RULES + name)) {
       throw ApiException.notFound("There is no rule '" + name + "'");
     }
+    deviceRules.dropSinkTags(List.of(name));
   }
 
   private Rule rule(String name, JsonNode setting, String prefix) {

@@ -18,10 +18,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The alarms of data rules, as notifications need them.
-record RuleConditions(Supplier<List<Rule>> rules, Predicate<Trouble.Origin> normal)
+///
+/// @param ended whether the device of an alarm was removed
+record RuleConditions(
+    Supplier<List<Rule>> rules, Predicate<Trouble.Origin> normal, Predicate<Trouble.Origin> ended)
     implements ValueConditions {
   @Override
   public @Nullable Condition find(Trouble.Origin origin) {
+    if (ended.test(origin)) {
+      return null;
+    }
     for (Rule rule : rules.get()) {
       for (Rule.Condition condition : rule.alarms()) {
         if (rule.name().equals(origin.rule()) && condition.name().equals(origin.condition())) {

@@ -14,6 +14,7 @@ import io.relais.node.FeatureFactory;
 import io.relais.node.Node;
 import io.relais.node.extension.RunningPlugins;
 import io.relais.node.feature.MessageInspector;
+import io.relais.node.feature.Trouble;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Caller;
 import io.relais.rest.Operations;
@@ -28,9 +29,11 @@ import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the rules and sinks of the section `telemetry`, and serves the history and the boards.
@@ -50,6 +53,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
   private final HistoryCalls history;
   private final BoardCalls boards;
   private final DeviceRuleStore deviceRules;
+  private final EndedAlarms endedAlarms;
   private volatile Function<@Nullable Caller, TileDevices> tileDevices = unused -> unused2 -> null;
   private @Nullable TelemetrySettings configured; // null: it waits for a configuration that fits
 
@@ -67,6 +71,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
             node.options().memoryBytes(),
             settings,
             context.clock());
+    endedAlarms = new EndedAlarms(context.documents());
     if (node.isIsolated()) {
       telemetry.holdSinks();
     }
@@ -90,11 +95,12 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
             node.clock());
     ruleChanges = new RuleChangeCalls(node, telemetry, deviceRules, this::refresh);
     context.broker().documentChanges().follow(DeviceRuleStore.COLLECTION, this::refresh);
+    context.broker().documentChanges().follow(DeviceRuleStore.SINK_TAGS, this::refresh);
     context.limits(telemetry::limits);
-    alarms.add(new RuleConditions(this::rules, telemetry::isNormal));
+    alarms.add(new RuleConditions(this::rules, telemetry::isNormal, telemetry::hasEnded));
     context.routes(this::addTo);
     context.declares(boards.declarable());
-    context.alarms(TelemetryHealth.ALARMS, telemetry::troubles);
+    context.alarms(TelemetryHealth.ALARMS, this::troubles);
     context.metrics(
         meters -> TelemetryHealth.measure(telemetry.rules(), telemetry.sinks(), meters));
   }
@@ -109,6 +115,13 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     new HistoryDeletionCalls(telemetry, store, audit, clock).addTo(operations);
     new HistoryImportCalls(telemetry, store, audit).addTo(operations);
     ruleChanges.addTo(operations);
+  }
+
+  private List<Trouble> troubles() {
+    telemetry.setEnded(endedAlarms.index());
+    return Stream.concat(
+            telemetry.troubles().stream(), DeviceSinks.missing(telemetry.settings()).stream())
+        .toList();
   }
 
   public List<Rule> rules() {
@@ -130,7 +143,8 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
   }
 
   @Override
-  public Runnable reconfigure(Configuration next) {
+  public Runnable reconfigure(Configuration next) throws IOException {
+    DeviceSinks.requireKept(telemetry.settings(), deviceRules.all(), next.telemetry());
     return () -> apply(settings(next, node.plugins()));
   }
 
@@ -146,7 +160,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
 
   private synchronized void refresh() {
     if (configured != null) {
-      telemetry.change(configured.with(deviceRules.all()));
+      telemetry.change(configured.with(deviceRules.all(), deviceRules.sinkTags()));
     }
   }
 
@@ -164,7 +178,8 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
         telemetry.backlogAge(),
         telemetry.libraries(),
         configuration.limits().payloadBytes(),
-        Set.of());
+        Set.of(),
+        Map.of());
   }
 
   private static TelemetrySettings.NamedSink sink(

@@ -17,7 +17,8 @@ class RuleConditionsTest {
   private final Rule rule =
       SampleRules.air(
           "'fields': [{'from': 't', 'unit': 'K'}], 'alarms': [{'name': 'Hot', 'field': 't', 'above': 9, 'duration': '5m', 'channels': ['phone']}, {'name': 'Quiet', 'tags': ['room:attic'], 'silence': '1h', 'channels': ['mail']}]");
-  private final RuleConditions conditions = new RuleConditions(() -> List.of(rule), _ -> false);
+  private final RuleConditions conditions =
+      new RuleConditions(() -> List.of(rule), _ -> false, _ -> false);
 
   @ParameterizedTest
   @CsvSource({"Hot, phone, Hot (attic), K, 300", "Quiet, mail, Quiet, , 3600"})
@@ -31,6 +32,13 @@ class RuleConditionsTest {
     assertThat(found.watch())
         .extracting(Alarm.Watch::title, Alarm.Watch::unit, Alarm.Watch::seconds)
         .containsExactly(title, unit, seconds);
+  }
+
+  @Test
+  void the_alarm_of_a_removed_device_is_not_found_so_that_its_incident_ends() {
+    var afterRemoval = new RuleConditions(() -> List.of(rule), _ -> false, _ -> true);
+
+    assertThat(afterRemoval.find(new Trouble.Origin("air", "Hot", null))).isNull();
   }
 
   @Test

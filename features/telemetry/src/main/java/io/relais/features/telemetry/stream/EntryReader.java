@@ -17,6 +17,7 @@ import io.relais.telemetry.rule.Unreadable;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Says what one sink gets of the entries in a rule's stream.
@@ -74,7 +75,26 @@ final class EntryReader {
         active.errors().onNotice(entry, grown);
       }
     }
-    return points.points();
+    return active.sinkTags().isEmpty() || sink instanceof History || sink instanceof ValueAlarms
+        ? points.points()
+        : points.points().stream().map(this::withSinkTags).toList();
+  }
+
+  /// A tag or field of the rule comes first, because databases need distinct column names.
+  private Point withSinkTags(Point point) {
+    SortedMap<String, String> tags = new TreeMap<>(point.tags());
+    active
+        .sinkTags()
+        .forEach(
+            (name, value) -> {
+              if (active.rule().fields().stream()
+                      .noneMatch(field -> name.equalsIgnoreCase(field.name()))
+                  && point.fields().stream()
+                      .noneMatch(field -> name.equalsIgnoreCase(field.name()))) {
+                tags.putIfAbsent(name, value);
+              }
+            });
+    return new Point(point.timeNanos(), tags, point.fields());
   }
 
   /// Whether an entry changes what the sink has already. Such an entry needs a batch of its own.

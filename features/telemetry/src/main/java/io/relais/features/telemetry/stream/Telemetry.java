@@ -158,7 +158,8 @@ public final class Telemetry implements AutoCloseable {
                   rule,
                   before == null ? new RuleErrors() : before.errors(),
                   settings.libraries(),
-                  settings.payloadBytesMax()));
+                  settings.payloadBytesMax(),
+                  settings.sinkTags().getOrDefault(rule.name(), Map.of())));
     }
     List<ActiveRule> kept = rulesOf(Rule.HISTORY);
     history.expectSmall(settings.deviceRules());
@@ -499,6 +500,16 @@ public final class Telemetry implements AutoCloseable {
   /// Whether the values of an earlier alarm are known to be in order.
   public boolean isNormal(Trouble.Origin origin) {
     return alarms.isNormal(origin);
+  }
+
+  /// Ends the alarms of these series, and resumes those of all others.
+  public void setEnded(EndedSeries series) {
+    alarms.setEnded(series);
+  }
+
+  /// Whether an earlier alarm has ended because its device was removed.
+  public boolean hasEnded(Trouble.Origin origin) {
+    return alarms.hasEnded(origin);
   }
 
   private List<Follower> followers() {

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// The kinds of alarms and the metrics of rules and sinks.
 public final class TelemetryHealth {
-  static final AlarmKind SINK_FAILING = AlarmKind.outage("sink-failing");
+  public static final AlarmKind SINK_FAILING = AlarmKind.outage("sink-failing");
   static final AlarmKind POINTS_REJECTED = AlarmKind.warning("points-rejected");
   static final AlarmKind BACKLOG_HIGH = AlarmKind.critical("backlog-high");
   static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");

@@ -6,6 +6,7 @@ import io.relais.telemetry.rule.Libraries;
 import io.relais.telemetry.rule.Rule;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 /// @param backlogBytes how much may wait in all streams together
 /// @param backlogAge how long a message may wait
 /// @param deviceRules the names of those rules that have one device each
+/// @param sinkTags the tags that sinks get with each point, by rule
 public record TelemetrySettings(
     List<Rule> rules,
     List<NamedSink> sinks,
@@ -24,7 +26,8 @@ public record TelemetrySettings(
     Duration backlogAge,
     Libraries libraries,
     int payloadBytesMax,
-    Set<String> deviceRules) {
+    Set<String> deviceRules,
+    Map<String, Map<String, String>> sinkTags) {
   /// A configured sink.
   ///
   /// @param type as in the configuration
@@ -34,7 +37,7 @@ public record TelemetrySettings(
       String name, String type, Sink.Settings destination, int batchPoints, Duration batchTime) {}
 
   /// With those rules of devices whose names are free.
-  public TelemetrySettings with(List<Rule> ofDevices) {
+  public TelemetrySettings with(List<Rule> ofDevices, Map<String, Map<String, String>> tags) {
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     rules.forEach(one -> taken.add(one.name()));
     List<Rule> added = ofDevices.stream().filter(one -> !taken.contains(one.name())).toList();
@@ -46,6 +49,7 @@ public record TelemetrySettings(
         backlogAge,
         libraries,
         payloadBytesMax,
-        added.stream().map(Rule::name).collect(Collectors.toSet()));
+        added.stream().map(Rule::name).collect(Collectors.toSet()),
+        tags);
   }
 }

@@ -69,6 +69,7 @@ final class ValueAlarms implements Sink {
   /// One series under one condition.
   private static final class Watched {
     long seenMillis;
+    long arrivalMillis; // of its newest point, in calendar time
     long pointNanos;
     double value; // the last one beyond a threshold
     long beyondSinceMillis = NEVER;
@@ -92,6 +93,7 @@ final class ValueAlarms implements Sink {
   private final ToLongFunction<String> lagMillis;
   private final Map<Key, Watch> watches = new LinkedHashMap<>();
   private Map<String, List<Key>> byRule = Map.of();
+  private EndedSeries ended = new EndedSeries(List.of());
   private long heapBytes;
 
   /// @param lagMillis for how long the newest messages of a rule have been waiting for a sync.
@@ -114,6 +116,11 @@ final class ValueAlarms implements Sink {
     watches.keySet().retainAll(Set.copyOf(keys));
     keys.forEach(
         key -> watches.computeIfAbsent(key, unused -> new Watch(steadyMillis.getAsLong())));
+  }
+
+  /// Replaces the series whose devices were removed.
+  synchronized void setEnded(EndedSeries next) {
+    ended = next;
   }
 
   @Override
@@ -156,6 +163,7 @@ final class ValueAlarms implements Sink {
           watch,
           new Point(value.timeNanos(), tags, List.of(field)),
           wall,
+          wall - age,
           steadyMillis.getAsLong() - age);
     }
   }
@@ -175,6 +183,7 @@ final class ValueAlarms implements Sink {
             watch,
             point,
             batch.lastMillis(),
+            arrival,
             now - Math.clamp(wall - arrival, 0, lag));
       }
     }
@@ -185,8 +194,14 @@ final class ValueAlarms implements Sink {
     return steadyMillis.getAsLong() - lagMillis.applyAsLong(key.rule);
   }
 
+  /// @param latestMillis the latest time that the point can really have
   private void see(
-      Rule.Condition condition, Watch watch, Point point, long arrivalMillis, long now) {
+      Rule.Condition condition,
+      Watch watch,
+      Point point,
+      long latestMillis,
+      long arrivalMillis,
+      long now) {
     Point.Field field = field(condition, point);
     if (field == null || !point.tags().entrySet().containsAll(condition.tags().entrySet())) {
       return;
@@ -208,12 +223,13 @@ final class ValueAlarms implements Sink {
       return; // a probe that sends an error in place of its number is silent
     }
     series.seenMillis = Math.max(series.seenMillis, now);
+    series.arrivalMillis = Math.max(series.arrivalMillis, arrivalMillis);
     // A late point says nothing about the present. One from the future must not make all others
     // late.
     if (field.text() != null || point.timeNanos() < series.pointNanos) {
       return;
     }
-    series.pointNanos = Math.min(point.timeNanos(), TimeUnit.MILLISECONDS.toNanos(arrivalMillis));
+    series.pointNanos = Math.min(point.timeNanos(), TimeUnit.MILLISECONDS.toNanos(latestMillis));
     if (isAbove(condition, field.number())
         || condition.below() != null && field.number() < condition.below()) {
       series.value = field.number();
@@ -311,6 +327,28 @@ final class ValueAlarms implements Sink {
     return false;
   }
 
+  /// Whether an alarm has ended because its device was removed.
+  synchronized boolean hasEnded(Trouble.Origin origin) {
+    SortedMap<String, String> tags = origin.tags();
+    for (Key key : byRule.getOrDefault(origin.rule(), List.of())) {
+      if (key.condition.name().equals(origin.condition())) {
+        Map<String, Watched> all = requireNonNull(watches.get(key)).series;
+        return tags == null
+            ? all.isEmpty() && hasEnded(key, key.condition.tags(), null)
+            : hasEnded(key, tags, all.get(Series.key(tags)));
+      }
+    }
+    return false;
+  }
+
+  /// @param series null: none of its points is known
+  private boolean hasEnded(Key key, Map<String, String> tags, @Nullable Watched series) {
+    long endedMillis = ended.endedMillis(key.rule, key.condition, tags);
+    return series == null
+        ? endedMillis != EndedSeries.NOT_ENDED
+        : endedMillis >= series.arrivalMillis;
+  }
+
   /// The series that meet a condition.
   private Map<String, Watched> meeting(Key key, Watch watch, long now) {
     long limit = key.limitMillis();
@@ -324,6 +362,7 @@ final class ValueAlarms implements Sink {
                   ? series.isUntold || series.beyondSinceMillis <= now - limit
                   : now - series.seenMillis >= limit
                       && now - watch.sinceMillis >= Math.min(limit, GRACE_MILLIS);
+          isMet = isMet && !(ended.hasAny(key.rule) && hasEnded(key, Series.tags(id), series));
           series.isUntold = false;
           series.isListed &= isMet;
           if (isMet) {
@@ -374,7 +413,10 @@ final class ValueAlarms implements Sink {
       found.add(
           new Trouble(found.getLast().kind(), name, met.size(), (double) listed, rest)
               .from(key.origin(null)));
-    } else if (isOfSilence && watch.series.isEmpty() && now - watch.sinceMillis >= limit) {
+    } else if (isOfSilence
+        && watch.series.isEmpty()
+        && now - watch.sinceMillis >= limit
+        && !hasEnded(key, key.condition.tags(), null)) {
       found.add(silent(name, key.condition, now - watch.sinceMillis, limit).from(key.origin(null)));
     }
   }

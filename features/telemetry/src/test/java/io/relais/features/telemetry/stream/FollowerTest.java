@@ -24,6 +24,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -91,7 +92,11 @@ class FollowerTest {
     follower.setRules(
         List.of(
             new ActiveRule(
-                Rule.of("r", "{device}", "s"), new RuleErrors(), new NoLibraries(), 1_000)));
+                Rule.of("r", "{device}", "s"),
+                new RuleErrors(),
+                new NoLibraries(),
+                1_000,
+                Map.of())));
     awaitStore();
   }
 

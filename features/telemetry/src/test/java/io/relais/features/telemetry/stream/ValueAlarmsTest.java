@@ -2,6 +2,7 @@ package io.relais.features.telemetry.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.node.feature.Trouble;
 import io.relais.runtime.ManualClock;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.TagFilter;
@@ -64,6 +65,45 @@ class ValueAlarmsTest {
     assertThat(after(1)).containsExactly("fridge/check id:a: t is 9, above 8 for 5m");
     send("a", 7, now);
     assertThat(after(0)).isEmpty();
+  }
+
+  private void end(Map<String, String> tags, @Nullable String field) {
+    var series = new EndedSeries.Selector("fridge", tags, field);
+    alarms.setEnded(new EndedSeries(List.of(new EndedSeries.Ending(now, now, List.of(series)))));
+  }
+
+  @Test
+  void an_ended_series_raises_no_alarm_until_it_gets_a_newer_point() {
+    watch(null, Duration.ZERO, Duration.ofMinutes(2));
+    send("a", 1, now);
+    send("b", 1, now);
+    long beforeRemoval = now;
+    assertThat(after(3)).hasSize(2);
+    var origin = new Trouble.Origin("fridge", "check", new TreeMap<>(Map.of("id", "a")));
+
+    end(Map.of("id", "a"), "other field");
+    assertThat(after(0)).hasSize(2);
+    end(Map.of("id", "a"), null);
+    send("a", 1, beforeRemoval);
+
+    assertThat(after(3)).containsExactly("fridge/check id:b: no value of t for 6m");
+    assertThat(alarms.hasEnded(origin)).isTrue();
+    send("a", 1, now);
+    assertThat(after(3)).hasSize(2);
+    assertThat(alarms.hasEnded(origin)).isFalse();
+  }
+
+  @Test
+  void the_rule_of_a_removed_device_stays_quiet_when_its_series_is_forgotten() {
+    watch(null, Duration.ZERO, Duration.ofMinutes(2));
+    send("a", 1, now);
+
+    end(Map.of(), null);
+
+    assertThat(after(3)).isEmpty();
+    assertThat(after(Duration.ofDays(365).toMinutes())).isEmpty();
+    alarms.setEnded(new EndedSeries(List.of()));
+    assertThat(after(0)).hasSize(1);
   }
 
   @Test

@@ -1,0 +1,125 @@
+package io.relais.features.discovery;
+
+import io.relais.broker.control.DocumentStore;
+import io.relais.features.telemetry.EndedAlarms;
+import io.relais.features.telemetry.stream.EndedSeries.Ending;
+import io.relais.features.telemetry.stream.EndedSeries.Selector;
+import io.relais.runtime.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Ends the alarms of devices that are removed or that withdraw their discovery messages, and
+/// resumes the alarms of devices that are announced again.
+///
+/// Owner: one worker for [#step]. Any thread that may wait can call the other methods.
+final class DeviceAlarms {
+  /// Zigbee2MQTT withdraws a renamed device and announces it again a few seconds later.
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  private record Withdrawal(Announced device, long millis, long logTimeMillis) {}
+
+  private final DocumentStore store;
+  private final Discovery discovery;
+  private final DeviceChoices choices;
+  private final Clock clock;
+  private final EndedAlarms ended;
+  private final Map<String, Withdrawal> withdrawals = new ConcurrentHashMap<>(); // by device ID
+  private volatile Map<String, Announced> known = Map.of();
+
+  DeviceAlarms(DocumentStore store, Discovery discovery, DeviceChoices choices, Clock clock) {
+    this.clock = clock;
+    this.store = store;
+    this.discovery = discovery;
+    this.choices = choices;
+    ended = new EndedAlarms(store);
+  }
+
+  /// Ends the alarms of devices that are no longer in the inventory.
+  void end(List<Announced> devices) {
+    long now = store.logTimeMillis();
+    store(devices.stream().map(device -> new Withdrawal(device, clock.millis(), now)).toList());
+  }
+
+  private void store(List<Withdrawal> gone) {
+    var series = new DeviceSeries(choices.rules(), discovery.inventory().devices().values());
+    Map<String, Ending> endings = new HashMap<>();
+    for (Withdrawal withdrawal : gone) {
+      List<Selector> selectors = series.of(withdrawal.device);
+      if (!selectors.isEmpty()) {
+        endings.put(
+            withdrawal.device.id(),
+            new Ending(withdrawal.millis, withdrawal.logTimeMillis, selectors));
+      }
+    }
+    ended.end(endings);
+  }
+
+  /// Every node notes withdrawals, so that a new leader can finish them.
+  ///
+  /// @return whether a withdrawal still waits for its grace period
+  boolean step() {
+    long now = store.logTimeMillis();
+    Map<String, Announced> current = discovery.inventory().devices();
+    for (Announced device : known.values()) {
+      // A device also leaves the inventory if it is ignored, or if its discovery messages expire.
+      if (!current.containsKey(device.id())
+          && device.configs().stream().anyMatch(discovery.messages::isEmptied)) {
+        withdrawals.put(device.id(), new Withdrawal(device, clock.millis(), now));
+      }
+    }
+    known = current;
+    withdrawals.keySet().removeIf(current::containsKey);
+    List<Withdrawal> due =
+        withdrawals.values().stream()
+            .filter(withdrawal -> now - withdrawal.logTimeMillis >= GRACE.toMillis())
+            .toList();
+    if (!store.hasQuorum()) {
+      return !withdrawals.isEmpty();
+    }
+    if (store.leads()) {
+      Map<String, Ending> endings = ended.all();
+      ended.resume(
+          endings.entrySet().stream()
+              .filter(entry -> isAnnouncedAfter(current.get(entry.getKey()), entry.getValue()))
+              .map(Map.Entry::getKey)
+              .toList());
+      if (!due.isEmpty()) {
+        store(due.stream().filter(gone -> !endings.containsKey(gone.device.id())).toList());
+      }
+    }
+    due.forEach(withdrawal -> withdrawals.remove(withdrawal.device.id()));
+    return !withdrawals.isEmpty();
+  }
+
+  /// Being in the inventory is not enough, because the removal may not have reached this node yet.
+  private boolean isAnnouncedAfter(@Nullable Announced device, Ending ending) {
+    return device != null
+        && device.configs().stream()
+            .map(discovery.messages::get)
+            .filter(Objects::nonNull)
+            .anyMatch(config -> config.millis() > ending.logTimeMillis());
+  }
+
+  /// A device that is announced, or was until a moment ago.
+  @Nullable Announced lastAnnouncement(String deviceId) {
+    Announced device = discovery.inventory().devices().getOrDefault(deviceId, known.get(deviceId));
+    Withdrawal withdrawal = withdrawals.get(deviceId);
+    return device == null && withdrawal != null ? withdrawal.device : device;
+  }
+
+  /// The IDs of the devices whose withdrawal waits for its grace period.
+  Set<String> withdrawing() {
+    return Set.copyOf(withdrawals.keySet());
+  }
+
+  /// By device ID.
+  Map<String, Ending> endings() {
+    return ended.all();
+  }
+}

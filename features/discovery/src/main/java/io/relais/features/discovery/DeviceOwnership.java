@@ -1,0 +1,112 @@
+package io.relais.features.discovery;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toSet;
+
+import io.relais.api.DeviceBelongings;
+import io.relais.api.DeviceBelongings.DataRule;
+import io.relais.api.DeviceBelongings.RuleAlarm;
+import io.relais.api.DeviceChange;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.DocumentStore;
+import io.relais.features.telemetry.DeviceRuleEditor;
+import io.relais.features.telemetry.DeviceTiles;
+import io.relais.rest.Call;
+import io.relais.runtime.Worker;
+import io.relais.telemetry.rule.Rule;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the tiles, data rules and alarms of a device in line with the device when it is renamed,
+/// moved or removed.
+///
+/// Owner: its worker for [#step]. Any thread that may wait can call the other methods.
+final class DeviceOwnership implements Worker.Task {
+  private static final Logger LOG = LoggerFactory.getLogger(DeviceOwnership.class);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final DocumentStore store;
+  private final Discovery discovery;
+  private final DeviceChoices choices;
+  private final DeviceDestinations destinations;
+  private final DeviceRuleEditor editor;
+  private final DeviceAlarms alarms;
+  private final DeviceTiles tiles;
+
+  DeviceOwnership(DeviceDestinations destinations, DeviceAlarms alarms) {
+    this.destinations = destinations;
+    this.alarms = alarms;
+    store = destinations.store();
+    discovery = destinations.discovery();
+    choices = destinations.choices();
+    editor = destinations.editor();
+    tiles = new DeviceTiles(store);
+  }
+
+  @Override
+  public Duration step() {
+    try {
+      boolean isWaiting = alarms.step();
+      if (store.leads() && store.hasQuorum()) {
+        destinations.updateTags(); // a device can announce another name or room
+      }
+      return isWaiting ? PAUSE : Worker.UNTIL_WOKEN;
+    } catch (ApiException | RejectedExecutionException e) {
+      LOG.debug("The alarms and tags of devices wait for the store: {}", e.getMessage());
+      return PAUSE;
+    }
+  }
+
+  Belongings belongings() {
+    return new Belongings(discovery.inventory(), choices, alarms, tiles, editor);
+  }
+
+  /// Renames, moves or hides a device. Its tiles and the tags of its sinks follow.
+  synchronized void change(Announced device, DeviceChange change) {
+    DeviceTiles.Label before = label(device);
+    choices.change(device, change);
+    DeviceTiles.Label after = label(device);
+    if (!after.equals(before)) {
+      Belongings belongings = belongings();
+      tiles.relabel(tile -> device.id().equals(belongings.ownerOf(tile)), before, after);
+      destinations.updateTags();
+    }
+  }
+
+  private DeviceTiles.Label label(Announced device) {
+    return new DeviceTiles.Label(choices.name(device), choices.room(device));
+  }
+
+  void removeTiles(String deviceId) {
+    Belongings belongings = belongings();
+    tiles.remove(tile -> deviceId.equals(belongings.ownerOf(tile)));
+  }
+
+  /// Deletes the rules of a device, and its alarms in shared rules, unless they are declared.
+  void removeRules(Call call, DeviceBelongings device) {
+    Set<String> own =
+        device.rules().stream()
+            .filter(rule -> !rule.declared())
+            .map(DataRule::name)
+            .collect(toSet());
+    Map<String, Set<String>> alarmsByRule =
+        device.alarms().stream()
+            .filter(alarm -> !alarm.declared())
+            .collect(groupingBy(RuleAlarm::rule, mapping(RuleAlarm::name, toSet())));
+    for (Rule rule : choices.rules().all) {
+      Set<String> alarmNames = alarmsByRule.get(rule.name());
+      if (own.contains(rule.name())) {
+        editor.delete(call, rule.name());
+      } else if (alarmNames != null) {
+        editor.deleteAlarms(call, rule, alarmNames);
+      }
+    }
+    choices.disown(List.copyOf(own));
+  }
+}

@@ -1,0 +1,156 @@
+package io.relais.features.discovery;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.features.telemetry.stream.EndedSeries.Selector;
+import io.relais.telemetry.rule.NamedFilter;
+import io.relais.telemetry.rule.Rule;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Finds the series that only one device writes to, in its own data rules and in shared ones.
+///
+/// Owner: one look at some devices.
+final class DeviceSeries {
+  /// Stands for the alarms that name no field.
+  private static final String ANY_FIELD = "";
+
+  private record SharedRule(Rule rule, NamedFilter filter) {}
+
+  /// The IDs of the devices that write to a series, by field.
+  private record Writers(Map<String, Set<String>> byField) {
+    boolean hasOthers(String field, Announced device) {
+      Set<String> ids = byField.getOrDefault(field, Set.of());
+      return ids.size() > (ids.contains(device.id()) ? 1 : 0);
+    }
+  }
+
+  private final DeviceRules rules;
+  private final Collection<Announced> announced;
+  private final List<SharedRule> shared;
+  private final Map<String, Map<Map<String, String>, Writers>> writersByRule = new HashMap<>();
+
+  /// @param announced the devices whose alarms must go on
+  DeviceSeries(DeviceRules rules, Collection<Announced> announced) {
+    this.rules = rules;
+    this.announced = announced;
+    shared =
+        rules.all.stream()
+            .filter(rule -> rules.exclusiveOwner(rule) == null)
+            .map(rule -> new SharedRule(rule, NamedFilter.of(rule)))
+            .toList();
+  }
+
+  List<Selector> of(Announced device) {
+    List<Selector> found = new ArrayList<>();
+    rules
+        .exclusive(device.id())
+        .forEach(own -> found.add(new Selector(own.name(), Map.of(), null)));
+    for (SharedRule sharedRule : shared) {
+      String name = sharedRule.rule.name();
+      fieldsBySeries(sharedRule, device)
+          .forEach(
+              (tags, fields) -> {
+                Writers writers = writers(sharedRule).getOrDefault(tags, new Writers(Map.of()));
+                // If the topic names the field, devices without discovery may write other fields.
+                if (writers.hasOthers(ANY_FIELD, device) || isFieldInTopic(sharedRule.rule)) {
+                  fields.stream()
+                      .filter(field -> !writers.hasOthers(field, device))
+                      .forEach(field -> found.add(new Selector(name, tags, field)));
+                } else {
+                  found.add(new Selector(name, tags, null));
+                }
+              });
+    }
+    return found;
+  }
+
+  /// Whether no announced device writes to the series of a removed device. A replacement often gets
+  /// the same topics, and then the alarms are its own.
+  boolean isUnused(Selector selector) {
+    String field = requireNonNullElse(selector.field(), ANY_FIELD);
+    return shared.stream()
+        .filter(sharedRule -> sharedRule.rule.name().equals(selector.rule()))
+        .map(sharedRule -> writers(sharedRule).get(selector.tags()))
+        .noneMatch(writers -> writers != null && writers.byField.containsKey(field));
+  }
+
+  private static boolean isFieldInTopic(Rule rule) {
+    return rule.filter().contains("{field}") || rule.filter().endsWith(NamedFilter.FIELD_LEVELS);
+  }
+
+  private Map<Map<String, String>, Writers> writers(SharedRule sharedRule) {
+    return writersByRule.computeIfAbsent(sharedRule.rule.name(), unused -> findWriters(sharedRule));
+  }
+
+  private Map<Map<String, String>, Writers> findWriters(SharedRule sharedRule) {
+    Map<Map<String, String>, Writers> bySeries = new HashMap<>();
+    for (Announced device : announced) {
+      fieldsBySeries(sharedRule, device)
+          .forEach(
+              (tags, fields) -> {
+                Writers writers =
+                    bySeries.computeIfAbsent(tags, unused -> new Writers(new HashMap<>()));
+                for (String field : fields) {
+                  writers
+                      .byField
+                      .computeIfAbsent(field, unused -> new HashSet<>())
+                      .add(device.id());
+                }
+              });
+    }
+    return bySeries;
+  }
+
+  /// The fields that a rule stores for a device, by the tags that its topics give.
+  private static Map<Map<String, String>, Set<String>> fieldsBySeries(
+      SharedRule sharedRule, Announced device) {
+    Map<Map<String, String>, Set<String>> found = new HashMap<>();
+    for (Entity entity : device.entities()) {
+      for (ValueSource source : entity.sources()) {
+        if (sharedRule.filter.matches(source.topic())) {
+          NamedFilter.Match match = sharedRule.filter.read(source.topic());
+          // A wildcard in the device's topic, as for any gateway, stands for all values of a tag.
+          Map<String, String> tags = new HashMap<>(match.tags());
+          if (tags.values().removeIf("+"::equals) && tags.isEmpty()) {
+            continue;
+          }
+          Set<String> fields = found.computeIfAbsent(tags, unused -> new HashSet<>());
+          fields.add(ANY_FIELD);
+          fields.addAll(fieldNames(sharedRule.rule, entity, source, match.field()));
+        }
+      }
+    }
+    // The availability of a device can be a series of its own, as with the filter `zigbee2mqtt/#`.
+    device
+        .availabilityTopics()
+        .filter(sharedRule.filter::matches)
+        .filter(topic -> device.stateTopics().anyMatch(state -> topic.startsWith(state + "/")))
+        .map(topic -> sharedRule.filter.read(topic).tags())
+        .filter(tags -> !tags.isEmpty())
+        .forEach(tags -> found.computeIfAbsent(tags, unused -> new HashSet<>()).add(ANY_FIELD));
+    return found;
+  }
+
+  private static List<String> fieldNames(
+      Rule rule, Entity entity, ValueSource source, String fieldLevel) {
+    PlainPath plain = PlainPath.of(entity);
+    String path = plain == null ? fieldLevel : plain.from(fieldLevel);
+    List<String> mapped =
+        rule.fields().stream()
+            .filter(
+                field ->
+                    field.template() == null
+                        ? field.from().equals(path)
+                        : field.from().equals(source.topic())
+                            && field.template().equals(source.template()))
+            .map(Rule.Mapping::name)
+            .toList();
+    return mapped.isEmpty() ? List.of(path) : mapped;
+  }
+}

@@ -1,0 +1,210 @@
+package io.relais.features.discovery;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.api.DeviceBelongings;
+import io.relais.api.DeviceChange;
+import io.relais.api.Json;
+import io.relais.features.telemetry.DeviceTiles;
+import io.relais.features.telemetry.stream.EndedSeries.Selector;
+import io.relais.server.config.ConfigurationLoader;
+import io.relais.telemetry.rule.Rule;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// Tests [DeviceOwnership] with its parts: [DeviceAlarms], [DeviceSeries], [Belongings] and
+/// [DeviceDestinations].
+class DeviceOwnershipTest {
+  private final Home home = new Home();
+
+  private void announce(String id, String topic, String field) {
+    home.retain(
+        """
+        homeassistant/sensor/%1$s/config {"name": "%3$s", "stat_t": "%2$s", "val_tpl": "{{ value_json.%3$s }}", "dev": {"ids": "%1$s", "sa": "Hall"}}"""
+            .formatted(id, topic, field));
+  }
+
+  private void withdraw(String id) {
+    home.publish("homeassistant/sensor/" + id + "/config", "", true);
+    home.pass(Duration.ofSeconds(1));
+  }
+
+  private Announced device(String id) {
+    return home.listed.announced("ha:" + id);
+  }
+
+  private void addRule(String name, String setting) {
+    home.rules.put(
+        name,
+        ConfigurationLoader.rule(name, Json.MAPPER.readTree(setting.replace('\'', '"')))
+            .rule(name));
+  }
+
+  private List<Selector> ended(String id) {
+    var ending = home.deviceAlarms.endings().get("ha:" + id);
+    return ending == null ? List.of() : ending.series();
+  }
+
+  private List<String> to(String rule) {
+    return requireNonNull(home.rules.get(rule)).to();
+  }
+
+  @Test
+  void a_removal_ends_only_the_series_and_fields_that_no_other_device_writes_to() {
+    announce("a", "z/a", "t");
+    announce("b", "z/b", "t");
+    announce("c", "z/b", "h");
+    home.history.keep(null, device("a"));
+    addRule("all", "{'filter': 'z/{id}'}");
+    addRule("other", "{'filter': 'y/#'}");
+
+    home.listed.remove(List.of(device("a"), device("b")));
+
+    assertThat(ended("a"))
+        .containsExactly(
+            new Selector("a", Map.of(), null), new Selector("all", Map.of("id", "a"), null));
+    assertThat(ended("b")).containsExactly(new Selector("all", Map.of("id", "b"), "t"));
+  }
+
+  @Test
+  void a_withdrawal_ends_the_alarms_after_a_grace_period_and_an_announcement_resumes_them() {
+    announce("a", "z/a", "t");
+    home.history.keep(null, device("a"));
+    withdraw("a");
+    announce("a", "z/a", "t");
+    home.pass(Duration.ofMinutes(1));
+    assertThat(ended("a")).isEmpty();
+
+    withdraw("a");
+    assertThat(ended("a")).isEmpty();
+    home.pass(Duration.ofSeconds(10));
+
+    assertThat(ended("a")).hasSize(1);
+    assertThat(home.ownership.belongings().leftovers()).containsExactly("ha:a");
+    announce("a", "z/a", "t");
+    assertThat(ended("a")).isEmpty();
+    assertThat(home.ownership.belongings().leftovers()).isEmpty();
+  }
+
+  @Test
+  void a_leader_that_has_not_yet_seen_a_removal_does_not_resume_the_alarms() {
+    announce("a", "z/a", "t");
+    home.history.keep(null, device("a"));
+
+    home.deviceAlarms.end(List.of(device("a")));
+    home.pass(Duration.ofSeconds(1));
+
+    assertThat(ended("a")).hasSize(1);
+  }
+
+  @Test
+  void the_alarms_of_a_shared_rule_pass_to_a_replacement_with_the_same_topic() {
+    announce("old", "z/door", "t");
+    addRule(
+        "all",
+        "{'filter': 'z/{id}', 'alarms': [{'name': 'any', 'silence': '1h'}, {'name': 'door', 'tags': ['id:door'], 'silence': '1h'}]}");
+    home.listed.remove(List.of(device("old")));
+    var alarm = new DeviceBelongings.RuleAlarm("all", "door", false);
+    assertThat(home.ownership.belongings().of("ha:old").alarms()).containsExactly(alarm);
+    home.pass(Duration.ofSeconds(1));
+    home.pass(Duration.ofMinutes(1));
+
+    announce("new", "z/door", "t");
+
+    assertThat(home.ownership.belongings().of("ha:old").alarms()).isEmpty();
+    assertThat(home.ownership.belongings().of("ha:new").alarms()).containsExactly(alarm);
+  }
+
+  private void addBoard(String name, String... titlesAndRooms) {
+    var board = Json.MAPPER.createObjectNode();
+    for (String tile : titlesAndRooms) {
+      board
+          .withArray("tiles")
+          .addObject()
+          .put("title", tile.split("/")[0])
+          .put("room", tile.split("/")[1])
+          .put("measurement", "")
+          .put("device", "ha:a");
+    }
+    home.store.texts("boards").put(name, board.toString());
+  }
+
+  private List<String> tiles(String board) {
+    return requireNonNull(new DeviceTiles(home.store).boards().get(board)).tiles().stream()
+        .map(tile -> tile.title() + "/" + tile.room())
+        .toList();
+  }
+
+  @Test
+  void tiles_follow_their_device_unless_somebody_has_changed_or_declared_them() {
+    announce("a", "z/a", "t");
+    addBoard("Home", "a/Hall", "a · t/Attic", "attic/Hall");
+    addBoard("Wall", "a/Hall");
+    home.store.texts("declared").put("boards/Wall", "true");
+
+    home.ownership.change(device("a"), new DeviceChange("Door", "Porch", null));
+
+    assertThat(tiles("Home")).containsExactly("Door/Porch", "Door · t/Attic", "attic/Porch");
+    home.ownership.change(device("a"), new DeviceChange("", "", null));
+    assertThat(tiles("Home")).containsExactly("a/null", "a · t/Attic", "attic/null");
+    home.ownership.removeTiles("ha:a");
+    assertThat(tiles("Home")).isEmpty();
+    assertThat(tiles("Wall")).containsExactly("a/Hall");
+    assertThat(home.ownership.belongings().of("ha:a").boards())
+        .containsExactly(new DeviceBelongings.BoardTiles("Wall", 1, true));
+  }
+
+  @Test
+  void the_choice_of_sinks_applies_to_existing_and_future_rules_below_the_filters() {
+    announce("manual", "z/manual", "t");
+    announce("outside", "y/outside", "t");
+    announce("declared", "z/declared", "t");
+    home.history.keep(null, device("manual"), List.of("postgres"));
+    home.history.keep(null, device("outside"));
+    home.history.keepBelow(List.of("z/#"));
+    home.editor.declared.add("declared");
+
+    home.history.keepBelow(null, List.of("z/#"), List.of("influx"));
+    announce("future", "z/future", "t");
+
+    assertThat(to("manual")).containsExactly("history", "postgres", "influx");
+    assertThat(to("future")).containsExactly("history", "influx");
+    assertThat(List.of(to("outside"), to("declared"))).containsOnly(List.of("history"));
+    assertThat(home.history.problem()).contains("'declared' is declared in a file");
+    home.history.keepBelow(null, List.of("z/#"), List.of());
+    assertThat(to("manual")).containsExactly("history", "postgres");
+    assertThat(to("future")).containsExactly("history");
+  }
+
+  @Test
+  void a_rule_that_already_sends_to_a_sink_never_gets_tags() {
+    announce("a", "z/a", "t");
+    announce("b", "z/b", "t");
+    home.history.keepBelow(List.of("z/#"));
+    Rule sending = requireNonNull(home.rules.get("a"));
+    home.editor.setDestinations(null, Map.of(sending, List.of("history", "postgres")));
+    home.editor.sinkTags().clear(); // as before the upgrade
+
+    home.history.keepBelow(null, List.of("z/#"), List.of("influx"));
+    home.ownership.change(device("a"), new DeviceChange("Door", null, null));
+    home.ownership.change(device("b"), new DeviceChange("Lamp", null, null));
+
+    assertThat(home.editor.sinkTags())
+        .isEqualTo(Map.of("b", Map.of("device", "Lamp", "room", "Hall")));
+  }
+
+  @Test
+  void an_unknown_sink_or_an_unfinished_upgrade_changes_nothing() {
+    assertThatThrownBy(() -> home.history.keepBelow(null, List.of("#"), List.of("flux")))
+        .hasMessageContaining("choose from");
+    home.store.format = 4;
+    assertThatThrownBy(() -> home.history.keepBelow(null, List.of("#"), List.of("influx")))
+        .hasMessageContaining("cannot be set");
+
+    assertThat(home.choices.recorded()).isEmpty();
+  }
+}

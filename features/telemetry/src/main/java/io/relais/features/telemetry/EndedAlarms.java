@@ -1,0 +1,77 @@
+package io.relais.features.telemetry;
+
+import io.relais.broker.control.DocumentCollection;
+import io.relais.broker.control.DocumentStore;
+import io.relais.features.telemetry.stream.EndedSeries;
+import io.relais.features.telemetry.stream.EndedSeries.Ending;
+import io.relais.features.telemetry.stream.EndedSeries.Selector;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Stores the series of removed devices, so that their alarms stay ended after a restart and on a
+/// new leader.
+///
+/// Owner: any thread that may wait. Limits: the last [#DEVICES_MAX] removed devices.
+public final class EndedAlarms {
+  private static final String COLLECTION = "ended-alarms";
+  private static final int DEVICES_MAX = 5_000;
+
+  private final DocumentStore store;
+  private final DocumentCollection<Ending> endings; // by device ID
+  private Map<String, String> indexedTexts = Map.of();
+  private EndedSeries index = new EndedSeries(List.of());
+
+  public EndedAlarms(DocumentStore store) {
+    this.store = store;
+    endings = new DocumentCollection<>(store, COLLECTION, Ending.class);
+  }
+
+  /// By device ID.
+  public Map<String, Ending> all() {
+    return endings.all();
+  }
+
+  /// Builds the index again only if a document has changed.
+  synchronized EndedSeries index() {
+    if (!indexedTexts.equals(store.texts(COLLECTION))) {
+      indexedTexts = new HashMap<>(store.texts(COLLECTION));
+      index = new EndedSeries(all().values());
+    }
+    return index;
+  }
+
+  /// @param byDevice by device ID
+  public void end(Map<String, Ending> byDevice) {
+    endings.putAll(byDevice);
+    if (endings.size() > DEVICES_MAX) {
+      endings.dropAll(
+          all().entrySet().stream()
+              .sorted(Comparator.comparingLong(entry -> -entry.getValue().logTimeMillis()))
+              .skip(DEVICES_MAX)
+              .map(Map.Entry::getKey)
+              .toList());
+    }
+  }
+
+  /// The alarms of these devices apply again.
+  public void resume(List<String> deviceIds) {
+    endings.dropAll(deviceIds);
+  }
+
+  /// A new rule must not inherit the ended series of a deleted rule with the same name.
+  void forgetRule(String rule) {
+    all()
+        .forEach(
+            (deviceId, ending) -> {
+              List<Selector> others =
+                  ending.series().stream().filter(series -> !series.rule().equals(rule)).toList();
+              if (others.isEmpty()) {
+                endings.drop(deviceId);
+              } else if (others.size() < ending.series().size()) {
+                endings.put(deviceId, new Ending(ending.millis(), ending.logTimeMillis(), others));
+              }
+            });
+  }
+}

@@ -1,0 +1,73 @@
+package io.relais.features.telemetry.stream;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.telemetry.rule.Rule;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// An index of the series whose devices were removed. Such a series raises no alarm until it gets a
+/// newer point. Immutable.
+public final class EndedSeries {
+  /// The time of a series that has not ended.
+  static final long NOT_ENDED = Long.MIN_VALUE;
+
+  /// Selects the series of a rule that have at least these tags.
+  ///
+  /// @param field selects only the alarms on this field, or with an empty string, the alarms that
+  ///   name no field. Null selects all alarms
+  public record Selector(String rule, Map<String, String> tags, @Nullable String field) {
+    /// Whether an alarm of the rule watches these series and no others.
+    public boolean isOnlySubjectOf(Rule.Condition alarm) {
+      return alarm.tags().equals(tags) && (field == null || field.equals(fieldOf(alarm)));
+    }
+  }
+
+  /// The series of one removed device.
+  ///
+  /// @param millis when the device was removed, by the system clock, which also dates the points
+  /// @param logTimeMillis the same moment in log time, which dates discovery messages
+  public record Ending(long millis, long logTimeMillis, List<Selector> series) {}
+
+  private final Map<Selector, Long> endedMillis = new HashMap<>();
+  private final Map<String, Set<Set<String>>> tagNamesByRule = new HashMap<>();
+
+  public EndedSeries(Collection<Ending> endings) {
+    for (Ending ending : endings) {
+      for (Selector selector : ending.series) {
+        endedMillis.merge(selector, ending.millis, Math::max);
+        tagNamesByRule
+            .computeIfAbsent(selector.rule, unused -> new HashSet<>())
+            .add(selector.tags.keySet());
+      }
+    }
+  }
+
+  boolean hasAny(String rule) {
+    return tagNamesByRule.containsKey(rule);
+  }
+
+  /// When a series last ended for an alarm, or [#NOT_ENDED].
+  long endedMillis(String rule, Rule.Condition alarm, Map<String, String> tags) {
+    long latest = NOT_ENDED;
+    for (Set<String> names : tagNamesByRule.getOrDefault(rule, Set.of())) {
+      Map<String, String> selected = new HashMap<>(tags);
+      selected.keySet().retainAll(names);
+      for (Selector selector :
+          List.of(
+              new Selector(rule, selected, null), new Selector(rule, selected, fieldOf(alarm)))) {
+        latest = Math.max(latest, endedMillis.getOrDefault(selector, NOT_ENDED));
+      }
+    }
+    return latest;
+  }
+
+  private static String fieldOf(Rule.Condition alarm) {
+    return requireNonNullElse(alarm.field(), "");
+  }
+}
