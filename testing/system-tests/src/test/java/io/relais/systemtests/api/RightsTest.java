@@ -37,6 +37,8 @@ class RightsTest {
       GET discovery/devices/{device} | viewer | discovery:read
       DELETE discovery/devices/{device} | operator | discovery:write
       POST discovery/devices/{device}/history | administrator | no scopes
+      GET discovery/devices/{device}/belongings | operator | discovery:read
+      GET discovery/leftovers | operator | discovery:read
       GET discovery/problems | operator | discovery:read
       DELETE discovery/problems | operator | discovery:write
       PATCH discovery/devices/{device} | operator | discovery:write
