@@ -1,35 +1,74 @@
+import type { JSX } from "preact";
 import { signal } from "@preact/signals";
 import { may } from "../api/session";
+import { useAction } from "../api/use";
 import { go, route } from "../route";
 import { t } from "../text";
-import { A, Button, Notice } from "../ui";
+import { A, Button, Notice, Problem } from "../ui";
+
+const STARTED_KEY = "relais.sample";
 
 /** The sample home that runs in this tab, with the pages that show it. */
-export const sample = signal<{ clients: string; topics: string; remove(): void } | null>(null);
+export const sample = signal<{ clients: string; topics: string } | null>(null);
 
-/** Says on every page that some of the data is made up. */
-export function SampleNotice() {
+/** Whether this browser has started the sample home and not removed it. Its tiles and rules survive a reload. */
+const wasStarted = signal(localStorage.getItem(STARTED_KEY) !== null);
+
+addEventListener("storage", () => {
+  wasStarted.value = localStorage.getItem(STARTED_KEY) !== null;
+});
+
+export function setSampleStarted(isStarted: boolean): void {
+  wasStarted.value = isStarted;
+  if (isStarted) {
+    localStorage.setItem(STARTED_KEY, "started");
+  } else {
+    localStorage.removeItem(STARTED_KEY);
+  }
+}
+
+/** Says on every page that some of the data is simulated, and offers to remove it. */
+export function SampleNotice(): JSX.Element | null {
+  const words = t().home;
   const home = sample.value;
-  const remove = () => {
-    home?.remove();
-    // These pages would go on showing what they have seen of the sample.
-    if (/^\/(topics|.*\b(3A)?sample-)/.test(route.value.path)) {
-      go("/");
+  const restarting = useAction(async () => {
+    const { restartSample } = await import("../pages/start/sample");
+    await restartSample();
+  });
+  const removing = useAction(async () => {
+    const { removeSample } = await import("../pages/start/sample");
+    await removeSample();
+    // These pages would go on showing the sample home, or a board that was deleted with it.
+    if (/^\/(topics|boards\/|.*\b(3A)?sample-)/.test(route.value.path)) {
+      go("/devices");
     }
-  };
+  });
+  if (!home && !wasStarted.value) {
+    return null;
+  }
+  const failure = removing.failure ?? restarting.failure;
   return (
-    home && (
+    <>
       <Notice>
         <div class="row">
-          <span>{t().start.sampleRuns}</span>
-          <A href="/devices">{t().frame.pages.devices}</A>
-          <A href={home.clients}>{t().start.sampleClients}</A>
-          {may("operator") && <A href={home.topics}>{t().start.sampleTopics}</A>}
-          <Button small onClick={remove}>
+          <span>{home ? t().start.sampleRuns : words.sampleNotRunning}</span>
+          {home ? (
+            <>
+              <A href="/devices">{t().frame.pages.devices}</A>
+              <A href={home.clients}>{t().start.sampleClients}</A>
+              {may("operator") && <A href={home.topics}>{t().start.sampleTopics}</A>}
+            </>
+          ) : (
+            <Button small disabled={removing.busy} busy={restarting.busy} onClick={() => void restarting.run()}>
+              {words.sampleRestart}
+            </Button>
+          )}
+          <Button small busy={removing.busy} onClick={() => void removing.run()}>
             {t().start.sampleRemove}
           </Button>
         </div>
       </Notice>
-    )
+      {failure && <Problem of={failure} />}
+    </>
   );
 }

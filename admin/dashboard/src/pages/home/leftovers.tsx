@@ -1,30 +1,32 @@
 import type { JSX } from "preact";
 import { Trash2 } from "lucide";
 import { call } from "../../api/call";
-import type { DiscoveredDevice } from "../../api/types";
 import { useAsked, usePaged } from "../../api/use";
 import { t } from "../../text";
 import { Ago, Button, Card, confirm, cut, Name, Notice, Unanswered } from "../../ui";
 import { DeviceLink } from "./device-cards";
+import { removeDevice, ruleSummary, tileSummary } from "./remove-device";
 import { removeMany, Strangers } from "./strangers";
 import "./home.css";
 
-/** Asks first. */
-export function removeDevice(of: DiscoveredDevice): Promise<boolean> {
-  return removing(of.name, () => call("DELETE /discovery/devices/{device}", { path: { device: of.id } }));
+function removeInvalid(topic: string): Promise<boolean> {
+  return confirm({
+    title: t().telemetry.removeOne(cut(topic)),
+    text: t().home.removeInvalid,
+    verb: t().common.remove,
+    act: () => call("DELETE /discovery/problems", { query: { topic } }),
+  });
 }
 
-function removing(name: string, act: () => Promise<unknown>): Promise<boolean> {
-  return confirm({ title: t().telemetry.removeOne(cut(name)), text: t().home.removeConfig, verb: t().common.remove, act });
-}
-
-/** Strangers, ghosts and invalid discovery messages. */
+/** Strangers, ghosts, the remains of removed devices, and invalid discovery messages. */
 export function Leftovers(): JSX.Element {
   const words = t().home;
   const ghosts = usePaged((page, signal) => call("GET /discovery/devices", { query: { ...page, ghosts: true }, signal }), [], 5_000);
+  const removed = usePaged((page, signal) => call("GET /discovery/leftovers", { query: page, signal }), [], 5_000);
   const problems = useAsked((signal) => call("GET /discovery/problems", { signal }), [], 5_000);
   const refresh = (): void => {
     ghosts.refresh();
+    removed.refresh();
     problems.refresh();
   };
   const button = (name: string, remove: () => Promise<boolean>): JSX.Element => (
@@ -54,6 +56,24 @@ export function Leftovers(): JSX.Element {
           {ghosts.hasMore && <Button onClick={() => ghosts.more()}>{t().common.more}</Button>}
         </div>
       </Card>
+      <Card title={words.removedDevices}>
+        <div class="stack">
+          <Unanswered of={removed} known={removed.known} />
+          {removed.known && <p class="quiet">{removed.items.length > 0 ? words.removedDevicesAbout : words.noRemovedDevices}</p>}
+          {removed.items.map((device) => (
+            <div class="home-line" key={device.id}>
+              <div>
+                <Name of={device.name} />
+                <p class="quiet small">
+                  {[...(device.boards.length > 0 ? [tileSummary(device.boards)] : []), ...ruleSummary(device)].join(" · ")}
+                </p>
+              </div>
+              {button(device.name, () => removeDevice(device))}
+            </div>
+          ))}
+          {removed.hasMore && <Button onClick={() => removed.more()}>{t().common.more}</Button>}
+        </div>
+      </Card>
       <Card title={words.invalid}>
         <div class="stack">
           <Unanswered of={problems} known={!!problems.data} />
@@ -66,7 +86,7 @@ export function Leftovers(): JSX.Element {
                   {cut(reason, 300)}
                 </p>
               </div>
-              {button(topic, () => removing(topic, () => call("DELETE /discovery/problems", { query: { topic } })))}
+              {button(topic, () => removeInvalid(topic))}
             </div>
           ))}
         </div>

@@ -5,13 +5,12 @@ import type { DeviceChange, DiscoveredDevice } from "../../api/types";
 import { useAction, usePaged } from "../../api/use";
 import { t } from "../../text";
 import { Button, CheckField, cut, Dialog, FormActions, Problem, TextField, Unanswered } from "../../ui";
-import { following } from "./layout";
 import { submitting } from "./submitting";
 import "./home.css";
 
 type Props = { only?: DiscoveredDevice; filter?: string; onClose: () => void };
 
-/** Renames and hides devices, and puts them into rooms. */
+/** Renames and hides devices, and puts them into rooms. The server updates their tiles. */
 export function NamesDialog({ only, filter, onClose }: Props): JSX.Element {
   const words = t().home;
   const devices = usePaged((page, signal) => call("GET /discovery/devices", { query: { ...page, filter }, signal }), []);
@@ -19,13 +18,6 @@ export function NamesDialog({ only, filter, onClose }: Props): JSX.Element {
   const saving = useAction(async () => {
     for (const [device, body] of changes) {
       await call("PATCH /discovery/devices/{device}", { path: { device }, body });
-    }
-    const changed = (only ? [only] : devices.items).filter((one) => changes.has(one.id));
-    for (const board of (await call("GET /boards")).items) {
-      if (board.tiles.some((tile) => changes.has(tile.device ?? ""))) {
-        const tiles = changed.reduce((all, one) => following(all, one, changes.get(one.id) ?? {}), board.tiles);
-        await call("PUT /boards/{name}", { path: { name: board.name ?? "" }, body: { tiles } });
-      }
     }
     onClose();
   });

@@ -14,21 +14,26 @@ export async function removeAll(devices: readonly Device[], clientIds: string): 
   if (!may("operator")) {
     return;
   }
-  const query = { filter: clientIds };
   try {
-    // A connection that ends later would be remembered again.
-    for (let look = 0; look < LOOKS_MAX && (await call("GET /clients", { query })).items.length > 0; look++) {
-      await new Promise((resolve) => setTimeout(resolve, LOOK_MILLIS));
-    }
-    for (const { clientId } of (await call("GET /devices", { query })).items) {
-      if (devices.some((device) => device.clientId === clientId)) {
-        await call("DELETE /devices/{clientId}", { path: { clientId } });
-      }
-    }
+    await forgetClients(clientIds, (clientId) => devices.some((device) => device.clientId === clientId));
   } catch (error) {
     if (!(error instanceof Failure)) {
       throw error;
     }
     toast(`${t().frame.pages.devices}: ${said(error)}`);
+  }
+}
+
+/** Removes the chosen clients from the broker's list, once no client whose ID contains `filter` is connected. */
+export async function forgetClients(filter: string, isChosen: (clientId: string) => boolean): Promise<void> {
+  const query = { filter };
+  // A connection that ends later would be remembered again.
+  for (let look = 0; look < LOOKS_MAX && (await call("GET /clients", { query })).items.length > 0; look++) {
+    await new Promise((resolve) => setTimeout(resolve, LOOK_MILLIS));
+  }
+  for (const { clientId } of (await call("GET /devices", { query })).items) {
+    if (isChosen(clientId)) {
+      await call("DELETE /devices/{clientId}", { path: { clientId } });
+    }
   }
 }

@@ -1,139 +1,184 @@
 import { effect, signal, untracked } from "@preact/signals";
 import { call, Failure } from "../../api/call";
 import { may, session } from "../../api/session";
-import { sample } from "../../frame/SampleNotice";
+import { sample, setSampleStarted } from "../../frame/SampleNotice";
+import { go } from "../../route";
 import { t } from "../../text";
-import { said, toast } from "../../ui";
-import { type Access, Device, randomName, Trouble, troubleOf } from "./device";
-import { removeAll } from "./remove";
+import { toast } from "../../ui";
+import { nullIfNotFound } from "../home/remove-device";
+import { accessTo } from "./access";
+import { type Access, Device, Trouble, troubleOf } from "./device";
+import type { Message } from "./packets";
+import { forgetClients } from "./remove";
+import { removeSampleData } from "./sample-cleanup";
+import { afterCommand, INITIALLY_SWITCHED, SAMPLE_DEVICES, type SampleDevice } from "./sample-devices";
 
-const EVERY_MILLIS = 1_000;
+const PUBLISH_MILLIS = 1_000;
+const SESSION_TAKEN_OVER = 0x8e;
 
-const wave = (second: number, period: number, middle: number, swing: number) =>
-  Number((middle + swing * Math.sin((2 * Math.PI * second) / period)).toFixed(1));
+/** All IDs and topics are the same in every run, so tiles, rules and history continue after a reload. */
+const ID_PREFIX = "sample-relais-";
+const ROOT = "sample/relais/";
+const PHONE_ID = `${ID_PREFIX}phone`;
+const DEVICE_IDS = SAMPLE_DEVICES.map((device) => ID_PREFIX + device.name);
 
-const sensor = (kind: string, unit: string, value = "value"): object => ({
-  platform: "sensor",
-  device_class: kind,
-  unit_of_measurement: unit,
-  value_template: `{{ ${value} }}`,
-});
+/** One device of the sample home, with its own MQTT connection. */
+class RunningDevice {
+  readonly client: Device;
+  readonly #sample: SampleDevice;
+  readonly #topic: string;
+  #configTopic = "";
+  #switched = INITIALLY_SWITCHED;
 
-type Sensor = {
-  name: "thermostat" | "weather" | "meter" | "door";
-  topic: string;
-  /** For its discovery message. */
-  components: Record<string, object>;
-  read(second: number, isOn: boolean): string;
-};
-
-const SENSORS: readonly Sensor[] = [
-  {
-    name: "thermostat",
-    topic: "living-room/climate",
-    components: { temperature: sensor("temperature", "°C", "value_json.temperature"), humidity: sensor("humidity", "%", "value_json.humidity") },
-    read: (second) => JSON.stringify({ temperature: wave(second, 90, 21, 1.5), humidity: wave(second, 140, 45, 6) }),
-  },
-  {
-    name: "weather",
-    topic: "garden/temperature",
-    components: { temperature: sensor("temperature", "°C") },
-    read: (second) => String(wave(second, 200, 12, 4)),
-  },
-  {
-    name: "meter",
-    topic: "kitchen/power",
-    components: { power: sensor("power", "W"), plug: { platform: "switch", value_template: "{{ 'OFF' if value == '0' else 'ON' }}" } },
-    read: (second, isOn) => String(isOn ? wave(second, 11, second % 45 > 35 ? 2_100 : 180, 30) : 0),
-  },
-  {
-    name: "door",
-    topic: "hall/door",
-    components: { door: { platform: "binary_sensor", device_class: "door", payload_on: "open", payload_off: "closed" } },
-    read: (second) => (second % 20 > 15 ? "open" : "closed"),
-  },
-];
-
-/** Its will takes the discovery message back. That goes at QoS 0, so an access rule against it does not end the home. */
-async function announce({ name, topic, components, device }: Sensor & { device: Device }, root: string, prefix: string): Promise<void> {
-  const config = `${prefix}/device/${device.clientId}/config`;
-  const payload = JSON.stringify({
-    device: { identifiers: device.clientId, name: t().home.sampleNames[name], suggested_area: t().home.sampleRooms[name] },
-    origin: { name: "Relais" },
-    state_topic: root + topic,
-    command_topic: `${root}${topic}/set`,
-    components: Object.fromEntries(Object.entries(components).map(([key, one]) => [key, { ...one, unique_id: device.clientId + key }])),
-  });
-  await device.connect({ will: { topic: config, payload: "" } });
-  if ("plug" in components) {
-    await device.subscribe(`${root}${topic}/set`);
+  constructor(device: SampleDevice, access: Access) {
+    this.client = new Device(ID_PREFIX + device.name, access);
+    this.#sample = device;
+    this.#topic = ROOT + device.name;
   }
-  await device.publish({ topic: config, payload, qos: 0 });
-}
 
-/** Also forgets the names, confirmations and automatic data rules of its devices, if the role allows that. */
-async function withdraw(devices: readonly Device[]): Promise<void> {
-  for (const device of devices) {
-    if (may("operator") && device.connected.value) {
-      await call("DELETE /discovery/devices/{device}", { path: { device: `ha:${device.clientId}` } }).catch(
-        (error: Failure) => error.status !== 404 && toast(said(error)),
-      );
+  /** The will withdraws the discovery message, so the device disappears when its tab closes. */
+  async connect(discoveryPrefix: string): Promise<void> {
+    this.#configTopic = `${discoveryPrefix}/device/${this.client.clientId}/config`;
+    await this.client.connect({ will: { topic: this.#configTopic, payload: "" } });
+    if (this.#sample.takesCommands) {
+      await this.client.subscribe(`${this.#topic}/set`);
     }
-    device.cut();
+  }
+
+  /** Uses QoS 0, so that an access rule against discovery messages does not stop the sample home. */
+  announce(): Promise<void> {
+    const { name, room, components } = this.#sample;
+    const { clientId } = this.client;
+    const words = t().home;
+    const payload = JSON.stringify({
+      device: { identifiers: clientId, name: words.sampleNames[name], suggested_area: words.sampleRooms[room] },
+      origin: { name: "Relais" },
+      state_topic: this.#topic,
+      command_topic: `${this.#topic}/set`,
+      components: Object.fromEntries(
+        Object.entries(components).map(([key, component]) => [key, { ...component, unique_id: `${clientId}-${key}` }]),
+      ),
+    });
+    return this.client.publish({ topic: this.#configTopic, payload, qos: 0 });
+  }
+
+  publish(second: number): Promise<void> {
+    const commands: readonly Message[] = this.client.inbox.value;
+    this.client.inbox.value = [];
+    this.#switched = commands.reduce((state, command) => afterCommand(state, command.payload ?? ""), this.#switched);
+    const payload = JSON.stringify(this.#sample.read(second, this.#switched));
+    return this.client.publish({ topic: this.#topic, payload });
   }
 }
 
 export const sampleTrouble = signal<Trouble | null>(null);
 
+/** The connections of the sample home that runs in this tab. */
+let clients: readonly Device[] = [];
+
 effect(() => {
   if (session.value === null) {
-    untracked(() => sample.value?.remove());
+    untracked(stop);
   }
 });
 
+/** Drops the connections, so that the broker publishes their wills. */
+function stop(): void {
+  sample.value = null;
+  for (const client of clients.filter((device) => device.connected.value)) {
+    client.cut();
+  }
+}
+
 /**
- * Runs the sample home in this tab until it is removed. Its devices have clean sessions and retain nothing, so the
- * home also goes away when the browser crashes.
+ * Runs the sample home in this tab. Its devices have clean sessions and retain nothing. If another tab starts the
+ * sample home, that tab takes the client IDs over, and this one stops without reconnecting.
  */
 export async function runSample(access: Access): Promise<void> {
-  const name = randomName();
-  const root = `sample/${name}/`;
-  const clientIds = `sample-${name}-`;
-  const phone = new Device(`${clientIds}phone`, access);
-  const sensors = SENSORS.map((one) => ({ ...one, device: new Device(clientIds + one.name, access) }));
-  const devices = [phone, ...sensors.map((one) => one.device)];
-  const home = {
-    clients: `/clients?filter=${clientIds}`,
-    topics: `/topics?topic=${root}${SENSORS[0]!.topic}`,
-    remove() {
-      sample.value = null;
-      void withdraw(sensors.map((one) => one.device)).then(() => removeAll(devices, clientIds));
-    },
-  };
+  const phone = new Device(PHONE_ID, access);
+  const devices = SAMPLE_DEVICES.map((device) => new RunningDevice(device, access));
+  const ownClients = [phone, ...devices.map((device) => device.client)];
+  const home = { clients: `/clients?filter=${ID_PREFIX}`, topics: `/topics?topic=${ROOT}thermostat` };
+  clients = ownClients;
   sampleTrouble.value = null;
   sample.value = home;
-  let second = 0;
+  let rounds = 0;
   try {
     await phone.connect();
     const { prefix } = await call("GET /discovery/settings");
-    for (const one of sensors) {
-      await announce(one, root, prefix);
+    for (const device of devices) {
+      await device.connect(prefix);
     }
-    await phone.subscribe(`${root}#`);
-    for (; sample.value === home; second++) {
-      await Promise.all(
-        sensors.map((one) => one.device.publish({ topic: root + one.topic, payload: one.read(second, one.device.inbox.value.at(-1)?.payload !== "OFF") })),
-      );
-      await new Promise((resolve) => setTimeout(resolve, EVERY_MILLIS));
+    await phone.subscribe(`${ROOT}#`);
+    setSampleStarted(true);
+    for (; sample.value === home; rounds++) {
+      // After a takeover, the wills of the other tab can arrive later than the first announcement.
+      if (rounds < 2) {
+        await Promise.all(devices.map((device) => device.announce()));
+      }
+      const second = Math.floor(Date.now() / 1_000);
+      await Promise.all(devices.map((device) => device.publish(second)));
+      await new Promise((resolve) => setTimeout(resolve, PUBLISH_MILLIS));
     }
+    await disconnect(ownClients);
   } catch (error) {
     const trouble = error instanceof Failure ? new Trouble("unreachable") : troubleOf(error);
     if (sample.value === home) {
-      home.remove();
-      sampleTrouble.value = trouble;
-      if (second > 0) {
-        toast(t().start.sampleStopped);
-      }
+      await onInterrupted(trouble, rounds > 0);
+    } else {
+      await disconnect(ownClients);
     }
   }
+}
+
+async function onInterrupted(trouble: Trouble, wasRunning: boolean): Promise<void> {
+  if (trouble.code === SESSION_TAKEN_OVER) {
+    sample.value = null;
+    toast(t().home.sampleMoved);
+    return disconnect(clients);
+  }
+  stop();
+  sampleTrouble.value = trouble;
+  if (wasRunning) {
+    toast(t().start.sampleStopped);
+  }
+}
+
+/** Ends the connections without their wills. */
+async function disconnect(devices: readonly Device[]): Promise<void> {
+  await Promise.all(devices.map((device) => device.remove()));
+}
+
+/** Starts the sample home from a page that does not know the listeners. */
+export async function restartSample(): Promise<void> {
+  const { items } = await call("GET /listeners");
+  void runSample(accessTo(items)).then(() => {
+    if (sampleTrouble.value) {
+      go("/connect"); // this page explains the trouble, and asks for a login
+    }
+  });
+}
+
+/** Stops the sample home, also in another tab, and removes everything that was made from it, as far as the role allows. */
+export async function removeSample(): Promise<void> {
+  if (may("operator")) {
+    // Without their wills the devices stay announced, so the server still knows all their series.
+    sample.value = null;
+    await disconnect(clients);
+    const clientIds = [PHONE_ID, ...DEVICE_IDS];
+    const isSample = (clientId: string): boolean => clientIds.includes(clientId.replace(/^\$tenant\/[^/]+\//, ""));
+    for (const { clientId } of (await call("GET /clients", { query: { filter: ID_PREFIX } })).items) {
+      if (isSample(clientId)) {
+        await call("DELETE /clients/{clientId}", { path: { clientId } }).catch(nullIfNotFound);
+      }
+    }
+    await forgetClients(ID_PREFIX, isSample);
+    if (await removeSampleData(DEVICE_IDS, ROOT)) {
+      toast(t().home.sampleRulesLeft);
+    }
+  } else {
+    stop();
+  }
+  sampleTrouble.value = null;
+  setSampleStarted(false);
 }
