@@ -1,13 +1,13 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { Bell, BellPlus, ChartLine, Pencil, Trash2 } from "lucide";
+import { Bell, BellPlus, Pencil, Trash2 } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
 import type { DiscoveredDevice, DiscoveredDeviceEntity, StoredField, TelemetryRule } from "../../api/types";
-import { useAction, useAsked } from "../../api/use";
+import { useAsked } from "../../api/use";
 import { at, go } from "../../route";
 import { t } from "../../text";
-import { A, Ago, Button, Card, cut, Facts, Icon, Name, Notice, Page, Problem, State, toast, Unanswered } from "../../ui";
+import { A, Ago, Button, Card, cut, Facts, Icon, Name, Notice, Page, State, Unanswered } from "../../ui";
 import { allRules } from "../telemetry/shared";
 import { isMeter } from "../telemetry/subjects";
 import { localZone } from "../telemetry/view";
@@ -16,9 +16,10 @@ import { ClassIcon } from "./class-icon";
 import { Control } from "./control";
 import { DeviceCharts } from "./device-charts";
 import { tileOf } from "./layout";
-import { removeDevice } from "./leftovers";
 import { NamesDialog } from "./names-form";
 import { entityName, reading, translated } from "./readings";
+import { RecordHistoryButton } from "./record";
+import { removeDevice } from "./remove-device";
 import { Flags, isOld, urgency } from "./status";
 import { AddToBoard } from "./tile-form";
 import "./home.css";
@@ -31,11 +32,6 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
   const names = [...new Set(asked.data?.entities.flatMap((one) => one.history?.measurement ?? []))];
   const rules =
     useAsked((signal) => Promise.all(names.map((name) => allRules(signal, { name }))), [names.join()], 3_000).data?.flat() ?? [];
-  const keeping = useAction(async () => {
-    await call("POST /discovery/devices/{device}/history", { path });
-    toast(words.historyKept);
-    asked.refresh();
-  });
   const device = asked.data;
   const isMissing = device?.entities.some((one) => one.recordable && (!one.history || device.detached));
   const [isEditing, setEditing] = useState(false);
@@ -60,16 +56,11 @@ export default function NamedDevice({ id = "" }: Record<string, string>): JSX.El
       actions={
         <>
           {may("operator") && <Button icon={Pencil} label={t().common.edit} onClick={() => setEditing(true)} />}
-          {isMissing && may("administrator") && (
-            <Button kind="primary" icon={ChartLine} busy={keeping.busy} onClick={() => void keeping.run()}>
-              {words.keepHistory}
-            </Button>
-          )}
+          {device && isMissing && may("administrator") && <RecordHistoryButton device={device} onChange={refresh} />}
         </>
       }
     >
       <Unanswered of={asked} known={!!device} />
-      {keeping.failure && <Problem of={keeping.failure} />}
       {device && (
         <>
           {device.availability === "offline" && <Notice tone="warn">{words.oldValues}</Notice>}
