@@ -1,4 +1,4 @@
-import type { BoardTile, DeviceChange, DiscoveredDevice, DiscoveredDeviceEntity } from "../../api/types";
+import type { BoardTile, DiscoveredDevice, DiscoveredDeviceEntity } from "../../api/types";
 import { entityName, statesOf } from "./readings";
 
 /** The most tiles that the API accepts for a board. */
@@ -60,21 +60,6 @@ export function tileOf(device: DiscoveredDevice, of: DiscoveredDeviceEntity): Bo
     device: device.id,
     entity: of.id,
   };
-}
-
-/** The tiles of a device get its new name and room, unless somebody has given them others. */
-export function following(tiles: readonly BoardTile[], before: DiscoveredDevice, change: DeviceChange): BoardTile[] {
-  const name = (change.name ?? before.name).trim() || (before.announcedName ?? before.name);
-  const room = (change.room ?? before.room ?? "").trim() || null;
-  return tiles.map((tile) =>
-    tile.device === before.id
-      ? {
-          ...tile,
-          title: `${tile.title} · `.startsWith(`${before.name} · `) ? (name + tile.title.slice(before.name.length)).slice(0, 200) : tile.title,
-          room: (tile.room ?? "") === (before.room ?? "") ? room : tile.room,
-        }
-      : tile,
-  );
 }
 
 /**
