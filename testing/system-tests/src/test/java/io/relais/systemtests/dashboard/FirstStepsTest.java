@@ -211,7 +211,7 @@ class FirstStepsTest {
       MqttSocket real = relais.clients().open(MQTT_5);
       real.connect("sample-counter");
       real.publishRetained("sample/count", "7", 1);
-      awaitCount(api, "clients?filter=sample-", 6);
+      awaitCount(api, "clients?filter=sample-", 10);
       page.getByText("Its values", new Page.GetByTextOptions().setExact(true)).click();
       assertThat(page.locator(".topics-panel .chart").first()).isVisible();
       assertThat(page.locator("main")).containsText("A sample home runs in this tab");

@@ -54,7 +54,7 @@ class HomeBoardTest {
       page.evaluate("window.clicks = 0; addEventListener('pointerdown', () => clicks++)");
       named(page, AriaRole.LINK, "Devices").click();
       assertThat(page.locator(".home-device")).hasCount(5);
-      visitor.button("Keep the history of all").click();
+      visitor.button("Record all devices").click();
       save(visitor);
       visitor.button("Names and rooms").click();
       Map.of("Freezer", "Cellar", "Hall lamp", "Hall", "Front door", "Hall")
