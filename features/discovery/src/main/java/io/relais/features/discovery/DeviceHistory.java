@@ -97,6 +97,7 @@ final class DeviceHistory implements Worker.Task {
       destinations.choose(call, sinks.stream().distinct().toList());
     }
     var unused = step(); // so that a home is complete when the answer comes
+    discovery.onChosen(false); // wakes the worker for the devices beyond the first step
   }
 
   /// The sinks that automatic rules send to.

@@ -37,6 +37,16 @@ class DeviceHistoryTest {
   }
 
   @Test
+  void recording_all_wakes_the_worker_because_one_step_takes_only_50_devices() {
+    announce("d", "a", "home/a", "value");
+    int wakesBefore = home.wakes;
+
+    home.history.keepBelow(List.of("home/#"));
+
+    assertThat(home.wakes).isGreaterThan(wakesBefore);
+  }
+
+  @Test
   void ignoring_ends_only_the_rules_that_nobody_has_asked_for() {
     announce("mine", "a", "m", "value");
     home.history.keep(null, home.announced());

@@ -190,6 +190,20 @@ class DiscoveryTest {
   }
 
   @Test
+  void recording_all_goes_on_beyond_the_first_50_devices() {
+    retain(
+        IntStream.range(0, 51)
+            .mapToObj(
+                i -> json("homeassistant/sensor/d" + i + "/config {'stat_t': 'h/" + i + "'}\n"))
+            .collect(Collectors.joining()));
+    soon(() -> assertThat(api.get(DEVICES).get("items")).hasSize(51));
+
+    api.put("/api/v1/discovery/history", json("{'filters': ['h/#']}")).is(204);
+
+    soon(() -> assertThat(api.get("/api/v1/rules").get("items")).hasSize(51));
+  }
+
+  @Test
   void too_many_devices_are_left_out_and_that_is_said() {
     retain(
         IntStream.range(0, 5_001)
