@@ -1,23 +1,11 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { ChartLine } from "lucide";
+import { ChartLine, Plus } from "lucide";
 import { call } from "../../api/call";
 import type { DiscoveredDevice } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
-import {
-  A,
-  Button,
-  CheckField,
-  cut,
-  Dialog,
-  FormActions,
-  Notice,
-  Problem,
-  TextField,
-  toast,
-  Unanswered,
-} from "../../ui";
+import { Button, CheckField, cut, Dialog, FormActions, Notice, Problem, TextField, toast, Unanswered } from "../../ui";
 import { allSinks } from "../telemetry/shared";
 import { submitting } from "./submitting";
 import "./device-dialogs.css";
@@ -123,7 +111,7 @@ function Destinations({ chosen, fixed, onChange }: DestinationsProps): JSX.Eleme
           key={name}
           label={
             <>
-              {cut(name)} <span class="quiet">{type}</span>
+              {cut(name)} <span class="quiet">({type})</span>
             </>
           }
           checked={chosen.includes(name) || fixed.includes(name)}
@@ -131,11 +119,12 @@ function Destinations({ chosen, fixed, onChange }: DestinationsProps): JSX.Eleme
           onChange={(checked) => onChange(checked ? [...chosen, name] : chosen.filter((other) => other !== name))}
         />
       ))}
-      {sinks && (
-        <p class="quiet small">
-          {sinks.length > 0 ? words.sinkTags : words.noSinks} <A href="/sinks">{words.addSink}</A>
-        </p>
-      )}
+      {sinks && <p class="quiet small">{sinks.length > 0 ? words.sinkTags : words.noSinks}</p>}
+      <div>
+        <Button small icon={Plus} href="/sinks">
+          {words.addSink}
+        </Button>
+      </div>
     </fieldset>
   );
 }

@@ -47,7 +47,20 @@ export async function removeSampleData(identifiers: readonly string[], root: str
       await call("DELETE /history/measurements/{name}", { path: { name } });
     }
   }
+  await dropRecordingFilters(root);
   return false;
+}
+
+/** Keeps the filter that "Record all devices" proposed for the sample home only if other devices need it. */
+async function dropRecordingFilters(root: string): Promise<void> {
+  const { history, proposed } = await call("GET /discovery/settings");
+  const sampleFilter = root.replace(/\/.*/, "/#");
+  const filters = history.filter((filter) =>
+    filter === sampleFilter ? proposed.includes(filter) : !filter.startsWith(root),
+  );
+  if (filters.length < history.length) {
+    await call("PUT /discovery/history", { body: { filters } });
+  }
 }
 
 /** In a tenant, the ID of a device has a prefix that this page does not know. */

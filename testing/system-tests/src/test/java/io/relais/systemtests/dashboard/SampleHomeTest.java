@@ -65,6 +65,7 @@ class SampleHomeTest {
               "devices")) {
         assertThat(items(list)).as(list).isEmpty();
       }
+      assertThat(api.get("/api/v1/discovery/settings").get("history")).isEmpty();
       soon(() -> assertThat(items("alarms")).isEmpty());
     }
   }
