@@ -36,12 +36,12 @@ export function SampleNotice(): JSX.Element | null {
     await restartSample();
   });
   const removing = useAction(async () => {
-    const { removeSample } = await import("../pages/start/sample");
-    await removeSample();
     // These pages would go on showing the sample home, or a board that was deleted with it.
     if (/^\/(topics|boards\/|.*\b(3A)?sample-)/.test(route.value.path)) {
       go("/devices");
     }
+    const { removeSample } = await import("../pages/start/sample");
+    await removeSample();
   });
   if (!home && !wasStarted.value) {
     return null;

@@ -162,12 +162,14 @@ export async function restartSample(): Promise<void> {
 /** Stops the sample home, also in another tab, and removes everything that was made from it, as far as the role allows. */
 export async function removeSample(): Promise<void> {
   if (may("operator")) {
+    const runsHere = sample.value !== null;
     // Without their wills the devices stay announced, so the server still knows all their series.
     sample.value = null;
     await disconnect(clients);
     const clientIds = [PHONE_ID, ...DEVICE_IDS];
     const isSample = (clientId: string): boolean => clientIds.includes(clientId.replace(/^\$tenant\/[^/]+\//, ""));
-    for (const { clientId } of (await call("GET /clients", { query: { filter: ID_PREFIX } })).items) {
+    const inOtherTab = runsHere ? [] : (await call("GET /clients", { query: { filter: ID_PREFIX } })).items;
+    for (const { clientId } of inOtherTab) {
       if (isSample(clientId)) {
         await call("DELETE /clients/{clientId}", { path: { clientId } }).catch(nullIfNotFound);
       }
