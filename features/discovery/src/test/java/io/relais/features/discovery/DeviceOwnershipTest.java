@@ -125,8 +125,8 @@ class DeviceOwnershipTest {
       board
           .withArray("tiles")
           .addObject()
-          .put("title", tile.split("/")[0])
-          .put("room", tile.split("/")[1])
+          .put("title", tile.split("/", 2)[0])
+          .put("room", tile.split("/", 2)[1])
           .put("measurement", "")
           .put("device", "ha:a");
     }
