@@ -7,6 +7,7 @@ import { useAsked, usePaged } from "../../api/use";
 import { at, query, setQuery } from "../../route";
 import { t } from "../../text";
 import { A, Button, cut, Empty, Name, SearchField, Unanswered } from "../../ui";
+import { SampleHomeButton } from "../start/sample-button";
 import { CardHead, type Figure, Figures } from "./card-parts";
 import { byRoom, grouped } from "./layout";
 import { HomeActions } from "./home-actions";
@@ -101,6 +102,7 @@ export function NamedDevices(): JSX.Element {
       {devices.known && devices.items.length === 0 && (
         <Empty icon={House} title={filter ? t().devices.noneLike : words.noDevices}>
           {!filter && <p>{words.noDevicesText}</p>}
+          {!filter && <SampleHomeButton />}
         </Empty>
       )}
       <PackedRooms

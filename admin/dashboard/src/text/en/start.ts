@@ -8,13 +8,13 @@ export const start = {
   tryText: "Publish and subscribe to any topic with a client in your browser.",
   tryHere: "Try it here",
   sampleText:
-    "Fill the dashboard with five made-up devices. They run until you remove them, or close or reload this tab.",
+    "Fill the dashboard with eight simulated devices. They run until you remove them, or close or reload this tab.",
   sampleStart: "Start the sample home",
-  sampleRuns: "A sample home runs in this tab. Its values are made up, and its names begin with “sample”.",
-  sampleClients: "Its devices",
-  sampleTopics: "Its values",
-  sampleRemove: "Remove the sample",
-  sampleStopped: "The sample home has stopped. The page “Connect a device” says why.",
+  sampleRuns: "The sample home is running in this tab. Its devices are simulated.",
+  sampleClients: "Clients",
+  sampleTopics: "Topics",
+  sampleRemove: "Remove sample home",
+  sampleStopped: "The sample home has stopped. The “Connect a device” page shows the reason.",
   obstacles: {
     noListener:
       "A browser needs a WebSocket listener to use MQTT, and this node has none. An administrator can add this entry to “listeners” in the configuration. Then reload this page.",

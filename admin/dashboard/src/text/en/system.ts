@@ -337,6 +337,7 @@ export const system = {
   storedNames: {
     "relais.session": "Session",
     "relais.first-steps": "First steps dismissed",
+    "relais.sample": "Sample home",
     "relais.theme": "Theme",
     "relais.language": "Language",
     "relais.websocket": "Connections of the WebSocket client",

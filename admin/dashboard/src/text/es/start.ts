@@ -10,11 +10,11 @@ export const start: typeof English = {
   tryText: "Publique y suscríbase libremente con un cliente en su navegador.",
   tryHere: "Probar aquí",
   sampleText:
-    "Llene el panel con cinco dispositivos ficticios. Funcionan hasta que los quite, o cierre o recargue esta pestaña.",
+    "Llene el panel con ocho dispositivos ficticios. Funcionan hasta que los quite, o cierre o recargue esta pestaña.",
   sampleStart: "Iniciar la casa de ejemplo",
-  sampleRuns: "Hay una casa de ejemplo en esta pestaña. Sus valores son ficticios y sus nombres empiezan por «sample».",
-  sampleClients: "Sus dispositivos",
-  sampleTopics: "Sus valores",
+  sampleRuns: "La casa de ejemplo se ejecuta en esta pestaña. Sus dispositivos son simulados.",
+  sampleClients: "Clientes",
+  sampleTopics: "Topics",
   sampleRemove: "Quitar el ejemplo",
   sampleStopped: "La casa de ejemplo se ha detenido. La página «Conectar un dispositivo» explica por qué.",
   obstacles: {

@@ -339,6 +339,7 @@ export const system: typeof English = {
   storedNames: {
     "relais.session": "Sesión",
     "relais.first-steps": "Primeros pasos ocultos",
+    "relais.sample": "Casa de ejemplo",
     "relais.theme": "Tema",
     "relais.language": "Idioma",
     "relais.websocket": "Conexiones del cliente WebSocket",

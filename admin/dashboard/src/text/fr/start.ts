@@ -10,12 +10,11 @@ export const start: typeof English = {
   tryText: "Publiez et abonnez-vous librement avec un client dans votre navigateur.",
   tryHere: "Essayer ici",
   sampleText:
-    "Animez le tableau de bord avec cinq appareils fictifs. Ils s’arrêtent si vous les retirez, ou si vous fermez ou rechargez cet onglet.",
+    "Animez le tableau de bord avec huit appareils fictifs. Ils s’arrêtent si vous les retirez, ou si vous fermez ou rechargez cet onglet.",
   sampleStart: "Lancer la maison d’exemple",
-  sampleRuns:
-    "Une maison d’exemple tourne dans cet onglet. Ses valeurs sont fictives et ses noms commencent par « sample ».",
-  sampleClients: "Ses appareils",
-  sampleTopics: "Ses valeurs",
+  sampleRuns: "La maison d’exemple tourne dans cet onglet. Ses appareils sont simulés.",
+  sampleClients: "Clients",
+  sampleTopics: "Topics",
   sampleRemove: "Retirer l’exemple",
   sampleStopped: "La maison d’exemple s’est arrêtée. La page « Connecter un appareil » en donne la raison.",
   obstacles: {

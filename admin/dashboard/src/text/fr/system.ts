@@ -340,6 +340,7 @@ export const system: typeof English = {
   storedNames: {
     "relais.session": "Session",
     "relais.first-steps": "Premiers pas masqués",
+    "relais.sample": "Maison d’exemple",
     "relais.theme": "Thème",
     "relais.language": "Langue",
     "relais.websocket": "Connexions du client WebSocket",

@@ -212,15 +212,15 @@ class FirstStepsTest {
       real.connect("sample-counter");
       real.publishRetained("sample/count", "7", 1);
       awaitCount(api, "clients?filter=sample-", 10);
-      page.getByText("Its values", new Page.GetByTextOptions().setExact(true)).click();
+      page.locator("main .notice").getByText("Topics").click();
       assertThat(page.locator(".topics-panel .chart").first()).isVisible();
-      assertThat(page.locator("main")).containsText("A sample home runs in this tab");
+      assertThat(page.locator("main")).containsText("The sample home is running in this tab");
       visitor.turn("/devices").page().getByText("Sample plug").click();
       page.locator("[role=switch]").click();
       visitor.button("Confirm and send").click();
       assertThat(page.locator(".home-value")).hasText(new String[] {"Off", "0 W"});
 
-      press(visitor, "Remove the sample");
+      press(visitor, "Remove sample home");
 
       awaitCount(api, "discovery/devices", 0);
       awaitCount(api, "clients?filter=sample-", 1);
