@@ -94,6 +94,7 @@ final class Belongings {
             ? choices.name(device)
             : byBoard.values().stream()
                 .map(onBoard -> DeviceTiles.deviceNameIn(onBoard.getFirst()))
+                .filter(title -> !title.isEmpty())
                 .findFirst()
                 .orElse(own.isEmpty() ? deviceId : own.getFirst().name());
     return new DeviceBelongings(

@@ -49,7 +49,7 @@ public final class DeviceTiles {
     return Declarations.isDeclared(store, BOARDS, board);
   }
 
-  /// The name of the device, if the tile still has its generated title.
+  /// The name of the device, if the tile has a generated title. Empty if it has no title.
   public static String deviceNameIn(Board.Tile tile) {
     return tile.title().split(SEPARATOR, 2)[0];
   }

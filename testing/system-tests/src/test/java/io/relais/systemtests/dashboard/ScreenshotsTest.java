@@ -48,6 +48,8 @@ class ScreenshotsTest {
           "/explain?topic=plant%2Flyon%2Fboiler%2Fstate",
           "client",
           "/clients/scada?tab=timeline",
+          "board",
+          "/boards/Home",
           "learn",
           "/learn?tab=will");
 
@@ -79,6 +81,10 @@ class ScreenshotsTest {
             name.equals("topics") ? 12 : 2,
             FOLDER.resolve(name + ".png"));
       }
+      createBoardOfSampleHome(visitor);
+      visitor.page().setViewportSize(1_366, 640);
+      // Long enough for the sparklines to have a shape.
+      take(visitor, requireNonNull(SHOWN.get("board")), 150, FOLDER.resolve("board.png"));
     }
     if (ALL) {
       for (ColorScheme colours : List.of(ColorScheme.LIGHT, ColorScheme.DARK)) {
@@ -94,6 +100,18 @@ class ScreenshotsTest {
       assertThat(FOLDER.resolve(name + ".png")).exists();
       assertThat(Files.size(FOLDER.resolve(name + ".png"))).isBetween(20_000L, 1_000_000L);
     }
+  }
+
+  private void createBoardOfSampleHome(Visitor visitor) {
+    visitor.turn("/devices").button("Start the sample home").click();
+    assertThat(visitor.page().locator(".home-device")).hasCount(8);
+    visitor.button("Record all devices").click();
+    assertThat(visitor.dialog().locator("textarea")).hasValue("sample/#");
+    visitor.button("Save").click();
+    assertThat(visitor.dialog()).hasCount(0);
+    visitor.button("Create board").click();
+    visitor.dialog().locator("button[type=submit]").click();
+    assertThat(visitor.page().locator("[data-tile]")).hasCount(8);
   }
 
   private void every(String locale, ColorScheme colours, int width) {

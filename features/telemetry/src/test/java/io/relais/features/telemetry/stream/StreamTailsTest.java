@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,11 @@ class StreamTailsTest {
   private final StreamTails tails = new StreamTails(store, "history");
   private final ActiveRule rule =
       new ActiveRule(
-          Rule.of("r", "{device}", "history"), new RuleErrors(), new NoLibraries(), 1_000);
+          Rule.of("r", "{device}", "history"),
+          new RuleErrors(),
+          new NoLibraries(),
+          1_000,
+          Map.of());
 
   StreamTailsTest() {
     var noEffects =
