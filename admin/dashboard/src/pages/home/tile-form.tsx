@@ -63,7 +63,10 @@ export function TileDialog({ of, title, defaultTitle, children, onSave, onClose 
             label={words.showAs}
             value={tile.kind}
             options={[["value", words.kinds.value], ["chart", words.kinds.chart]]}
-            onChange={(kind) => set({ kind, size: tile.size === "compact" ? null : tile.size })}
+            onChange={(kind) => {
+              const size = tile.size ?? of.size;
+              set({ kind, size: kind === "chart" && size === "compact" ? null : size });
+            }}
           />
           <TextField label={words.unit} value={tile.unit ?? ""} onInput={(unit) => set({ unit: unit || null })} />
           <SelectField

@@ -267,7 +267,8 @@ class EntryFormsTest {
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("503")).signedIn()) {
       Locator badges = visitor.page().locator("main .badge:text-is('Declared')");
-      for (String path : List.of("/keys", "/boards", "/rules", "/configuration", "/queues")) {
+      for (String path :
+          List.of("/keys", "/boards", "/rules", "/configuration?q=jobs", "/queues")) {
         EveryPageTest.settle(visitor.turn(path).page());
         assertThat(badges.first()).isVisible();
       }

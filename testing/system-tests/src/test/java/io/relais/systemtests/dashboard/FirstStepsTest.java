@@ -114,10 +114,11 @@ class FirstStepsTest {
       press(visitor, "Pull the plug");
       assertThat(MqttSocket.text(outside.receive())).isEqualTo("offline");
       assertThat(broker).not().containsText("Last will stored");
-      assertThat(page.locator(".wire")).not().containsText("DISCONNECT");
+      assertThat(page.locator(".wire")).not().containsText("Sensor → BrokerDISCONNECT");
       press(visitor, "Plug it back in");
       assertThat(broker).containsText("Last will stored");
       press(visitor, "Disconnect cleanly");
+      assertThat(page.locator(".wire")).containsText("Sensor → BrokerDISCONNECT");
       assertThat(broker).not().containsText("Last will stored");
       shows(visitor, "phone", "online", "offline", "online");
 

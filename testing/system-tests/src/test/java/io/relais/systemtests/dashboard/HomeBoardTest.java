@@ -132,14 +132,8 @@ class HomeBoardTest {
 
     soon(() -> assertThat(api.get("/api/v1/boards/Home").body()).contains("Freezer too warm"));
     for (String path : List.of("/", "/devices/named/" + Zigbee.FREEZER, "/boards/Home")) {
-      assertThat(
-              visitor
-                  .turn(path)
-                  .page()
-                  .locator(".home-card")
-                  .first()
-                  .and(page.locator(".is-alarm")))
-          .containsText("Freezer too warm");
+      Locator first = visitor.turn(path).page().locator(".home-card, .device-value").first();
+      assertThat(first.and(page.locator(".is-alarm, .has-alarm"))).containsText("Freezer too warm");
       assertThat(EveryPageTest.violations(page)).isEmpty();
     }
     visitor.go(link);

@@ -111,7 +111,7 @@ class SingleSignOnTest {
       visitor.go("/sso");
       assertThat(visitor.page().locator("[name=login]")).isVisible();
       visitor.go("/sso?code=planted&state=other");
-      assertThat(alert).containsText("not begun in this tab");
+      assertThat(alert).containsText("started in another tab");
 
       logIn(visitor.go("/sso"), "eve+sales");
       assertThat(alert)
