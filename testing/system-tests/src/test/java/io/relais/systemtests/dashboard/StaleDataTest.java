@@ -55,13 +55,6 @@ class StaleDataTest {
           "/keys",
           "/audit");
 
-  /// The requests of a page, without those of the top bar.
-  private static final Predicate<String> PAGE_REQUESTS =
-      url ->
-          url.contains("/api/v1/")
-              && !url.endsWith("/metrics/live")
-              && !url.endsWith("/alarms?limit=100");
-
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Api api = Api.ready(relais);
 
@@ -98,19 +91,26 @@ class StaleDataTest {
         Visitor.of(relais).expecting(fault -> fault.contains("status of 500")).signedIn()) {
       Page page = visitor.page();
       Locator state = page.locator(".live");
+      Predicate<String> pageRequests = StaleDataTest::isPageRequest;
       for (String path : POLLING_PAGES) {
         visitor.turn(path);
         assertThat(page.locator("main h1")).isVisible();
         assertThat(page.locator("main .loading")).hasCount(0);
 
-        page.route(
-            PAGE_REQUESTS, route -> route.fulfill(new Route.FulfillOptions().setStatus(500)));
+        page.route(pageRequests, route -> route.fulfill(new Route.FulfillOptions().setStatus(500)));
         pollUntil(page, state, "Stale");
 
-        page.unroute(PAGE_REQUESTS);
+        page.unroute(pageRequests);
         pollUntil(page, state, "Live");
       }
     }
+  }
+
+  /// False for the requests of the top bar.
+  private static boolean isPageRequest(String url) {
+    return url.contains("/api/v1/")
+        && !url.endsWith("/metrics/live")
+        && !url.endsWith("/alarms?limit=100");
   }
 
   /// A page polls at once when its tab is shown again, which spares the test the interval.
