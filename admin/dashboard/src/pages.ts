@@ -165,7 +165,7 @@ export const GROUPS: readonly { name: keyof Text["frame"]["groups"]; pages: read
       { path: "/keys", name: "keys", beside: "/accounts", icon: KeyRound, role: "administrator", manual: "api#api-keys", load: () => import("./pages/keys") },
       { path: "/audit", name: "audit", icon: FileClock, role: "administrator", manual: "api#conventions", load: () => import("./pages/audit") },
       { path: "/reference", name: "reference", icon: Book, manual: "api", load: () => import("./pages/reference") },
-      { path: "/settings", name: "settings", icon: Settings, manual: "backup-and-upgrade#back-up", load: () => import("./pages/settings") },
+      { path: "/settings", name: "settings", icon: Settings, manual: "dashboard", load: () => import("./pages/settings") },
     ],
   },
 ];

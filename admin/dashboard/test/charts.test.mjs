@@ -16,6 +16,7 @@ const { periodsOf, amountsOf } = await load("/src/pages/telemetry/periods.ts");
 const { subjectOf, aggregateFor, DeviceIndex } = await load("/src/pages/telemetry/subjects.ts");
 const { candidatesOf, matching } = await load("/src/pages/telemetry/candidates.ts");
 const { sharedColumns } = await load("/src/ui/timeline-columns.ts");
+const { paddedRange } = await load("/src/ui/value-range.ts");
 const { timeTicks } = await load("/src/ui/time-axis.ts");
 
 const HOUR = 3_600;
@@ -187,4 +188,22 @@ test("time labels never overlap or leave the axis, whatever their length", () =>
       }
     }
   }
+});
+
+test("a constant value is a flat line, whatever the rounding errors of its means", () => {
+  const means = { 1: 70.2, 2: 70.20000000000002, 3: 70.19999999999997 };
+
+  assert.deepEqual(drawn(curves(0, 3, { a: means })).lines[0].values, [70.2, 70.2, 70.2]);
+  assert.deepEqual(drawn(curves(0, 3, { a: { 1: 93.341912 } })).lines[0].values, [93.34]);
+  assert.deepEqual(drawn(curves(0, 3, { a: { 1: 0.000123 } })).lines[0].values, [0.000123]);
+  assert.deepEqual(paddedRange(means[3], means[2]).map(Math.round), [67, 74]);
+});
+
+test("the timeline of an offline device ends at its last report", () => {
+  const offline = { ...DOOR, offlineSince: 30_000 };
+
+  assert.deepEqual(timeline(offline, curves(0, 100, { a: { 10: 1 } })), {
+    segments: [[10, 30, "Open"]],
+    current: undefined,
+  });
 });

@@ -19,10 +19,12 @@ type PollerState = { readonly value: Polled<unknown> };
 /** The states of all pollers on the page. */
 const mounted = signal<readonly PollerState[]>([]);
 
-/** The staleness of the oldest data on the page; undefined while all data is current. */
-export const oldestStale = computed<Staleness | undefined>(
-  () => mounted.value.flatMap((state) => state.value.staleness ?? []).sort((a, b) => a.since - b.since)[0],
-);
+/** The age of the oldest stale data on the page, and the most serious reason; undefined while all data is current. */
+export const oldestStale = computed((): Staleness | undefined => {
+  const stale = mounted.value.flatMap((state) => state.value.staleness ?? []);
+  const reason = stale.some((staleness) => staleness.reason === "failed") ? "failed" : "slow";
+  return stale.length === 0 ? undefined : { reason, since: Math.min(...stale.map(({ since }) => since)) };
+});
 
 /** Requests data when `asking` changes, when the node is back, and every `everyMillis` while the page is visible. */
 export function useAsked<T>(

@@ -4,7 +4,7 @@ import { may } from "../api/session";
 import { useAction } from "../api/use";
 import { go, route } from "../route";
 import { t } from "../text";
-import { A, Button, Notice, Problem } from "../ui";
+import { A, Button, confirm, Notice, Problem } from "../ui";
 
 const STARTED_KEY = "relais.sample";
 
@@ -27,6 +27,24 @@ export function setSampleStarted(isStarted: boolean): void {
   }
 }
 
+async function remove(): Promise<void> {
+  // These pages would go on showing the sample home, or a board that was deleted with it.
+  if (/^\/(topics|boards\/|.*\b(3A)?sample-)/.test(route.value.path)) {
+    go("/devices");
+  }
+  const { removeSample } = await import("../pages/start/sample");
+  await removeSample();
+}
+
+/** A viewer only stops the devices, so there is nothing to confirm. */
+async function confirmRemoval(): Promise<void> {
+  if (may("operator")) {
+    await confirm({ title: t().start.sampleRemove, text: t().home.sampleRemoveText, verb: t().common.remove, act: remove });
+  } else {
+    await remove();
+  }
+}
+
 /** Says on every page that some of the data is simulated, and offers to remove it. */
 export function SampleNotice(): JSX.Element | null {
   const words = t().home;
@@ -35,18 +53,9 @@ export function SampleNotice(): JSX.Element | null {
     const { restartSample } = await import("../pages/start/sample");
     await restartSample();
   });
-  const removing = useAction(async () => {
-    // These pages would go on showing the sample home, or a board that was deleted with it.
-    if (/^\/(topics|boards\/|.*\b(3A)?sample-)/.test(route.value.path)) {
-      go("/devices");
-    }
-    const { removeSample } = await import("../pages/start/sample");
-    await removeSample();
-  });
   if (!home && !wasStarted.value) {
     return null;
   }
-  const failure = removing.failure ?? restarting.failure;
   return (
     <>
       <Notice>
@@ -59,16 +68,16 @@ export function SampleNotice(): JSX.Element | null {
               {may("operator") && <A href={home.topics}>{t().start.sampleTopics}</A>}
             </>
           ) : (
-            <Button small disabled={removing.busy} busy={restarting.busy} onClick={() => void restarting.run()}>
+            <Button small busy={restarting.busy} onClick={() => void restarting.run()}>
               {words.sampleRestart}
             </Button>
           )}
-          <Button small busy={removing.busy} onClick={() => void removing.run()}>
+          <Button small onClick={() => void confirmRemoval()}>
             {t().start.sampleRemove}
           </Button>
         </div>
       </Notice>
-      {failure && <Problem of={failure} />}
+      {restarting.failure && <Problem of={restarting.failure} />}
     </>
   );
 }

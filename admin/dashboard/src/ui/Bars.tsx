@@ -97,7 +97,8 @@ function drawBars(plot: uPlot, style: Style, periods: readonly Period[], series:
       const left = start + 0.12 * room + place * width;
       const amount = amounts[index] ?? null;
       const earlierAmount = earlier?.[index] ?? null;
-      ctx.globalAlpha = isPartial ? 0.45 : 1;
+      const followsGap = amounts[index - 1] === null;
+      ctx.globalAlpha = isPartial || followsGap ? 0.45 : 1;
       if (amount !== null) {
         ctx.fillStyle = style.colour(`--chart-${place + 1}`);
         ctx.fillRect(left, zero, width, heightOf(amount));

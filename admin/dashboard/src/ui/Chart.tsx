@@ -5,6 +5,7 @@ import { language, t } from "../text";
 import { Button } from "./Button";
 import { type Configuration, Plot, type Style, type Zoom } from "./Plot";
 import { cut } from "./Told";
+import { paddedRange } from "./value-range";
 
 /** One for each time. Null breaks the line. Undefined does not: the time belongs to another line. */
 export type Values = readonly (number | null | undefined)[];
@@ -83,8 +84,7 @@ export function Chart({
           const low = Math.min(least, ...thresholds);
           const high = Math.max(most, ...thresholds);
           if (range) {
-            const margin = (high - low) * 0.08 || Math.abs(high) * 0.05 || 1;
-            return [low - margin, high + margin];
+            return paddedRange(low, high);
           }
           const from = min ?? low;
           // A line at nothing is drawn at the bottom, not in the middle.

@@ -91,6 +91,6 @@ export function said(failure: Failure): string {
     case 429:
       return words.tooMany(failure.retryAfterSeconds ?? 1);
     default:
-      return failure.message;
+      return failure.problem ? failure.message : words.httpError(failure.status);
   }
 }

@@ -46,7 +46,7 @@ export function Timeline({ label, rows, range, onZoom }: Props): JSX.Element {
       .map(({ state }, index) => [state.label, `--chart-${COLOURS[index % COLOURS.length]}`]),
   );
   const colourOf = (state: State | null): string =>
-    state ? (colours.get(state.label) ?? "--line") : (colours.values().next().value ?? "--chart-1");
+    state ? (colours.get(state.label) ?? "--idle") : (colours.values().next().value ?? "--chart-1");
   const segments = rows.flatMap((row) => row.segments);
   const hasOmissions = segments.some((segment) => !segment.state);
   const shortest = ((range[1] - range[0]) * COLUMN_PIXELS) / width;
@@ -166,7 +166,7 @@ function drawRows(plot: uPlot, style: Style, rows: readonly Row[], colourOf: (st
     ctx.lineWidth = ratio;
     ctx.strokeRect(bbox.left + ratio / 2, top + ratio / 2, bbox.width - ratio, height - ratio);
     const fill = (state: State | null, left: number, y: number, width: number, size: number): void => {
-      ctx.fillStyle = style.colour("--line");
+      ctx.fillStyle = style.colour("--idle");
       ctx.fillRect(left, y, width, size);
       ctx.globalAlpha = state ? 1 : OMITTED_OPACITY;
       ctx.fillStyle = style.colour(colourOf(state));

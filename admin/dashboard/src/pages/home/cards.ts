@@ -30,7 +30,9 @@ export function deviceName({ tile, values }: Filled): string {
 /** Whether a user wrote the title. Earlier releases stored generated titles, like "Plug · Switch". */
 export function hasOwnTitle({ tile, values }: Filled): boolean {
   const source = values.live?.source;
-  return tile.title !== "" && (!source || tile.title !== `${source.deviceName} · ${source.entityName}`);
+  return (
+    tile.title !== "" && (!source || source.removed || tile.title !== `${source.deviceName} · ${source.entityName}`)
+  );
 }
 
 /** The title of a tile that stands alone. */

@@ -36,6 +36,7 @@ function contentOf({ tile, values: { curves, live } }: Props): { traces: Trace[]
     thresholds: tile.thresholds ?? [],
     stateNames: new Map(states?.entries()),
     deviceClass,
+    offlineSince: live?.status === "offline" && live.updatedAt ? Date.parse(live.updatedAt) : undefined,
   };
   const shown =
     curves.find(({ aggregate }) => aggregate === "increase" && !deviceClass.endsWith("_storage")) ??

@@ -11,6 +11,7 @@ import {
   Gauge,
   Lightbulb,
   Lock,
+  LockOpen,
   Plug,
   Sun,
   Thermometer,
@@ -41,9 +42,10 @@ const BY_CLASS: readonly [RegExp, IconNode][] = [
 
 /** The icon for a device class of Home Assistant. */
 export function ClassIcon({ of = "", isOn }: { of: string | undefined; isOn: boolean }): JSX.Element {
+  const icon = BY_CLASS.find(([names]) => names.test(of))?.[1] ?? Gauge;
   return (
     <span class={isOn ? "home-icon is-on" : "home-icon"}>
-      <Icon of={BY_CLASS.find(([names]) => names.test(of))?.[1] ?? Gauge} />
+      <Icon of={icon === Lock && isOn ? LockOpen : icon} />
     </span>
   );
 }

@@ -70,7 +70,7 @@ export function CompactCard({ card, isCurrent, refresh, tileActions }: Props): J
         deviceClass={live?.deviceClass}
         isOn={!!main && currentValue(main.values) === true && !figureOf(main).isOld}
         name={
-          refresh && live?.source ? (
+          refresh && live?.source && !live.source.removed ? (
             <A href={at("/devices/named/:id", { id: first.tile.device ?? "" })}>{cut(name)}</A>
           ) : (
             cut(name)
@@ -81,7 +81,11 @@ export function CompactCard({ card, isCurrent, refresh, tileActions }: Props): J
       >
         {main && controlOf(main, name)}
       </CardHead>
-      <Flags of={condition} since={cause.live?.updatedAt ?? cause.latest[0]?.values[0]?.time} />
+      <Flags
+        of={condition}
+        since={cause.live?.updatedAt ?? cause.latest[0]?.values[0]?.time}
+        isRemoved={live?.source?.removed}
+      />
       {problem && <Notice tone="warn">{problem}</Notice>}
       <Figures of={others.filter((filled) => !isRow(filled)).map(figureOf)} />
       {lacksValues && <p class="quiet small">{t().home.notStored}</p>}

@@ -6,7 +6,7 @@ import type { DiscoveredDevice, DiscoveredDeviceEntity } from "../../api/types";
 import { useAsked, usePaged } from "../../api/use";
 import { at, query, setQuery } from "../../route";
 import { t } from "../../text";
-import { A, Button, cut, Empty, Name, SearchField, Unanswered } from "../../ui";
+import { A, Button, cut, Empty, Name, Notice, SearchField, Unanswered } from "../../ui";
 import { SampleHomeButton } from "../start/sample-button";
 import { CardHead, type Figure, Figures } from "./card-parts";
 import { byRoom, grouped } from "./layout";
@@ -99,6 +99,7 @@ export function NamedDevices(): JSX.Element {
         {may("operator") && <HomeActions filter={filter} onChange={() => devices.refresh()} />}
       </div>
       <Unanswered of={devices} known={devices.known} />
+      {devices.items.length > 0 && !may("operator") && <Notice>{words.valuesHidden}</Notice>}
       {devices.known && devices.items.length === 0 && (
         <Empty icon={House} title={filter ? t().devices.noneLike : words.noDevices}>
           {!filter && <p>{words.noDevicesText}</p>}

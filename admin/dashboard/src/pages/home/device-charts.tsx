@@ -21,7 +21,10 @@ export function DeviceCharts({ device }: { device: DiscoveredDevice }): JSX.Elem
   const words = t().telemetry;
   const [showsAll, setShowsAll] = useState(false);
   const recorded = device.entities.flatMap((entity) => (entity.history ? { entity, choice: entity.history } : []));
-  const devices = useMemo(() => new DeviceIndex([device]), [JSON.stringify(recorded.map(({ choice }) => choice))]);
+  const devices = useMemo(
+    () => new DeviceIndex([device]),
+    [device.availability, JSON.stringify(recorded.map(({ choice }) => choice))],
+  );
   const main = recorded.filter(({ entity }) => !entity.minor);
   const shown = showsAll ? recorded : (main.length > 0 ? main : recorded).slice(0, CHARTS_AT_FIRST);
   const range = viewOf(route.value.query).range ?? DAY;

@@ -83,7 +83,9 @@ export function byRoom(devices: readonly DiscoveredDevice[]): DiscoveredDevice[]
 function mainTilesOf(device: DiscoveredDevice): BoardTile[] {
   const shown = device.entities.filter((entity) => !entity.minor && (!!entity.control || entity.recordable));
   const measurements = shown.filter((entity) => !entity.control && !entity.binary);
-  const omitted = new Set(measurements.slice(MEASUREMENTS_PER_CARD));
+  // Tasmota lists the energy of yesterday before that of today.
+  const isPast = ({ name }: DiscoveredDeviceEntity): number => Number(/yesterday/i.test(name));
+  const omitted = new Set(measurements.toSorted((first, second) => isPast(first) - isPast(second)).slice(MEASUREMENTS_PER_CARD));
   return shown.filter((entity) => !omitted.has(entity)).map((entity) => ({ ...tileOf(device, entity), title: "" }));
 }
 

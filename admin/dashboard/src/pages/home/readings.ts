@@ -51,7 +51,7 @@ export function reading(of: unknown, unit?: string | null, states?: readonly str
 
 /** The value of a tile. The states of a device's entity follow the reader's language, not that of the stored words. */
 export function tileReading(of: unknown, tile: BoardTile, live: BoardValuesLive | null | undefined): string {
-  const isKnownState = !!tile.entity && !!tile.states?.length && (!!live?.deviceClass || tile.title === "");
+  const isKnownState = !!tile.entity && !!tile.states?.length && (!!live?.deviceClass || (tile.title === "" && live?.status !== "missing"));
   const states = isKnownState ? statesOf({ binary: true, deviceClass: live?.deviceClass ?? "" }) : tile.states;
   return reading(translated(of, live?.deviceClass), tile.unit, states);
 }

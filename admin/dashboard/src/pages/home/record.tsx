@@ -7,6 +7,7 @@ import { useAction, useAsked } from "../../api/use";
 import { t } from "../../text";
 import { Button, CheckField, cut, Dialog, FormActions, Notice, Problem, TextField, toast, Unanswered } from "../../ui";
 import { allSinks } from "../telemetry/shared";
+import { SinkDialog } from "../telemetry/sink-form";
 import { submitting } from "./submitting";
 import "./device-dialogs.css";
 
@@ -100,6 +101,11 @@ type DestinationsProps = {
 function Destinations({ chosen, fixed, onChange }: DestinationsProps): JSX.Element {
   const words = t().home;
   const asked = useAsked((signal) => allSinks(signal), []);
+  const [isAdding, setAdding] = useState(false);
+  const onAdded = (name: string): void => {
+    asked.refresh();
+    onChange([...chosen, name]);
+  };
   const sinks = asked.data?.filter((sink) => sink.name !== HISTORY);
   return (
     <fieldset class="device-options">
@@ -121,10 +127,11 @@ function Destinations({ chosen, fixed, onChange }: DestinationsProps): JSX.Eleme
       ))}
       {sinks && <p class="quiet small">{sinks.length > 0 ? words.sinkTags : words.noSinks}</p>}
       <div>
-        <Button small icon={Plus} href="/sinks">
+        <Button small icon={Plus} onClick={() => setAdding(true)}>
           {words.addSink}
         </Button>
       </div>
+      {isAdding && <SinkDialog onSaved={onAdded} onClose={() => setAdding(false)} />}
     </fieldset>
   );
 }

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { t } from "../../text";
 import { Ago, cut, Loading, Notice } from "../../ui";
 import { LowBattery } from "./card-parts";
-import { type Filled, tileTitle } from "./cards";
+import { currentValue, type Filled, tileTitle } from "./cards";
 import { TileChart } from "./chart-tile";
 import { ClassIcon } from "./class-icon";
 import { Control } from "./control";
@@ -27,8 +27,13 @@ export function SingleTile({ filled, condition, refresh }: Props): JSX.Element {
       <h3 class="home-title">
         <ClassIcon of={live?.deviceClass} isOn={live?.value === true && !isOld(condition)} />
         {cut(title)}
+        {tile.kind === "chart" && values.latest.length === 1 && (
+          <span class={isOld(condition) ? "home-current home-old" : "home-current"}>
+            {tileReading(currentValue(values), tile, live)}
+          </span>
+        )}
       </h3>
-      <Flags of={condition} />
+      <Flags of={condition} isRemoved={live?.source?.removed} />
       {live?.source?.batteryLow && <LowBattery />}
       {values.problem && <Notice tone="warn">{values.problem}</Notice>}
       {tile.kind === "chart" && (awaitsCurves ? <Loading /> : <TileChart tile={{ ...tile, title }} values={values} />)}

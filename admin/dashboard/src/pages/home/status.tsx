@@ -35,8 +35,10 @@ export function cardClass(of: Condition): string {
   return `card home-card ${["", "is-failing", "is-alarm"][urgency(of)] ?? ""}`;
 }
 
+type FlagsProps = { of: Condition; since?: string | null | undefined; isRemoved?: boolean | undefined };
+
 /** Says in words and with an icon what the colour of a card says. Only a status other than "ok" shows `since`. */
-export function Flags({ of, since }: { of: Condition; since?: string | null | undefined }): JSX.Element {
+export function Flags({ of, since, isRemoved }: FlagsProps): JSX.Element {
   const status = of.status ?? "unknown";
   const icon = ICONS[status];
   return (
@@ -48,8 +50,8 @@ export function Flags({ of, since }: { of: Condition; since?: string | null | un
       ))}
       {icon && (
         <p class={urgency(of) > 0 ? "home-flag" : "quiet small"}>
-          <Icon of={icon} /> {t().values.statuses[status]}
-          {since && (
+          <Icon of={icon} /> {isRemoved ? t().values.removed : t().values.statuses[status]}
+          {since && status !== "missing" && (
             <span class="home-since">
               {" · "}
               <Ago of={since} />

@@ -2,6 +2,7 @@
 export function submitting(act: () => unknown): (event: Event) => void {
   return (event) => {
     event.preventDefault();
+    event.stopPropagation(); // the form can be in a dialog of another form
     act();
   };
 }

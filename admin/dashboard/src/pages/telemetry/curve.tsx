@@ -2,7 +2,7 @@ import { useMemo, useRef } from "preact/hooks";
 import { call } from "../../api/call";
 import { useAsked } from "../../api/use";
 import { t } from "../../text";
-import { dateTime, duration, millis } from "../../text/format";
+import { dateTime, duration, millis, time } from "../../text/format";
 import { cut, Loading, Notice, Problem } from "../../ui";
 import { byInterest } from "../telling";
 import { nameOf } from "./candidates";
@@ -99,7 +99,7 @@ export function Curve({
             height={panels.length > 1 ? Math.min(height, PANEL_HEIGHT_MAX) : height}
             onZoom={onZoom && ((from, to) => onZoom(between(from * 1_000, to * 1_000)))}
           />
-          <Caption traces={panel} />
+          <Caption traces={panel} isLive={range.end === null} />
         </div>
       ))}
       {empty.length > 0 && (
@@ -127,19 +127,20 @@ function lagging(fields: readonly Loaded[] | undefined): Loaded | undefined {
   return fields?.find(({ now }) => Math.min(Date.parse(now.to), Date.now()) - Date.parse(now.upTo) > LAG_MILLIS);
 }
 
-/** Says what a bar or a point of a line stands for. A timeline has its own legend. */
-function Caption({ traces }: { traces: readonly Trace[] }) {
+/** Says what a bar or a point of a line stands for, and when a live chart was updated. */
+function Caption({ traces, isLive }: { traces: readonly Trace[]; isLive: boolean }) {
   const words = t().telemetry;
   const { aggregate, now, earlier } = traces[0]!;
+  const updated = isLive && words.updatedAt(time(now.to));
   if (aggregate === "changes") {
-    return null;
+    return updated ? <p class="curve-caption">{updated}</p> : null;
   }
   const step = now.stepMillis < 1_000 ? millis(now.stepMillis) : duration(now.stepMillis / 1_000);
   const parts = aggregate === "increase"
     ? [words.consumption[barUnit(now.to - now.from)], words.paleBars]
     : [aggregateName(aggregate), now.stepMillis > 0 && words.step(step)];
   const comparison = earlier && (traces.some((trace) => trace.earlier?.points.length) ? words.dashed : words.noPrevious);
-  return <p class="curve-caption">{[...parts, comparison].filter(Boolean).join(" · ")}</p>;
+  return <p class="curve-caption">{[...parts, comparison, updated].filter(Boolean).join(" · ")}</p>;
 }
 
 export function aggregateName(aggregate: string): string {

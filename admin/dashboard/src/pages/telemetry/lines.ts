@@ -1,4 +1,5 @@
 import type { Line, Values } from "../../ui/Chart";
+import { isRoundingNoise } from "../../ui/value-range";
 import type { Samples, Trace } from "./traces";
 
 /** A line breaks at a pause that is this many times longer than usual. */
@@ -78,10 +79,11 @@ function longestPause(pauses: readonly number[], stepMillis: number): number {
   return quantile(0.75) * (isRegular ? SILENCE_FACTOR.regular : SILENCE_FACTOR.irregular);
 }
 
-/** Rounds means to two decimals, or to more if the values differ by less than 1. */
+/** Rounds means to two decimals, or to more if the values are small or differ by less than 1. */
 function rounding(values: readonly number[]): (value: number) => number {
   const most = values.reduce((found, value) => Math.max(found, value), -Infinity);
   const span = most - values.reduce((found, value) => Math.min(found, value), Infinity);
-  const decimals = Math.max(2, 2 - Math.floor(Math.log10(span)));
+  const scale = isRoundingNoise(span, most) ? Math.abs(most) || 1 : span;
+  const decimals = Math.max(2, 2 - Math.floor(Math.log10(scale)));
   return (value) => (decimals <= 20 ? Number(value.toFixed(decimals)) : value);
 }

@@ -17,14 +17,18 @@ export function hasOnlyStates({ stateNames }: Subject, curves: Curves): boolean 
   );
 }
 
-/** A state lasts until the next report, but not beyond a time at which the node missed messages. */
+/**
+ * A state lasts until the next report, but not beyond a time at which the node missed messages, and not beyond the
+ * last report of a device that is offline.
+ */
 export function rowOf(label: string, subject: Subject, { points, from, to, knownUntil, gaps }: Samples): Row {
   const segments: Segment[] = [];
   let current: State | null = null;
   points.forEach(([at, value, omits], index) => {
     const start = Math.max(at, from);
     const next = points[index + 1]?.[0] ?? Math.min(to, Math.max(knownUntil, at + 1));
-    const end = Math.min(next, ...gaps.filter((gap) => gap.from >= at).map((gap) => gap.from));
+    const offline = index === points.length - 1 ? Math.max(subject.offlineSince ?? Infinity, at + 1) : Infinity;
+    const end = Math.min(next, offline, ...gaps.filter((gap) => gap.from >= at).map((gap) => gap.from));
     const state = stateOf(subject, value);
     current = end === next ? state : null;
     // The state of a point with omissions is only known for an instant.

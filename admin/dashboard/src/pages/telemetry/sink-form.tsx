@@ -8,6 +8,7 @@ import { CheckField, Dialog, FormActions, Loading, Notice, Problem, SelectField,
 import { DeclaredWarning } from "../declared";
 import { isPlain, KeyFields } from "../entry/fields";
 import { FileLines } from "../entry/file-lines";
+import { submitting } from "../home/submitting";
 import { edited, type Entry, withValue, yaml } from "../entry/values";
 import {
   INFLUX_PAIRS,
@@ -109,10 +110,7 @@ function SinkForm({ saved, onSaved, onClose, types }: Editing & { types: PluginE
   return (
     <form
       class="form"
-      onSubmit={(event) => {
-        event.preventDefault();
-        void saving.run();
-      }}
+      onSubmit={submitting(() => saving.run())}
     >
       {saved && <DeclaredWarning kind="sinks" name={saved.name} />}
       <div class="grid-2">

@@ -26,9 +26,12 @@ export async function describe(choice: Choice, devices: DeviceIndex, signal: Abo
       .slice(0, 1)
       .map((reading) => reading.value),
   );
-  const recorded = devices.find(choice) ?? devices.valuesIn(measurement).find((value) => value.choice.field === field);
+  const own = devices.find(choice);
+  const recorded = own ?? devices.valuesIn(measurement).find((value) => value.choice.field === field);
   const rule = rules.find(({ name }) => name === measurement)?.definition;
-  const subject = subjectOf(choice, recorded?.entity, rule, latest);
+  const lastSeen = own?.device.availability === "offline" ? own.device.lastSeen : null;
+  const offlineSince = lastSeen ? Date.parse(lastSeen) : undefined;
+  const subject = { ...subjectOf(choice, recorded?.entity, rule, latest), offlineSince };
   return { choice, subject, hasStrings: latest.some((value) => typeof value === "string") };
 }
 

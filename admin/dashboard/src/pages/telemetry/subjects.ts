@@ -15,6 +15,8 @@ export type Subject = Marks & {
   /** The words for the numbers of a state, like Closed and Open for 0 and 1. */
   stateNames: ReadonlyMap<number, string>;
   deviceClass: string;
+  /** The last report of a device that is offline now, in milliseconds since 1970. */
+  offlineSince?: number | undefined;
 };
 
 /** A value of a discovered device that the history stores. */

@@ -37,11 +37,12 @@ export const common = {
   zoomReset: "Reset zoom",
   noAnswer: "The node is unreachable. Check that it is running, and check your network connection.",
   timedOut: (seconds: number) => `The request timed out: the node did not respond within ${seconds} seconds.`,
+  httpError: (status: number) => `The node or a proxy returned an error (HTTP ${status}).`,
   signedOut: "Your session has expired. Sign in again.",
   forbidden: (why: string) => `Your role does not allow this: ${why}`,
   tooMany: (seconds: number) => `Too many attempts. Try again in ${seconds} s.`,
   chartSummary: (line: string, last: string, least: string, most: string) =>
-    `${line}: now ${last}, between ${least} and ${most}`,
+    `${line}: last ${last}, between ${least} and ${most}`,
   // Words of MQTT, for tables and facts.
   clientId: "Client ID",
   username: "User name",

@@ -62,8 +62,8 @@ export const frame = {
   },
   stale: {
     unreachable: (time: string) => `The node has been unreachable since ${time}, so the data on this page is out of date. Reconnecting…`,
-    slow: (time: string) => `The node responds slowly. Some data on this page is from ${time}.`,
-    failed: (time: string) => `Refreshing has failed. Some data on this page is from ${time}. Retrying…`,
+    slow: (time: string) => `The node is responding slowly. Some data on this page is from ${time}.`,
+    failed: (time: string) => `Refresh failed. Some data on this page is from ${time}. Retrying…`,
   },
   noAlarms: "No active alarms",
   alarms: (count: number) => (count === 1 ? "1 active alarm" : `${count} active alarms`),

@@ -11,7 +11,7 @@ export const search = {
     overview: "dashboard, home, health, status, message rate, throughput, first steps, getting started, CPU, memory",
     boards: "boards, tiles, cards, Lovelace, wall tablet, kiosk, widgets",
     devices:
-      "devices, Zigbee2MQTT, Zigbee, Tasmota, ESPHome, Homie, discovery, entities, sensors, rooms, battery, sample home",
+      "devices, Zigbee2MQTT, Zigbee, Tasmota, ESPHome, Homie, discovery, entities, sensors, rooms, battery, sample home, rename a device, remove a device",
     history: "history, charts, graphs, time series, recorder, SQL, query, CSV, export, statistics",
     alarms: "alarms, alerts, thresholds, warnings, notifications, mute, acknowledge",
     learn: "tutorial, lessons, QoS, last will, LWT, wildcards, beginner",

@@ -28,6 +28,7 @@ export const values = {
     ok: "Online",
   },
   unknownText: "Relais cannot tell whether this device is still working.",
+  removed: "No longer announced",
   lowBattery: "Low battery",
   attention: "Needs attention",
   actions: {

@@ -29,6 +29,7 @@ export const values: Text["values"] = {
     ok: "En línea",
   },
   unknownText: "Nada indica que este dispositivo siga funcionando.",
+  removed: "Ya no se anuncia",
   lowBattery: "Batería baja",
   attention: "Requiere atención",
   actions: {

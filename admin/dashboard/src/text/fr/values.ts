@@ -29,6 +29,7 @@ export const values: Text["values"] = {
     ok: "En ligne",
   },
   unknownText: "Rien n’indique que cet appareil fonctionne encore.",
+  removed: "N’est plus annoncé",
   lowBattery: "Batterie faible",
   attention: "À vérifier",
   actions: {

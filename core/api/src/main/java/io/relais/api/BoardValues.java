@@ -37,7 +37,7 @@ public record BoardValues(Board board, List<Tile> tiles) {
   /// @param deviceClass empty: it has none
   /// @param value as its device reports it; null: that of the history counts
   /// @param control null: it has none, or the caller may not use it. A link never may
-  /// @param source null: the tile shows no discovered device, or the device is no longer announced
+  /// @param source null: the tile shows no discovered device, or nothing is known about its device
   public record Live(
       ValueStatus status,
       String deviceClass,
@@ -59,6 +59,12 @@ public record BoardValues(Board board, List<Tile> tiles) {
   ///
   /// @param nameTerms see [DiscoveredDevice.Entity]
   /// @param batteryLow see [DiscoveredDevice]
+  /// @param removed whether the device is no longer announced. The names are then its last name and
+  ///   that of the tile's field
   public record Source(
-      String deviceName, String entityName, List<String> nameTerms, boolean batteryLow) {}
+      String deviceName,
+      String entityName,
+      List<String> nameTerms,
+      boolean batteryLow,
+      boolean removed) {}
 }

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// Owner: one call of the API.
 final class Belongings {
   private final Map<String, Announced> announced;
-  private final DeviceChoices choices;
   private final DeviceAlarms alarms;
   private final DeviceTiles tiles;
   private final DeviceRuleEditor editor;
@@ -43,7 +42,6 @@ final class Belongings {
       DeviceAlarms alarms,
       DeviceTiles tiles,
       DeviceRuleEditor editor) {
-    this.choices = choices;
     this.alarms = alarms;
     this.tiles = tiles;
     this.editor = editor;
@@ -89,9 +87,10 @@ final class Belongings {
     Announced device = alarms.lastAnnouncement(deviceId);
     List<Rule> own = rules.exclusive(deviceId);
     Map<String, List<Board.Tile>> byBoard = tilesByDevice.getOrDefault(deviceId, Map.of());
+    String lastName = alarms.lastName(deviceId);
     String name =
-        device != null
-            ? choices.name(device)
+        lastName != null
+            ? lastName
             : byBoard.values().stream()
                 .map(onBoard -> DeviceTiles.deviceNameIn(onBoard.getFirst()))
                 .filter(title -> !title.isEmpty())

@@ -164,7 +164,7 @@ final class CurrentValues {
             requireNonNullElse(
                 problem,
                 text.isEmpty()
-                    ? "Its template finds nothing in the messages of its topic."
+                    ? "The device has not reported this value: the messages of its topic do not contain it."
                     : "'"
                         + Entity.label(text)
                         + "' is neither its payload for on, nor that for off.");

@@ -22,7 +22,7 @@ final class DeviceAlarms {
   /// Zigbee2MQTT withdraws a renamed device and announces it again a few seconds later.
   private static final Duration GRACE = Duration.ofSeconds(10);
 
-  private record Withdrawal(Announced device, long millis, long logTimeMillis) {}
+  record Withdrawal(Announced device, String name, long millis, long logTimeMillis) {}
 
   private final DocumentStore store;
   private final Discovery discovery;
@@ -40,21 +40,26 @@ final class DeviceAlarms {
     ended = new EndedAlarms(store);
   }
 
-  /// Ends the alarms of devices that are no longer in the inventory.
-  void end(List<Announced> devices) {
-    long now = store.logTimeMillis();
-    store(devices.stream().map(device -> new Withdrawal(device, clock.millis(), now)).toList());
+  /// Notes the names of devices that are about to be removed, before these names are forgotten.
+  List<Withdrawal> withdrawalsOf(List<Announced> devices) {
+    return devices.stream().map(this::withdrawalOf).toList();
   }
 
-  private void store(List<Withdrawal> gone) {
+  private Withdrawal withdrawalOf(Announced device) {
+    return new Withdrawal(device, choices.name(device), clock.millis(), store.logTimeMillis());
+  }
+
+  /// Ends the alarms of devices that are no longer in the inventory, and keeps their names.
+  void end(List<Withdrawal> gone) {
+    Set<String> used = choices.selection().used();
     var series = new DeviceSeries(choices.rules(), discovery.inventory().devices().values());
     Map<String, Ending> endings = new HashMap<>();
     for (Withdrawal withdrawal : gone) {
       List<Selector> selectors = series.of(withdrawal.device);
-      if (!selectors.isEmpty()) {
+      if (!selectors.isEmpty() || used.contains(withdrawal.device.id())) {
         endings.put(
             withdrawal.device.id(),
-            new Ending(withdrawal.millis, withdrawal.logTimeMillis, selectors));
+            new Ending(withdrawal.name, withdrawal.millis, withdrawal.logTimeMillis, selectors));
       }
     }
     ended.end(endings);
@@ -70,7 +75,7 @@ final class DeviceAlarms {
       // A device also leaves the inventory if it is ignored, or if its discovery messages expire.
       if (!current.containsKey(device.id())
           && device.configs().stream().anyMatch(discovery.messages::isEmptied)) {
-        withdrawals.put(device.id(), new Withdrawal(device, clock.millis(), now));
+        withdrawals.put(device.id(), withdrawalOf(device));
       }
     }
     known = current;
@@ -90,7 +95,7 @@ final class DeviceAlarms {
               .map(Map.Entry::getKey)
               .toList());
       if (!due.isEmpty()) {
-        store(due.stream().filter(gone -> !endings.containsKey(gone.device.id())).toList());
+        end(due.stream().filter(gone -> !endings.containsKey(gone.device.id())).toList());
       }
     }
     due.forEach(withdrawal -> withdrawals.remove(withdrawal.device.id()));
@@ -111,6 +116,17 @@ final class DeviceAlarms {
     Announced device = discovery.inventory().devices().getOrDefault(deviceId, known.get(deviceId));
     Withdrawal withdrawal = withdrawals.get(deviceId);
     return device == null && withdrawal != null ? withdrawal.device : device;
+  }
+
+  /// The name of a device that is announced or was removed; null if the device is unknown.
+  @Nullable String lastName(String deviceId) {
+    Announced device = discovery.inventory().devices().get(deviceId);
+    Ending ending = device == null ? ended.of(deviceId) : null;
+    if (ending != null) {
+      return ending.name();
+    }
+    Announced last = lastAnnouncement(deviceId);
+    return last == null ? null : choices.name(last);
   }
 
   /// The IDs of the devices whose withdrawal waits for its grace period.

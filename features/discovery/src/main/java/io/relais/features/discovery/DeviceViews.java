@@ -35,6 +35,7 @@ record DeviceViews(
     DeviceStates states,
     DeviceChoices choices,
     DeviceControls controls,
+    DeviceAlarms deviceAlarms,
     Supplier<List<Alarm.Watch>> watches) {
   static final String PUBLISH = "publish:write";
 
@@ -198,7 +199,21 @@ record DeviceViews(
       }
       return tile.device() == null
           ? null
-          : new BoardValues.Live(ValueStatus.MISSING, "", null, null, null);
+          : new BoardValues.Live(
+              ValueStatus.MISSING,
+              "",
+              null,
+              null,
+              null,
+              device == null ? removed(tile.device(), tile.field()) : null);
+    }
+
+    private BoardValues.@Nullable Source removed(String deviceId, String field) {
+      String name = deviceAlarms.lastName(deviceId);
+      String entityName = Entity.capitalized(field);
+      return name == null
+          ? null
+          : new BoardValues.Source(name, entityName, List.of(entityName), false, true);
     }
 
     /// A link gets a value only if the rule of its tile stores the same, so a discovery message
@@ -223,7 +238,7 @@ record DeviceViews(
           isCutOff ? null : instant(state.millis()),
           tile.entity() == null ? null : of(device, entity, state, found).control(),
           new BoardValues.Source(
-              summary.name, entity.name(), entity.nameTerms(), summary.isBatteryLow));
+              summary.name, entity.name(), entity.nameTerms(), summary.isBatteryLow, false));
     }
 
     private Summary summarize(Announced device) {

@@ -47,12 +47,12 @@ final class DiscoveredDevices {
   private final Interval ranking;
   private Map<String, Integer> ranks = Map.of();
 
-  DiscoveredDevices(DeviceViews views, DeviceHistory history, DeviceAlarms alarms, Clock clock) {
+  DiscoveredDevices(DeviceViews views, DeviceHistory history, Clock clock) {
     discovery = views.discovery();
     choices = views.choices();
     this.views = views;
     this.history = history;
-    this.alarms = alarms;
+    alarms = views.deviceAlarms();
     this.clock = clock;
     ranking = new Interval(clock, Duration.ofSeconds(1));
   }
@@ -153,10 +153,11 @@ final class DiscoveredDevices {
                 discovery.eachRetained(
                     root.substring(0, root.lastIndexOf('/')) + "/#",
                     (topic, unused) -> topics.add(topic)));
+    List<DeviceAlarms.Withdrawal> withdrawals = alarms.withdrawalsOf(devices);
     remove(topics);
     choices.forget(devices.stream().map(Announced::id).toList());
     history.end(devices);
-    alarms.end(devices);
+    alarms.end(withdrawals);
   }
 
   /// A device with the ID `5` would take all devices of Homie 5 with it.

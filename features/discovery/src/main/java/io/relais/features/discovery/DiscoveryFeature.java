@@ -57,6 +57,7 @@ public final class DiscoveryFeature implements Feature {
             broker.store()::logTimeMillis,
             client -> broker.clients().nodeOf(client) != null,
             keys.ghostAfter());
+    var alarms = new DeviceAlarms(context.documents(), discovery, choices, context.clock());
     var views =
         new DeviceViews(
             context.documents(),
@@ -64,16 +65,16 @@ public final class DiscoveryFeature implements Feature {
             states,
             choices,
             new DeviceControls(discovery, choices, context.taps(), context.clock()),
+            alarms,
             context.require(new AlarmsFeature.Factory())::watches);
     var destinations =
         new DeviceDestinations(context.documents(), discovery, choices, telemetry.ruleChanges());
     var history =
         new DeviceHistory(destinations, new NodeRecorder(broker, telemetry.ruleChanges()));
-    var alarms = new DeviceAlarms(context.documents(), discovery, choices, context.clock());
     var ownership = new DeviceOwnership(destinations, alarms);
     context.routes(
         new DiscoveryCalls(
-                new DiscoveredDevices(views, history, alarms, context.clock()),
+                new DiscoveredDevices(views, history, context.clock()),
                 views,
                 ownership,
                 history,

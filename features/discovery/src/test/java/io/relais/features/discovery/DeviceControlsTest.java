@@ -104,6 +104,13 @@ class DeviceControlsTest {
     home.retain(config.replace("lamp", "secret"));
 
     assertThat(home.views.look(null).of(tile))
-        .isEqualTo(new BoardValues.Live(ValueStatus.STALE, "switch", null, null, null));
+        .isEqualTo(
+            new BoardValues.Live(
+                ValueStatus.STALE,
+                "switch",
+                null,
+                null,
+                null,
+                new BoardValues.Source("A", "A", List.of(), false, false)));
   }
 }

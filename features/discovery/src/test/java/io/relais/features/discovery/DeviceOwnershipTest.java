@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.api.Board;
+import io.relais.api.BoardValues;
 import io.relais.api.DeviceBelongings;
 import io.relais.api.DeviceChange;
 import io.relais.api.Json;
@@ -91,11 +93,42 @@ class DeviceOwnershipTest {
   }
 
   @Test
+  void a_device_that_is_gone_keeps_its_last_name_on_its_tiles_and_in_the_leftovers() {
+    announce("a", "z/a", "t");
+    announce("b", "z/b", "t");
+    for (String id : List.of("a", "b")) {
+      home.history.keep(null, device(id));
+      home.ownership.change(device(id), new DeviceChange("Loft " + id, null, null));
+    }
+
+    home.listed.remove(List.of(device("a")));
+    withdraw("b");
+
+    assertThat(nameOnTile("b")).as("during the grace period").isEqualTo("Loft b");
+    home.pass(Duration.ofMinutes(1));
+    for (String id : List.of("a", "b")) {
+      assertThat(nameOnTile(id)).isEqualTo("Loft " + id);
+      assertThat(home.ownership.belongings().of("ha:" + id).name()).isEqualTo("Loft " + id);
+    }
+  }
+
+  private String nameOnTile(String id) {
+    String json =
+        "{'kind': 'value', 'title': '', 'measurement': '', 'field': '', 'device': 'ha:%s', 'entity': 't'}";
+    Board.Tile tile =
+        Json.MAPPER.readValue(json.formatted(id).replace('\'', '"'), Board.Tile.class);
+    BoardValues.Source source =
+        requireNonNull(requireNonNull(home.views.look(null).of(tile)).source());
+    assertThat(source.removed()).isTrue();
+    return source.deviceName();
+  }
+
+  @Test
   void a_leader_that_has_not_yet_seen_a_removal_does_not_resume_the_alarms() {
     announce("a", "z/a", "t");
     home.history.keep(null, device("a"));
 
-    home.deviceAlarms.end(List.of(device("a")));
+    home.deviceAlarms.end(home.deviceAlarms.withdrawalsOf(List.of(device("a"))));
     home.pass(Duration.ofSeconds(1));
 
     assertThat(ended("a")).hasSize(1);

@@ -73,6 +73,7 @@ final class Home implements DeviceHistory.Recorder {
             store.clock,
             prefix,
             memoryBytes);
+    deviceAlarms = new DeviceAlarms(store, discovery, choices, store.clock);
     views =
         new DeviceViews(
             store,
@@ -80,12 +81,12 @@ final class Home implements DeviceHistory.Recorder {
             new DeviceStates(discovery, store::logTimeMillis, _ -> isConnected, Duration.ofDays(7)),
             choices,
             new DeviceControls(discovery, choices, taps, store.clock),
+            deviceAlarms,
             () -> alarms);
     var destinations = new DeviceDestinations(store, discovery, choices, editor);
     history = new DeviceHistory(destinations, this);
-    deviceAlarms = new DeviceAlarms(store, discovery, choices, store.clock);
     ownership = new DeviceOwnership(destinations, deviceAlarms);
-    listed = new DiscoveredDevices(views, history, deviceAlarms, store.clock);
+    listed = new DiscoveredDevices(views, history, store.clock);
     discovery.listen(() -> wakes++, () -> {});
   }
 

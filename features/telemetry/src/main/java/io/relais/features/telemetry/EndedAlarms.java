@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Stores the series of removed devices, so that their alarms stay ended after a restart and on a
 /// new leader.
@@ -31,6 +32,10 @@ public final class EndedAlarms {
   /// By device ID.
   public Map<String, Ending> all() {
     return endings.all();
+  }
+
+  public @Nullable Ending of(String deviceId) {
+    return endings.get(deviceId);
   }
 
   /// Builds the index again only if a document has changed.
@@ -67,10 +72,10 @@ public final class EndedAlarms {
             (deviceId, ending) -> {
               List<Selector> others =
                   ending.series().stream().filter(series -> !series.rule().equals(rule)).toList();
-              if (others.isEmpty()) {
-                endings.drop(deviceId);
-              } else if (others.size() < ending.series().size()) {
-                endings.put(deviceId, new Ending(ending.millis(), ending.logTimeMillis(), others));
+              if (others.size() < ending.series().size()) {
+                endings.put(
+                    deviceId,
+                    new Ending(ending.name(), ending.millis(), ending.logTimeMillis(), others));
               }
             });
   }

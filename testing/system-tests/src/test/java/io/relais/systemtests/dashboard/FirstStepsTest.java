@@ -222,6 +222,7 @@ class FirstStepsTest {
       assertThat(page.locator(".home-value")).hasText(new String[] {"Off", "0 W"});
 
       press(visitor, "Remove sample home");
+      visitor.dialog().getByText("Remove", new Locator.GetByTextOptions().setExact(true)).click();
 
       awaitCount(api, "discovery/devices", 0);
       awaitCount(api, "clients?filter=sample-", 1);

@@ -80,7 +80,7 @@ class HomeBoardTest {
       assertThat(power).not().isChecked();
       gateway.publish("zigbee2mqtt/Hall lamp", json("{'state': 'ON'}"), 1);
       assertThat(power).isChecked();
-      assertThat(page.locator(".home-room")).hasText(new String[] {"Hall", "Cellar", "Others"});
+      assertThat(page.locator(".home-room")).hasText(new String[] {"Hall", "Cellar", "No room"});
       assertThat((Integer) page.evaluate("clicks")).isLessThanOrEqualTo(20);
       assertThat(api.get("/api/v1/rules").get("items")).hasSize(5);
       assertThat(api.get("/api/v1/audit?limit=1").body()).contains("Hall lamp/set");
@@ -124,7 +124,7 @@ class HomeBoardTest {
     assertThat(named(page, AriaRole.IMG, "QR code of the link")).isVisible();
     String link = page.locator(".command code").innerText();
     visitor.turn("/alarms?tab=set").page().locator(".home-card").getByText("Edit").click();
-    named(page, AriaRole.TEXTBOX, "For").fill("0s");
+    named(page, AriaRole.TEXTBOX, "Duration").fill("0s");
     save(visitor);
 
     gateway.publish("zigbee2mqtt/Freezer", json("{'temperature': -4, 'battery': 7}"), 1);

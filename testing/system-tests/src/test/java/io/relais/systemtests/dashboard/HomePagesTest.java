@@ -53,7 +53,7 @@ class HomePagesTest {
       page.getByText("Freezer").click();
       visitor.button("Add alarm").first().click();
       assertThat(input(page, "Upper limit")).hasValue("-12");
-      input(page, "For").fill("1s");
+      input(page, "Duration").fill("1s");
       visitor.button("Add channel").click();
       input(page, "Server").fill(services.url());
       visitor.button("Test").click();
@@ -103,7 +103,7 @@ class HomePagesTest {
       Locator wall = tablet.go(link).page().locator("main");
 
       assertThat(wall.locator(".home-state")).containsText("Open");
-      assertThat(wall.locator(".chart-key")).containsText("-18");
+      assertThat(wall.locator(".home-current")).containsText("-18");
       relais.closing(api.as(link.substring(link.indexOf('#') + 1))).get("/api/v1/boards").is(401);
       assertThat(visitor.go("/").heading("Home")).isVisible();
       visitor.button("Edit").click();

@@ -83,10 +83,10 @@ class JourneysTest {
       boiler.publish("plant/boiler/state", "{\"temperature\": 42.25, \"running\": false}", 0);
       assertThat(page.locator(".topics-panel .chart"))
           .hasAttribute(
-              "aria-label", Pattern.compile("temperature: now 42.25, between 21.5 and 42.25"));
+              "aria-label", Pattern.compile("temperature: last 42.25, between 21.5 and 42.25"));
       boiler.publish("plant/boiler/state", "{\"temperature\": 17, \"running\": false}", 0);
       assertThat(page.locator(".topics-panel .chart"))
-          .hasAttribute("aria-label", Pattern.compile("temperature: now 17, between 17 and "));
+          .hasAttribute("aria-label", Pattern.compile("temperature: last 17, between 17 and "));
     }
   }
 

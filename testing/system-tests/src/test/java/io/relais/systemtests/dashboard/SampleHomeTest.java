@@ -54,6 +54,7 @@ class SampleHomeTest {
       soon(() -> assertThat(items("discovery/devices").findValuesAsString("id")).contains(FREEZER));
       visitor.page().reload();
       visitor.button("Remove sample home").click();
+      visitor.button("Remove").click();
       assertThat(visitor.page().locator("main")).not().containsText("Start again");
       for (String list :
           List.of(

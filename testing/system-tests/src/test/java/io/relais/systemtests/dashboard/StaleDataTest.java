@@ -71,7 +71,7 @@ class StaleDataTest {
       HistoryPagesTest.publish(api, "homie/freezer/inside/temperature", "12.5");
 
       assertThat(page.locator(".live")).containsText("Stale");
-      assertThat(page.locator(".stale-notice")).containsText("responds slowly");
+      assertThat(page.locator(".stale-notice")).containsText("responding slowly");
       assertThat(delayed).as("requests in more than one polling interval").hasSize(1);
 
       delayed.getFirst().resume();

@@ -30,9 +30,10 @@ public final class EndedSeries {
 
   /// The series of one removed device.
   ///
+  /// @param name the last name of the device
   /// @param millis when the device was removed, by the system clock, which also dates the points
   /// @param logTimeMillis the same moment in log time, which dates discovery messages
-  public record Ending(long millis, long logTimeMillis, List<Selector> series) {}
+  public record Ending(String name, long millis, long logTimeMillis, List<Selector> series) {}
 
   private final Map<Selector, Long> endedMillis = new HashMap<>();
   private final Map<String, Set<Set<String>>> tagNamesByRule = new HashMap<>();

@@ -69,7 +69,8 @@ class ValueAlarmsTest {
 
   private void end(Map<String, String> tags, @Nullable String field) {
     var series = new EndedSeries.Selector("fridge", tags, field);
-    alarms.setEnded(new EndedSeries(List.of(new EndedSeries.Ending(now, now, List.of(series)))));
+    alarms.setEnded(
+        new EndedSeries(List.of(new EndedSeries.Ending("Freezer", now, now, List.of(series)))));
   }
 
   @Test
