@@ -21,7 +21,6 @@ export const common = {
   none: "none",
   never: "never",
   always: "always",
-  unlimited: "unlimited",
   unknown: "unknown",
   justNow: "just now",
   emptyText: "(empty)",

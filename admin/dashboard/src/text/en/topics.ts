@@ -83,7 +83,6 @@ export const topics = {
   noFilters: "No subscriptions",
   noFiltersFound: "No matching filters",
   noFiltersText: "Subscribe with any client to see its filter here:",
-  listenToThis: "Listen to this filter",
   publishTitle: "Publish message",
   publishAbout: "Access rules do not apply to messages from the dashboard.",
   published: (count: number, shown: string) =>

@@ -22,7 +22,6 @@ export const common: typeof English = {
   none: "ninguno",
   never: "nunca",
   always: "siempre",
-  unlimited: "ilimitado",
   unknown: "desconocido",
   justNow: "ahora mismo",
   emptyText: "(vacío)",

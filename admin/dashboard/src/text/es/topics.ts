@@ -83,7 +83,6 @@ export const topics: typeof English = {
   noFilters: "No hay suscripciones",
   noFiltersFound: "Ningún filtro coincide",
   noFiltersText: "Suscriba cualquier cliente para ver aquí su filtro:",
-  listenToThis: "Escuchar este filtro",
   publishTitle: "Publicar un mensaje",
   publishAbout: "Las reglas de acceso no se aplican a los mensajes del panel.",
   published: (count, shown) =>

@@ -22,7 +22,6 @@ export const common: typeof English = {
   none: "aucun",
   never: "jamais",
   always: "toujours",
-  unlimited: "illimité",
   unknown: "inconnu",
   justNow: "à l’instant",
   emptyText: "(vide)",

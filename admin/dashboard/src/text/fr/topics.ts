@@ -84,7 +84,6 @@ export const topics: typeof English = {
   noFilters: "Aucun abonnement",
   noFiltersFound: "Aucun filtre trouvé",
   noFiltersText: "Abonnez un client quelconque pour voir son filtre ici :",
-  listenToThis: "Écouter ce filtre",
   publishTitle: "Publier un message",
   publishAbout: "Les règles d’accès ne s’appliquent pas aux messages du tableau de bord.",
   published: (count, shown) =>
