@@ -4,7 +4,7 @@ import { may } from "../api/session";
 import { useAsked } from "../api/use";
 import { t } from "../text";
 import { Button, Notice, Page, Tabs } from "../ui";
-import { NamedDevices } from "./home/device-cards";
+import { NamedDevices } from "./home/named-devices";
 import { Leftovers } from "./home/leftovers";
 
 export default function Devices() {

@@ -1,18 +1,12 @@
 import type { JSX } from "preact";
-import { House } from "lucide";
 import { call } from "../../api/call";
-import { may } from "../../api/session";
 import type { DiscoveredDevice, DiscoveredDeviceEntity } from "../../api/types";
-import { useAsked, usePaged } from "../../api/use";
-import { at, query, setQuery } from "../../route";
+import { useAsked } from "../../api/use";
+import { at } from "../../route";
 import { t } from "../../text";
-import { A, Button, cut, Empty, Name, Notice, SearchField, Unanswered } from "../../ui";
-import { SampleHomeButton } from "../start/sample-button";
+import { A, cut, Name } from "../../ui";
 import { CardHead, type Figure, Figures } from "./card-parts";
-import { byRoom, grouped } from "./layout";
-import { HomeActions } from "./home-actions";
 import { entityName, reading, statesOf, translated } from "./readings";
-import { PackedRooms } from "./rooms";
 import { cardClass, type Condition, Flags, isOld, urgency } from "./status";
 import "./home.css";
 
@@ -27,7 +21,7 @@ export function DeviceLink({ of }: { of: DiscoveredDevice }): JSX.Element {
   );
 }
 
-function conditionOf(of: DiscoveredDevice): Condition {
+export function conditionOf(of: DiscoveredDevice): Condition {
   return { status: of.status, alarms: of.entities.flatMap((one) => one.alarms ?? []) };
 }
 
@@ -64,7 +58,7 @@ function DeviceCard({ of, isCurrent }: { of: DiscoveredDevice; isCurrent: boolea
   );
 }
 
-function cardsOf(devices: readonly DiscoveredDevice[], isCurrent: boolean): JSX.Element[] {
+export function cardsOf(devices: readonly DiscoveredDevice[], isCurrent: boolean): JSX.Element[] {
   return devices.map((device) => <DeviceCard key={device.id} of={device} isCurrent={isCurrent} />);
 }
 
@@ -76,47 +70,6 @@ export function DevicesAtAGlance(): JSX.Element | null {
       <h2 class="hidden-text">{t().frame.pages.devices}</h2>
       <ul class="home-cards">{cardsOf(data.items, !stale)}</ul>
       {data.next && <A href="/devices">{t().home.allDevices}</A>}
-    </>
-  );
-}
-
-/** Trouble, then room by room. A search also finds hidden devices. */
-export function NamedDevices(): JSX.Element {
-  const words = t().home;
-  const filter = query("name");
-  const wanted = { filter, order: "trouble", visible: !filter };
-  const devices = usePaged((page, signal) => call("GET /discovery/devices", { query: { ...page, ...wanted }, signal }), [filter], 2_000);
-  // The node has put silent strangers last, so only the first ones need attention.
-  const calm = devices.items.findIndex((one) => urgency(conditionOf(one)) === 0 && !one.detached);
-  const troubled = new Set(calm < 0 ? devices.items : devices.items.slice(0, calm));
-  const groups = grouped([...troubled, ...byRoom(devices.items).filter((device) => !troubled.has(device))], (device) =>
-    troubled.has(device) ? t().values.attention : (device.room ?? words.noRoom),
-  );
-  return (
-    <>
-      <div class="row">
-        <SearchField label={words.searchDevices} value={filter} onSearch={(name) => setQuery({ name })} />
-        {may("operator") && <HomeActions filter={filter} onChange={() => devices.refresh()} />}
-      </div>
-      <Unanswered of={devices} known={devices.known} />
-      {devices.items.length > 0 && !may("operator") && <Notice>{words.valuesHidden}</Notice>}
-      {devices.known && devices.items.length === 0 && (
-        <Empty icon={House} title={filter ? t().devices.noneLike : words.noDevices}>
-          {!filter && <p>{words.noDevicesText}</p>}
-          {!filter && <SampleHomeButton />}
-        </Empty>
-      )}
-      <PackedRooms
-        rooms={[...groups].map(([title, members]) => ({
-          key: title,
-          title,
-          isTitleHidden: groups.size === 1 && title === words.noRoom,
-          cells: members.length,
-          hasWideCard: false,
-          cards: cardsOf(members, !devices.stale),
-        }))}
-      />
-      {devices.hasMore && <Button onClick={() => devices.more()}>{t().common.more}</Button>}
     </>
   );
 }
