@@ -114,9 +114,9 @@ class DeviceOwnershipTest {
 
   private String nameOnTile(String id) {
     String json =
-        "{'kind': 'value', 'title': '', 'measurement': '', 'field': '', 'device': 'ha:%s', 'entity': 't'}";
-    Board.Tile tile =
-        Json.MAPPER.readValue(json.formatted(id).replace('\'', '"'), Board.Tile.class);
+        "{'kind': 'value', 'title': '', 'measurement': '', 'field': '', 'device': 'ha:%s', 'entity': 't'}"
+            .formatted(id);
+    Board.Tile tile = Json.MAPPER.readValue(json.replace('\'', '"'), Board.Tile.class);
     BoardValues.Source source =
         requireNonNull(requireNonNull(home.views.look(null).of(tile)).source());
     assertThat(source.removed()).isTrue();
