@@ -75,6 +75,10 @@ test("the sparkline of a state has steps, and any sparkline has a gap where its 
   assert.equal(sparklinePaths(points(2, 4, 2, 2, 4), 100).line, "M0 80L10 10L20 80M90 80L100 10");
 });
 
+test("the sparkline of a constant value is flat, whatever the rounding errors of its means", () => {
+  assert.equal(sparklinePaths([[0, 70.2], [100, 70.20000000000002]], 100).line, "M0 45L100 45");
+});
+
 test("only the terms that Relais chose are translated", async (context) => {
   context.after(() => choose("en"));
   await choose("fr");

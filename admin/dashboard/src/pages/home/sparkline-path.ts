@@ -1,3 +1,5 @@
+import { isRoundingNoise } from "../../ui/value-range";
+
 export type Point = readonly [millis: number, value: number];
 
 /** A pause of this many usual intervals is a gap. */
@@ -34,7 +36,7 @@ export function sparklinePaths(points: readonly Point[], nowMillis: number): { l
   const x = (millis: number): number => Number(((100 * (millis - start)) / length).toFixed(1));
   const flat = high === 0 ? BOTTOM : (TOP + BOTTOM) / 2;
   const y = (value: number): number =>
-    span ? Number((TOP + ((BOTTOM - TOP) * (high - value)) / span).toFixed(1)) : flat;
+    isRoundingNoise(span, high) ? flat : Number((TOP + ((BOTTOM - TOP) * (high - value)) / span).toFixed(1));
   let line = "";
   let area = "";
   for (const [first, ...rest] of segmentsOf(points)) {

@@ -59,7 +59,7 @@ class ReadingTest {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Page page = visitor.page();
       Locator chart = page.locator(".chart").first();
-      assertThat(chart).hasAttribute("aria-label", Pattern.compile("now \\d"));
+      assertThat(chart).hasAttribute("aria-label", Pattern.compile("last \\d"));
       // Everything above the charts has its final size.
       assertThat(page.locator(".page-title")).containsText("version");
       Locator last = page.locator(".chart").last();
