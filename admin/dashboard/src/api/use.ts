@@ -1,7 +1,7 @@
 import { computed, signal } from "@preact/signals";
 import { useCallback, useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Failure } from "./call";
-import { awaySince, returns } from "./live";
+import { awaySince, isExcused, returns } from "./live";
 import { type Load, type Polled, Poller, type Staleness } from "./poller";
 
 /** The state of a request. The last data stays while it is refreshed. */
@@ -68,12 +68,11 @@ function usePoller<T>(
   }, [poller]);
 
   const { data, failure, loading, staleness } = poller.state.value;
-  const isAway = awaySince.value !== undefined;
   // The frame reports an unreachable node once for the whole page. When the node is back, that failure is obsolete.
   const returnsAtFailure = useMemo(() => returns.peek(), [failure]);
-  const isExcused = failure?.status === 0 && (isAway || returnsAtFailure !== returns.value);
-  const stale = staleness !== null || isAway;
-  return { poller, asked: { data, failure: isExcused ? null : failure, loading, stale, refresh } };
+  const isHidden = failure?.status === 0 && isExcused(returnsAtFailure);
+  const stale = staleness !== null || awaySince.value !== undefined;
+  return { poller, asked: { data, failure: isHidden ? null : failure, loading, stale, refresh } };
 }
 
 export type Page<T> = { items: T[]; next?: string | null };
