@@ -238,7 +238,7 @@ public final class AdminServer implements AdminListener {
     var forwarder = new CallForwarder(broker, api.questions(), api.catchUp(), operations.all());
     var front =
         new ApiRouter(
-            operations.all(),
+            operations,
             forwarder,
             token -> tokens.caller(token, node.clock().instant()),
             api.refusals(),
@@ -253,7 +253,7 @@ public final class AdminServer implements AdminListener {
           proxies.restoreHost(exchange);
           String path = exchange.getRequestURI().getPath();
           WebServer.Handler handler =
-              path.startsWith("/api/v1/") ? front : others.getOrDefault(path, dashboard);
+              front.serves(path) ? front : others.getOrDefault(path, dashboard);
           handler.handle(exchange);
         },
         timer);

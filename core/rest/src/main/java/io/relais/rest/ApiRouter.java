@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles all requests below `/api/v1`. It checks the caller, finds the operation, reads the body
-/// and sends the answer. It also turns all errors into answers.
+/// Handles all requests below `/api/v1`, and those of each [ForeignEndpoint]. It checks the caller,
+/// finds the operation, reads the body and sends the response. It also turns errors into responses.
 ///
 /// Owner: each request has a virtual thread. Limits: [#BODY_BYTES_MAX] for bodies, and
 /// [#OPEN_BODY_BYTES_MAX] without a token. Bodies above [#SMALL_BYTES_MAX] share
@@ -47,42 +48,53 @@ public final class ApiRouter implements WebServer.Handler {
 
   private final List<Operation> operations;
   private final CallForwarder nodes;
-  private final Function<String, @Nullable Caller> callers;
+  private final Map<String, ForeignEndpoint> foreignEndpoints;
+  private final Authenticator authenticator;
   private final Refusals refusals;
   private final ByteBudget largeBodies = new ByteBudget(LARGE_BYTES_MAX);
   private final JsonResponses answers;
 
   /// @param callers finds whose token it is; null: it is unknown or has expired
   public ApiRouter(
-      List<Operation> operations,
+      Operations operations,
       CallForwarder nodes,
       Function<String, @Nullable Caller> callers,
       Refusals refusals,
       long memoryBytes) {
     this.answers = new JsonResponses(memoryBytes / HEAP_PART_OF_ANSWERS);
     this.nodes = nodes;
-    this.operations = List.copyOf(operations);
-    this.callers = callers;
+    this.operations = List.copyOf(operations.all());
+    this.foreignEndpoints = operations.foreign();
+    this.authenticator = new Authenticator(callers);
     this.refusals = refusals;
+  }
+
+  public boolean serves(String path) {
+    return path.startsWith("/api/v1/") || foreignEndpoints.containsKey(path);
   }
 
   @Override
   public void handle(Exchange exchange) throws IOException {
     protect(exchange);
+    ForeignEndpoint foreign = foreignEndpoints.get(exchange.getRequestURI().getPath());
     try {
-      answer(exchange);
+      if (foreign == null) {
+        answer(exchange);
+      } else {
+        answerForeign(exchange, foreign);
+      }
     } catch (ApiException e) {
       if (e instanceof LimitException limit) {
         refusals.count(limit.reason());
       }
-      fail(exchange, e);
+      fail(exchange, e, foreign);
     } catch (IOException e) {
       throw e; // the client went away
     } catch (RejectedExecutionException | InterruptedException e) {
       LOG.debug("The node stops before it answers a request: {}", e.toString());
     } catch (Exception e) {
       LOG.error("{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI(), e);
-      fail(exchange, ApiException.internal());
+      fail(exchange, ApiException.internal(), foreign);
     }
   }
 
@@ -102,7 +114,10 @@ public final class ApiRouter implements WebServer.Handler {
       }
     }
     boolean open = operation != null && operation.role() == null;
-    Caller caller = open ? null : authenticate(exchange);
+    Caller caller =
+        open
+            ? null
+            : authenticator.authenticate(exchange, operation != null && operation.acceptsBasic());
     if (operation == null) {
       throw others.isEmpty()
           ? ApiException.notFound("There is no " + exchange.getRequestURI().getRawPath())
@@ -119,12 +134,7 @@ public final class ApiRouter implements WebServer.Handler {
       return;
     }
     int most = open ? OPEN_BODY_BYTES_MAX : BODY_BYTES_MAX;
-    long large = announced(exchange, most);
-    if (large <= SMALL_BYTES_MAX) {
-      large = 0;
-    } else if (!largeBodies.take(large)) {
-      throw LimitException.tooManyLargeBodies();
-    }
+    long large = reserveBody(exchange, most);
     try {
       answer(exchange, called, path, caller, body(exchange, most));
     } finally {
@@ -165,6 +175,31 @@ public final class ApiRouter implements WebServer.Handler {
         // The list of nodes is short, and may wait for one that hangs.
         operation.result() instanceof Operation.Result.Many(Class<?> type) && type != Node.class,
         () -> nodes.handle(operation, call));
+  }
+
+  private void answerForeign(Exchange exchange, ForeignEndpoint endpoint) throws IOException {
+    endpoint.headers().forEach(exchange.getResponseHeaders()::set);
+    if (!Set.of("GET", "HEAD", "POST").contains(exchange.getRequestMethod())) {
+      throw ApiException.methodNotAllowed("GET, HEAD, POST");
+    }
+    String scope = endpoint.scope();
+    if (scope == null) {
+      answers.send(exchange, "", endpoint, Map.of());
+      return;
+    }
+    Caller caller = authenticator.authenticate(exchange, true);
+    if (caller.mustChange()) {
+      throw ApiException.passwordChangeRequired();
+    }
+    caller.needs(Role.VIEWER, scope);
+    long large = reserveBody(exchange, BODY_BYTES_MAX);
+    try {
+      Map<String, String> parameters = FormParameters.of(exchange, body(exchange, BODY_BYTES_MAX));
+      exchange.keepPlace();
+      answers.send(exchange, caller.name(), endpoint, parameters);
+    } finally {
+      largeBodies.giveBack(large);
+    }
   }
 
   /// The decoded parts of the path.
@@ -210,20 +245,6 @@ public final class ApiRouter implements WebServer.Handler {
     return query;
   }
 
-  private Caller authenticate(Exchange exchange) {
-    String token = bearerToken(exchange);
-    if (token == null) {
-      throw ApiException.unauthorized(
-          "The header 'Authorization: Bearer TOKEN' is missing; get a token with POST"
-              + " /api/v1/session");
-    }
-    Caller caller = callers.apply(token);
-    if (caller == null) {
-      throw ApiException.unauthorized("This token or key is unknown or has expired; sign in again");
-    }
-    return caller;
-  }
-
   private static void authorize(Operation operation, @Nullable Caller caller) {
     Role needed = operation.role();
     if (caller == null || needed == null) {
@@ -245,13 +266,8 @@ public final class ApiRouter implements WebServer.Handler {
     if (operation.role() == null) {
       return true;
     }
-    String token = bearerToken(exchange);
-    Caller caller = token == null ? null : callers.apply(token);
-    if (caller == null) {
-      return false;
-    }
     try {
-      authorize(operation, caller);
+      authorize(operation, authenticator.authenticate(exchange, operation.acceptsBasic()));
       return true;
     } catch (ApiException e) { // its reason was for a request
       return false;
@@ -263,6 +279,18 @@ public final class ApiRouter implements WebServer.Handler {
   }
 
   // ---- bodies
+
+  /// @return the bytes to give back to [#largeBodies] after the request
+  private long reserveBody(Exchange exchange, int most) {
+    long bytes = announced(exchange, most);
+    if (bytes <= SMALL_BYTES_MAX) {
+      return 0;
+    }
+    if (!largeBodies.take(bytes)) {
+      throw LimitException.tooManyLargeBodies();
+    }
+    return bytes;
+  }
 
   /// The expected size of the body.
   ///
@@ -296,12 +324,25 @@ public final class ApiRouter implements WebServer.Handler {
   }
 
   public static void fail(Exchange exchange, ApiException failure) throws IOException {
+    fail(exchange, failure, null);
+  }
+
+  private static void fail(
+      Exchange exchange, ApiException failure, @Nullable ForeignEndpoint foreign) {
     if (exchange.getResponseCode() >= 0) {
       return; // the answer has begun: its end is all that is left to say
     }
-    failure.headers().forEach(exchange.getResponseHeaders()::set);
+    failure.headers().forEach(exchange.getResponseHeaders()::add);
     try {
-      send(exchange, failure.status(), failure.problem(), "application/problem+json");
+      if (foreign == null) {
+        send(exchange, failure.status(), failure.problem(), "application/problem+json");
+      } else {
+        send(
+            exchange,
+            failure.status(),
+            foreign.error(String.valueOf(failure.getMessage())),
+            "application/json");
+      }
     } catch (IOException e) {
       LOG.debug("An API client disconnected: {}", e.toString());
     }

@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +52,22 @@ final class JsonResponses {
         make(answer, content);
       }
       answer.send(exchange, status);
+    } finally {
+      answer.giveBack();
+    }
+  }
+
+  /// Sends what a foreign endpoint writes, within the same limit.
+  void send(
+      Exchange exchange, String caller, ForeignEndpoint endpoint, Map<String, String> parameters)
+      throws IOException {
+    var answer = new Answer(caller);
+    try {
+      endpoint.handle(parameters, answer);
+      if (answer.isCut) {
+        throw LimitException.tooManyLargeAnswers();
+      }
+      answer.send(exchange, answer.length == 0 ? 204 : 200);
     } finally {
       answer.giveBack();
     }

@@ -32,6 +32,18 @@ public final class Locality {
     return !isSameOrigin(headers.getFirst("Origin"), String.valueOf(headers.getFirst("Host")));
   }
 
+  /// Over plain HTTP, a browser sends neither `Sec-Fetch-Site` nor `Origin` for a link or an image.
+  static boolean isReferredByAnotherSite(Exchange exchange) {
+    Headers headers = exchange.getRequestHeaders();
+    String referer = headers.getFirst("Referer");
+    if (referer == null || headers.containsKey("Sec-Fetch-Site")) {
+      return false;
+    }
+    int path = referer.indexOf('/', "https://".length());
+    return !isSameOrigin(
+        path < 0 ? referer : referer.substring(0, path), String.valueOf(headers.getFirst("Host")));
+  }
+
   private static boolean isSameOrigin(@Nullable String origin, String host) {
     return origin == null
         || origin.equalsIgnoreCase("http://" + host)

@@ -89,12 +89,17 @@ public final class OpenApi {
       Class<?> next = open.remove();
       all.set(name(next), describe(next));
     }
-    components
-        .putObject("securitySchemes")
+    ObjectNode schemes = components.putObject("securitySchemes");
+    schemes
         .putObject("bearer")
         .put("type", "http")
         .put("scheme", "bearer")
         .put("description", "A token from POST /api/v1/session, or an API key");
+    schemes
+        .putObject("basic")
+        .put("type", "http")
+        .put("scheme", "basic")
+        .put("description", "Any user name, with an API key as the password");
     return root;
   }
 
@@ -111,9 +116,13 @@ public final class OpenApi {
                   .formatted(ApiRouter.label(operation.role()))
               : "Needs the role %s. API keys with scopes need the scope %s."
                   .formatted(ApiRouter.label(operation.role()), operation.scope()));
-      ArrayNode scopes = to.putArray("security").addObject().putArray("bearer");
+      ArrayNode security = to.putArray("security");
+      ArrayNode scopes = security.addObject().putArray("bearer");
       if (operation.scope() != null) {
         scopes.add(operation.scope());
+      }
+      if (operation.acceptsBasic()) {
+        security.addObject().set("basic", scopes);
       }
     }
     ArrayNode parameters = to.putArray("parameters");

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param role the role that the caller needs; null: none
 /// @param looks whether it changes nothing
 /// @param unbounded whether keys with scopes may not use it
+/// @param acceptsBasic whether an API key may be the password of Basic authentication
 /// @param body the type of the request body; null: there is none
 /// @param result the type of the answer
 /// @param place the nodes that know the answer; null: any node
@@ -22,6 +23,7 @@ public record Operation(
     @Nullable Role role,
     boolean looks,
     boolean unbounded,
+    boolean acceptsBasic,
     List<Query> queries,
     @Nullable Body body,
     Result result,
@@ -108,6 +110,7 @@ public record Operation(
         role,
         looks,
         unbounded,
+        acceptsBasic,
         queries,
         body,
         result,

@@ -6,7 +6,9 @@ import io.relais.rest.Operation.Handler;
 import io.relais.rest.Operation.Query;
 import io.relais.rest.Operation.Result;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ public final class Operations {
       new Query("node", String.class, "In a cluster, ask only this node");
 
   private final List<Operation> all = new ArrayList<>();
+  private final Map<String, ForeignEndpoint> foreign = new HashMap<>();
 
   /// The description of a call.
   public final class Draft {
@@ -32,6 +35,7 @@ public final class Operations {
     private @Nullable Body body;
     private boolean looks;
     private boolean unbounded;
+    private boolean acceptsBasic;
     private Result result = new Result.Nothing();
     private @Nullable NodeScope place;
     private Operation.Change change = Operation.Change.SHARED;
@@ -88,6 +92,15 @@ public final class Operations {
     /// Not for keys with scopes, because the caller could give itself more permissions.
     public Draft unbounded() {
       unbounded = true;
+      return this;
+    }
+
+    /// For downloads by programs that cannot send a bearer token, such as spreadsheets.
+    public Draft acceptsBasic() {
+      if (!method.equals("GET")) {
+        throw new IllegalStateException("Only GET endpoints may accept Basic authentication");
+      }
+      acceptsBasic = true;
       return this;
     }
 
@@ -161,6 +174,7 @@ public final class Operations {
               role,
               looks,
               unbounded,
+              acceptsBasic,
               List.copyOf(queries),
               body,
               result,
@@ -212,6 +226,15 @@ public final class Operations {
     if (operation != null) {
       all.set(all.indexOf(operation), operation.withHandler(wrapper.apply(operation.handler())));
     }
+  }
+
+  public void addForeign(String path, ForeignEndpoint endpoint) {
+    foreign.put(path, endpoint);
+  }
+
+  /// By path.
+  Map<String, ForeignEndpoint> foreign() {
+    return Map.copyOf(foreign);
   }
 
   public List<Operation> all() {

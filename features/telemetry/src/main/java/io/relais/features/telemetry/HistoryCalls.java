@@ -101,6 +101,7 @@ final class HistoryCalls {
         .query("format", String.class, FORMAT_IS)
         .query("raw", boolean.class, RAW_IS)
         .givesOther("application/octet-stream")
+        .acceptsBasic()
         .does(this::export);
     operations
         .post(
