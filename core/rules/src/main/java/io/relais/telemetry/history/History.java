@@ -8,9 +8,11 @@ import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,13 @@ public interface History extends Sink {
   }
 
   Queries queries();
+
+  /// Runs a query on one of the query threads, with the same timeout as the other [#queries].
+  ///
+  /// @return empty if nothing has ever been recorded
+  default <T> Optional<T> read(Function<Snapshot, T> query) throws IOException {
+    throw new QueryFailure(NoHistory.MISSING);
+  }
 
   /// How long it keeps the points of a rule, or at least their summaries.
   long keptMillis(String rule);

@@ -53,6 +53,7 @@ final class Database implements AutoCloseable {
 
   private final DuckDBConnection connection;
   private volatile @Nullable Statement running;
+  private volatile boolean isCancelled;
 
   private Database(Connection connection) {
     this.connection = (DuckDBConnection) connection;
@@ -203,6 +204,7 @@ final class Database implements AutoCloseable {
 
   /// Ends the statement that is running, if there is one.
   void cancel() {
+    isCancelled = true;
     Statement statement = running;
     try {
       if (statement != null) {
@@ -211,6 +213,11 @@ final class Database implements AutoCloseable {
     } catch (SQLException e) {
       LOG.debug("A statement ended before it was cancelled: {}", e.getMessage());
     }
+  }
+
+  /// Whether [#cancel] was ever called.
+  boolean isCancelled() {
+    return isCancelled;
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.PendingDeletion;
 import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.Snapshot;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,10 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +97,11 @@ public final class DuckHistory implements History, Corrections {
   @Override
   public DuckQueries queries() {
     return queries;
+  }
+
+  @Override
+  public <T> Optional<T> read(Function<Snapshot, T> query) throws IOException {
+    return file.exists() ? Optional.of(queries.inSnapshot(query)) : Optional.empty();
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.relais.telemetry.history.Queries;
 import io.relais.telemetry.history.Query;
 import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.history.Rows;
+import io.relais.telemetry.history.Snapshot;
 import io.relais.telemetry.history.TagFilter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -299,6 +301,10 @@ public final class DuckQueries implements Queries {
           MeasurementWriter found = catalog.find(measurement);
           return found == null ? nothing : new Deleter(database, found).preview(deletion);
         });
+  }
+
+  <T> T inSnapshot(Function<Snapshot, T> query) throws IOException {
+    return read((catalog, database) -> DuckSnapshot.read(catalog, database, query));
   }
 
   private void requireHistory() {

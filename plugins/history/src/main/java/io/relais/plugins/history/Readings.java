@@ -35,6 +35,8 @@ final class Readings {
 
   private static final Shape TIMES = new Shape("n, since", "1, time");
   private static final Shape TOTALS = new Shape("n, newest, total, low, high", "1, v, v, v, v");
+  private static final Shape TOTALS_WITH_FIRST =
+      new Shape("n, newest, total, low, high, since, oldest", "1, v, v, v, v, time, v");
   private static final Shape COUNTER =
       new Shape(
           "n, oldest, newest, increase, second_oldest, second_newest",
@@ -81,6 +83,20 @@ final class Readings {
         points(TOTALS, scans, series));
   }
 
+  boolean hasCachedSummaries(TimeRange range, LongPredicate fits) {
+    return !spans.summarized(range, fits).isEmpty();
+  }
+
+  /// Like [#totals], with the first time and value of each row. The table also has the points of
+  /// the millisecond on either side of the range, so that the caller can cut it at any nanosecond.
+  String totalsWithFirst(TimeRange range, String series, LongPredicate fits) {
+    return table(
+        TOTALS_WITH_FIRST,
+        new TimeRange(range.from() - 1, range.below() + 1),
+        spans.summarized(range, fits),
+        series);
+  }
+
   /// A table for the increase of a counter.
   String counts(List<TimeRange> ranges, String series, LongPredicate fits) {
     return table(COUNTER, ranges, series, fits);
@@ -96,6 +112,10 @@ final class Readings {
     var whole = new TimeRange(ranges.getFirst().from(), ranges.getLast().below());
     List<Spans.Part> parts =
         ranges.stream().flatMap(range -> spans.summarized(range, fits).stream()).toList();
+    return table(shape, whole, parts, series);
+  }
+
+  private String table(Shape shape, TimeRange whole, List<Spans.Part> parts, String series) {
     List<TimeRange> raw = remainder(whole, parts.stream().map(Spans.Part::range).toList());
     return union(
         quarters(shape, whole, series),

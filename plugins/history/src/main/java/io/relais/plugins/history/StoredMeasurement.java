@@ -4,6 +4,7 @@ import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.history.ValueType;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -28,6 +30,7 @@ public final class StoredMeasurement implements Measurement {
   private final String name;
   private volatile List<Column> columns = List.of();
 
+  private volatile Set<Column> integers = Set.of();
   private volatile String points;
 
   StoredMeasurement(int id, String name, Tables tables) {
@@ -67,7 +70,15 @@ public final class StoredMeasurement implements Measurement {
 
   void setColumns(List<Column> all, Predicate<Column> isInteger) {
     points = points(all, isInteger);
+    integers = all.stream().filter(isInteger).collect(Collectors.toUnmodifiableSet());
     columns = List.copyOf(all);
+  }
+
+  ValueType typeOf(Column field) {
+    if (field.kind() != Column.Kind.NUMBER) {
+      return ValueType.STRING;
+    }
+    return integers.contains(field) ? ValueType.INTEGER : ValueType.FLOAT;
   }
 
   /// Its points, to read from. The columns are `time`, `series`, `chunk` and those of

@@ -1,0 +1,27 @@
+package io.relais.telemetry.history;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The points of one measurement that a [Snapshot] should read.
+///
+/// @param groups the series of each result. No series is in two groups
+/// @param toNanos the last time in the range
+/// @param filter null: all points of these series
+/// @param budget is charged for every value that the scan returns
+public record Scan(
+    Measurement measurement,
+    List<List<Series>> groups,
+    long fromNanos,
+    long toNanos,
+    @Nullable PointFilter filter,
+    ValueBudget budget) {
+
+  public Scan withRange(long from, long to) {
+    return new Scan(measurement, groups, from, to, filter, budget);
+  }
+
+  public Scan withGroups(List<List<Series>> others) {
+    return new Scan(measurement, others, fromNanos, toNanos, filter, budget);
+  }
+}

@@ -1,0 +1,65 @@
+package io.relais.telemetry.history;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the points of a [History] within one transaction, for a query language. This interface is
+/// internal.
+///
+/// A value is a `Double`, a `Long`, a `String` or null. Results arrive in no particular order.
+/// Every method can throw [QueryFailure].
+///
+/// Owner: the query thread, during [History#read].
+public interface Snapshot {
+  /// The limit that returns all points.
+  long NO_LIMIT = Long.MAX_VALUE;
+
+  interface PointConsumer {
+    /// @param group an index into [Scan#groups]
+    /// @param values one for each requested field
+    void accept(int group, Series series, long timeNanos, @Nullable Object[] values);
+  }
+
+  interface BucketConsumer {
+    /// @param bucket an index into the start times of the buckets
+    /// @param values one for each requested aggregate
+    void accept(int group, int bucket, @Nullable Object[] values);
+  }
+
+  List<Measurement> measurements();
+
+  ValueType typeOf(Measurement measurement, Column field);
+
+  /// Reads the points that have a value in at least one of the fields.
+  ///
+  /// @param limit how many of the oldest or newest points of each group to read
+  void points(Scan scan, List<Column> fields, long limit, boolean newest, PointConsumer consumer);
+
+  /// Fails if some values of the fields remain only as summaries.
+  ///
+  /// @param purpose what needs the points, for the error message
+  void requirePoints(Scan scan, List<Column> fields, String purpose);
+
+  /// Aggregates a field for each group and time bucket that has values.
+  ///
+  /// @param bucketStarts ascending times in nanoseconds. The buckets must cover the scan's range
+  void aggregate(
+      Scan scan,
+      long[] bucketStarts,
+      Column field,
+      List<Aggregate> aggregates,
+      BucketConsumer consumer);
+
+  /// Reads the point that a selector, such as the maximum, chooses in each group and time bucket.
+  ///
+  /// @param fields the selector applies to the first field
+  void select(
+      Scan scan,
+      long[] bucketStarts,
+      Aggregate selector,
+      List<Column> fields,
+      PointConsumer consumer);
+
+  /// Ends the query if it has timed out. Long computations must call this regularly.
+  void checkTimeout();
+}

@@ -1,0 +1,44 @@
+package io.relais.telemetry.history;
+
+import org.jspecify.annotations.Nullable;
+
+/// Limits the memory that the rows of one query take. A timestamp counts as a value, and a string
+/// counts as one more value for every [#CHARS_PER_VALUE] characters.
+///
+/// Owner: the query thread.
+public final class ValueBudget {
+  public static final int CHARS_PER_VALUE = 16;
+
+  private final long limit;
+  private long used;
+
+  public ValueBudget(long limit) {
+    this.limit = limit;
+  }
+
+  public long remaining() {
+    return limit - used;
+  }
+
+  /// Charges for a timestamp and its values.
+  public void chargeRow(@Nullable Object[] values) {
+    long cost = 1L + values.length;
+    for (Object value : values) {
+      if (value instanceof String string) {
+        cost += string.length() / CHARS_PER_VALUE;
+      }
+    }
+    charge(cost);
+  }
+
+  /// @throws QueryFailure beyond the limit
+  public void charge(long values) {
+    used += values;
+    if (used > limit) {
+      throw new QueryFailure(
+          "the result exceeds the limit of "
+              + limit
+              + " values; choose a shorter time range, a longer GROUP BY interval or fewer series, or export the points");
+    }
+  }
+}

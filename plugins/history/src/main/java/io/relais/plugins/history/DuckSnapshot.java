@@ -1,0 +1,355 @@
+package io.relais.plugins.history;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import io.relais.telemetry.history.Aggregate;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Measurement;
+import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.Scan;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.Snapshot;
+import io.relais.telemetry.history.ValueBudget;
+import io.relais.telemetry.history.ValueType;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the scans of a query language in DuckDB, and reads summaries wherever they give the same
+/// result as the points.
+///
+/// Owner: the query thread, within its transaction. Limits: the budget of each [Scan].
+final class DuckSnapshot implements Snapshot {
+  /// Carries a failure of DuckDB through code that does not know SQL.
+  private static final class UncheckedSqlException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    UncheckedSqlException(SQLException cause) {
+      super(cause);
+    }
+  }
+
+  private final Catalog catalog;
+  private final Database database;
+
+  private DuckSnapshot(Catalog catalog, Database database) {
+    this.catalog = catalog;
+    this.database = database;
+  }
+
+  static <T> T read(Catalog catalog, Database database, Function<Snapshot, T> query)
+      throws SQLException {
+    try {
+      return query.apply(new DuckSnapshot(catalog, database));
+    } catch (UncheckedSqlException e) {
+      throw (SQLException) requireNonNull(e.getCause());
+    }
+  }
+
+  @Override
+  public List<Measurement> measurements() {
+    return List.copyOf(catalog.measurements());
+  }
+
+  @Override
+  public ValueType typeOf(Measurement measurement, Column field) {
+    return ((StoredMeasurement) measurement).typeOf(field);
+  }
+
+  @Override
+  public void checkTimeout() {
+    if (database.isCancelled()) {
+      throw new UncheckedSqlException(new SQLException("The query was cancelled"));
+    }
+  }
+
+  // ---- points
+
+  @Override
+  public void points(
+      Scan scan, List<Column> fields, long limit, boolean newest, PointConsumer consumer) {
+    var sql = new ScanSql(scan);
+    if (sql.isEmpty()) {
+      return;
+    }
+    String order = newest ? "ORDER BY time DESC, series DESC" : "ORDER BY time, series";
+    String points = sql.points(fields);
+    if (limit < scan.budget().remaining()) {
+      points =
+          scan.groups().size() == 1
+              ? "%s %s LIMIT %s".formatted(points, order, limit)
+              : "%s QUALIFY row_number() OVER (PARTITION BY group_key %s) <= %s"
+                  .formatted(sql.withGroupKey(points), order, limit);
+    }
+    readPoints(sql, points, fields, consumer);
+  }
+
+  private void readPoints(ScanSql sql, String table, List<Column> fields, PointConsumer consumer) {
+    readRows(
+        sql,
+        "SELECT series, epoch_ns(time), %s FROM %s"
+            .formatted(named(fields.stream().map(Columns::sql).toList()), table),
+        fields.stream().map(sql.measurement::typeOf).toList(),
+        (series, time, values) ->
+            consumer.accept(sql.groupOfSeries(series), sql.series(series), time, values));
+  }
+
+  @Override
+  public void requirePoints(Scan scan, List<Column> fields, String purpose) {
+    var sql = new ScanSql(scan);
+    if (!sql.isEmpty()) {
+      var unused = hasExpiredPoints(sql, fields, purpose);
+    }
+  }
+
+  /// Whether some values in the range remain only as summaries.
+  ///
+  /// @param needsPoints the part of the query that fails in that case; null: summaries are enough
+  private boolean hasExpiredPoints(ScanSql sql, List<Column> fields, @Nullable String needsPoints) {
+    long newestNanos;
+    try {
+      newestNanos = database.number("SELECT epoch_ns(max(time)) FROM " + sql.quarters(fields), -1);
+    } catch (SQLException e) {
+      throw new UncheckedSqlException(e);
+    }
+    if (newestNanos >= 0 && needsPoints != null) {
+      throw new QueryFailure(
+          "%s needs raw points, but \"%s\" has only 15-minute summaries up to %s; start the time range later, or use count, sum, mean, min, max, first, last or spread without conditions on fields"
+              .formatted(
+                  needsPoints, sql.measurement.name(), Instant.EPOCH.plusNanos(newestNanos)));
+    }
+    return newestNanos >= 0;
+  }
+
+  /// @return the part of a query that summaries cannot answer, or null
+  private static @Nullable String needsPoints(Scan scan, List<Aggregate> aggregates) {
+    return aggregates.stream()
+        .filter(aggregate -> !AggregateSql.isInSummaries(aggregate))
+        .map(aggregate -> aggregate.kind().functionName() + "()")
+        .findFirst()
+        .orElse(scan.filter() == null ? null : "a condition on a field");
+  }
+
+  // ---- aggregates
+
+  @Override
+  public void aggregate(
+      Scan scan,
+      long[] bucketStarts,
+      Column field,
+      List<Aggregate> aggregates,
+      BucketConsumer consumer) {
+    var sql = new ScanSql(scan);
+    if (sql.isEmpty()) {
+      return;
+    }
+    boolean hasExpired = hasExpiredPoints(sql, List.of(field), needsPoints(scan, aggregates));
+    readRows(
+        sql,
+        aggregation(sql, bucketStarts, field, aggregates, hasExpired),
+        aggregates.stream()
+            .map(aggregate -> sql.measurement.typeOf(field).after(aggregate))
+            .toList(),
+        (key, bucket, values) -> consumer.accept(sql.groupOfKey(key), (int) bucket, values));
+  }
+
+  /// A statement with the columns `group_key`, `bucket`, and `v0` and so on for the aggregates.
+  private String aggregation(
+      ScanSql sql,
+      long[] bucketStarts,
+      Column field,
+      List<Aggregate> aggregates,
+      boolean hasExpired) {
+    String summaries =
+        field.kind() == Column.Kind.NUMBER && needsPoints(sql.scan, aggregates) == null
+            ? summaries(sql, bucketStarts, field, hasExpired)
+            : null;
+    List<String> columns =
+        aggregates.stream()
+            .map(
+                aggregate ->
+                    summaries == null
+                        ? AggregateSql.ofPoints(aggregate, field, sql.isGroupedBySeries)
+                        : AggregateSql.ofSummaries(aggregate, sql.isGroupedBySeries))
+            .toList();
+    return "SELECT group_key, %s AS bucket, %s FROM %s GROUP BY 1, 2"
+        .formatted(
+            AggregateSql.bucketIndex(bucketStarts),
+            named(columns),
+            sql.withGroupKey(summaries == null ? sql.points(List.of(field)) : summaries));
+  }
+
+  /// A table of summaries and of the points that they do not cover.
+  ///
+  /// @return null if no summary is usable. A plain scan of the points is then faster
+  private @Nullable String summaries(
+      ScanSql sql, long[] bucketStarts, Column field, boolean hasExpired) {
+    Readings readings;
+    try {
+      readings = new Readings(database, sql.measurement, field);
+    } catch (SQLException e) {
+      throw new UncheckedSqlException(e);
+    }
+    Map<Long, Boolean> fitting = new HashMap<>();
+    LongPredicate fits =
+        millis ->
+            fitting.computeIfAbsent(
+                millis, unused -> AggregateSql.fitsBuckets(bucketStarts, millis));
+    return hasExpired || readings.hasCachedSummaries(sql.wholeMillis(), fits)
+        ? "(FROM %s WHERE %s)"
+            .formatted(
+                readings.totalsWithFirst(sql.wholeMillis(), sql.inSeries(), fits), sql.inRange())
+        : null;
+  }
+
+  // ---- selectors
+
+  @Override
+  public void select(
+      Scan scan,
+      long[] bucketStarts,
+      Aggregate selector,
+      List<Column> fields,
+      PointConsumer consumer) {
+    Column field = fields.getFirst();
+    List<List<Series>> pending = new ArrayList<>(scan.groups());
+    pending.replaceAll(
+        group -> group.stream().filter(series -> ((StoredSeries) series).has(field)).toList());
+
+    // The last value is usually recent, so a short scan finds it for most groups.
+    long recentNanos = recentNanos(scan, field);
+    if (selector.kind() == Aggregate.Kind.LAST
+        && bucketStarts.length == 1
+        && recentNanos > scan.fromNanos()) {
+      selectInRange(
+          scan.withRange(recentNanos, scan.toNanos()),
+          bucketStarts,
+          selector,
+          fields,
+          (group, series, time, values) -> {
+            pending.set(group, List.of());
+            consumer.accept(group, series, time, values);
+          });
+    }
+    selectInRange(scan.withGroups(pending), bucketStarts, selector, fields, consumer);
+  }
+
+  /// An hour before the newest value that the scan can find.
+  private static long recentNanos(Scan scan, Column field) {
+    long newest =
+        scan.groups().stream()
+            .flatMap(List::stream)
+            .flatMap(series -> ((StoredSeries) series).values().stream())
+            .filter(value -> value.column().slot() == field.slot())
+            .mapToLong(Series.Value::timeNanos)
+            .max()
+            .orElse(0);
+    return Math.clamp(scan.toNanos(), 0, newest) - TimeUnit.HOURS.toNanos(1);
+  }
+
+  /// Computes the selected value first, and then looks for a point that has this value.
+  private void selectInRange(
+      Scan scan,
+      long[] bucketStarts,
+      Aggregate selector,
+      List<Column> fields,
+      PointConsumer consumer) {
+    var sql = new ScanSql(scan);
+    if (sql.isEmpty()) {
+      return;
+    }
+    Column field = fields.getFirst();
+    boolean hasExpired =
+        hasExpiredPoints(
+            sql,
+            List.of(field),
+            fields.size() > 1
+                ? "a field next to a selector"
+                : needsPoints(scan, List.of(selector)));
+    String candidates =
+        "SELECT %s AS bucket, series, time, %s FROM %s"
+            .formatted(
+                AggregateSql.bucketIndex(bucketStarts),
+                fields.stream().map(Columns::sql).distinct().collect(joining(", ")),
+                sql.points(List.of(field)));
+    if (hasExpired) {
+      candidates +=
+          " UNION ALL SELECT %s, series, %s FROM %s"
+              .formatted(
+                  AggregateSql.bucketIndex(bucketStarts),
+                  AggregateSql.pointOfSummary(selector),
+                  sql.quarters(List.of(field)));
+    }
+    String selected =
+"""
+%s p SEMI JOIN (%s) a ON p.group_key = a.group_key AND p.bucket = a.bucket AND p.%s = a.v0
+QUALIFY row_number() OVER (PARTITION BY group_key, bucket ORDER BY time %s) = 1
+"""
+            .formatted(
+                sql.withGroupKey("(" + candidates + ")"),
+                aggregation(sql, bucketStarts, field, List.of(selector), hasExpired),
+                Columns.sql(field),
+                selector.kind() == Aggregate.Kind.LAST ? "DESC" : "ASC");
+    readPoints(sql, selected, fields, consumer);
+  }
+
+  // ---- results
+
+  private interface RowConsumer {
+    void accept(int key, long position, @Nullable Object[] values);
+  }
+
+  private static String named(List<String> columns) {
+    return IntStream.range(0, columns.size())
+        .mapToObj(i -> columns.get(i) + " AS v" + i)
+        .collect(joining(", "));
+  }
+
+  /// @param statement has two integer columns, and then the values
+  private void readRows(
+      ScanSql sql, String statement, List<ValueType> types, RowConsumer consumer) {
+    checkTimeout();
+    ValueBudget budget = sql.scan.budget();
+    try {
+      database.each(
+          limited(statement, types, budget),
+          row -> {
+            checkTimeout();
+            @Nullable Object[] values = new Object[types.size()];
+            for (int i = 0; i < values.length; i++) {
+              values[i] = types.get(i).convert(row.getObject(3 + i));
+            }
+            budget.chargeRow(values);
+            consumer.accept(row.getInt(1), row.getLong(2), values);
+          },
+          sql.parameters());
+    } catch (SQLException e) {
+      throw new UncheckedSqlException(e);
+    }
+  }
+
+  /// DuckDB holds the whole result outside the heap, so the statement must stop once its rows
+  /// exceed the budget. Reading those rows then fails, so no result is truncated silently.
+  private static String limited(String statement, List<ValueType> types, ValueBudget budget) {
+    String rows =
+        "FROM (%s) LIMIT %s".formatted(statement, budget.remaining() / (types.size() + 1) + 1);
+    String chars =
+        IntStream.range(0, types.size())
+            .filter(i -> types.get(i) == ValueType.STRING)
+            .mapToObj(i -> "coalesce(length(v" + i + "), 0)")
+            .collect(joining(" + "));
+    return chars.isEmpty()
+        ? rows
+        : "FROM (%1$s) QUALIFY sum(%2$s) OVER (ROWS UNBOUNDED PRECEDING) - (%2$s) <= %3$s"
+            .formatted(rows, chars, budget.remaining() * ValueBudget.CHARS_PER_VALUE);
+  }
+}
