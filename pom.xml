@@ -32,6 +32,7 @@
     <module>features/connectors</module>
     <module>features/discovery</module>
     <module>features/home-assistant</module>
+    <module>features/influxql</module>
     <module>features/rebalance</module>
     <module>features/sign-on</module>
     <module>features/sparkplug</module>
@@ -232,6 +233,11 @@
       <dependency>
         <groupId>io.relais</groupId>
         <artifactId>relais-home-assistant</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.relais</groupId>
+        <artifactId>relais-influxql</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -129,6 +129,10 @@
     </dependency>
     <dependency>
       <groupId>io.relais</groupId>
+      <artifactId>relais-influxql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
       <artifactId>relais-rebalance</artifactId>
     </dependency>
     <dependency>

@@ -24,6 +24,7 @@ import io.relais.server.config.SinkSection;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
 import io.relais.telemetry.history.Damage;
+import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.NoHistory;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +128,12 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
 
   public List<Rule> rules() {
     return telemetry.settings().rules();
+  }
+
+  /// The history, after it has written the waiting messages of some measurements.
+  public History flushedHistory(Predicate<String> measurements) {
+    telemetry.flushHistory(measurements, true);
+    return telemetry.history();
   }
 
   /// Those of all boards.

@@ -1,0 +1,36 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.relais</groupId>
+    <artifactId>relais</artifactId>
+    <version>1.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>relais-influxql</artifactId>
+  <description>The read-only query API of InfluxDB 1, for Grafana and pandas</description>
+  <dependencies>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-node</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-telemetry</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-history</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
+      <artifactId>relais-protocol</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,133 @@
+package io.relais.features.influxql;
+
+import io.relais.features.influxql.Expression.Call;
+import io.relais.features.influxql.Expression.DurationLiteral;
+import io.relais.features.influxql.Expression.Literal;
+import io.relais.features.influxql.Expression.Reference;
+import io.relais.telemetry.history.Aggregate;
+import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.ValueType;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A checked function call in `SELECT`, such as `derivative(mean("power"), 1s)`.
+///
+/// @param aggregate null: the transformations apply to the raw values
+/// @param transformations from the innermost to the outermost
+record FieldFunction(
+    Reference field, @Nullable Aggregate aggregate, List<Transformation> transformations) {
+
+  static final List<String> NAMES =
+      Stream.concat(
+              Stream.of(Aggregate.Kind.values()).map(Aggregate.Kind::functionName),
+              Stream.of(Transformation.Kind.values()).map(Transformation.Kind::functionName))
+          .toList();
+
+  /// @param intervalNanos of `GROUP BY time()`, or 0
+  static FieldFunction of(Call call, long intervalNanos) {
+    Aggregate.Kind aggregate = aggregateNamed(call.name());
+    if (aggregate != null) {
+      return new FieldFunction(
+          field(call), new Aggregate(aggregate, percent(call, aggregate)), List.of());
+    }
+    Transformation transformation = transformation(call, intervalNanos);
+    if (!call.arguments().isEmpty() && call.arguments().getFirst() instanceof Call inner) {
+      FieldFunction input = of(inner, intervalNanos);
+      if (intervalNanos == 0) {
+        throw new QueryFailure(call.name() + " aggregate requires a GROUP BY interval");
+      }
+      return new FieldFunction(
+          input.field,
+          input.aggregate,
+          Stream.concat(input.transformations.stream(), Stream.of(transformation)).toList());
+    }
+    if (intervalNanos > 0) {
+      throw new QueryFailure("aggregate function required inside the call to " + call.name());
+    }
+    return new FieldFunction(field(call), null, List.of(transformation));
+  }
+
+  private static Aggregate.@Nullable Kind aggregateNamed(String name) {
+    return Stream.of(Aggregate.Kind.values())
+        .filter(kind -> kind.functionName().equals(name))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static Reference field(Call call) {
+    if (!call.arguments().isEmpty() && call.arguments().getFirst() instanceof Reference field) {
+      return field;
+    }
+    throw new QueryFailure("expected field argument in " + call.name() + "()");
+  }
+
+  private static double percent(Call call, Aggregate.Kind kind) {
+    Expression argument = secondArgument(call, kind == Aggregate.Kind.PERCENTILE);
+    if (kind != Aggregate.Kind.PERCENTILE) {
+      return 0;
+    }
+    if (argument instanceof Literal(Number percent)
+        && percent.doubleValue() >= 0
+        && percent.doubleValue() <= 100) {
+      return percent.doubleValue();
+    }
+    throw new QueryFailure("the second argument of percentile() must be a number from 0 to 100");
+  }
+
+  private static Transformation transformation(Call call, long intervalNanos) {
+    Transformation.Kind kind =
+        Stream.of(Transformation.Kind.values())
+            .filter(candidate -> candidate.functionName().equals(call.name()))
+            .findFirst()
+            .orElseThrow(() -> new QueryFailure(call.name() + "() is not supported in SELECT"));
+    boolean hasWindow = kind == Transformation.Kind.MOVING_AVERAGE;
+    Expression argument = secondArgument(call, hasWindow || kind.isDerivative());
+    if (hasWindow && argument instanceof Literal(Long window) && window > 1) {
+      return new Transformation(kind, window);
+    } else if (!hasWindow && argument instanceof DurationLiteral(long nanos) && nanos > 0) {
+      return new Transformation(kind, nanos);
+    } else if (!hasWindow && argument == null) {
+      return new Transformation(
+          kind, intervalNanos > 0 ? intervalNanos : TimeUnit.SECONDS.toNanos(1));
+    }
+    throw new QueryFailure(
+        "the second argument of %s() must be %s"
+            .formatted(
+                call.name(),
+                hasWindow ? "an integer greater than 1" : "a positive duration like 1s"));
+  }
+
+  private static @Nullable Expression secondArgument(Call call, boolean isAllowed) {
+    int expected = isAllowed ? 2 : 1;
+    if (call.arguments().size() > expected) {
+      throw new QueryFailure(
+          "invalid number of arguments for %s, expected %s, got %s"
+              .formatted(call.name(), expected, call.arguments().size()));
+    }
+    return call.arguments().size() == 2 ? call.arguments().getLast() : null;
+  }
+
+  boolean isSelector() {
+    return aggregate != null && aggregate.kind().isSelector() && transformations.isEmpty();
+  }
+
+  boolean acceptsStrings() {
+    return aggregate != null
+        && aggregate.kind().acceptsStrings()
+        && (transformations.isEmpty() || aggregate.kind() == Aggregate.Kind.COUNT);
+  }
+
+  int earlierBuckets() {
+    return transformations.stream().mapToInt(Transformation::earlierBuckets).sum();
+  }
+
+  ValueType resultType(ValueType fieldType) {
+    ValueType type = aggregate == null ? fieldType : fieldType.after(aggregate);
+    for (Transformation transformation : transformations) {
+      type = transformation.resultType(type);
+    }
+    return type;
+  }
+}

@@ -1,0 +1,34 @@
+package io.relais.features.influxql;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/// The rows of one function, or the raw rows, for each group of series.
+///
+/// Owner: the query thread.
+final class GroupedRows {
+  private final Map<Integer, List<Row>> byGroup = new HashMap<>();
+
+  void add(int group, Row row) {
+    byGroup.computeIfAbsent(group, unused -> new ArrayList<>()).add(row);
+  }
+
+  List<Row> of(int group) {
+    return byGroup.getOrDefault(group, List.of());
+  }
+
+  /// Rows with the same time keep their order.
+  void sortByTime(boolean isDescending) {
+    Comparator<Row> ascending = Comparator.comparingLong(row -> row.timeNanos);
+    byGroup.values().forEach(rows -> rows.sort(isDescending ? ascending.reversed() : ascending));
+  }
+
+  /// Groups to which no row was added stay empty.
+  void replace(UnaryOperator<List<Row>> change) {
+    byGroup.replaceAll((group, rows) -> change.apply(rows));
+  }
+}

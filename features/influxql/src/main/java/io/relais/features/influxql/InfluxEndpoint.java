@@ -1,0 +1,18 @@
+package io.relais.features.influxql;
+
+import io.relais.rest.ForeignEndpoint;
+import java.util.Map;
+
+/// An endpoint with the headers and the error format of InfluxDB 1.
+interface InfluxEndpoint extends ForeignEndpoint {
+  /// Clients refuse a server without a version. This is the version that the tests compare with.
+  @Override
+  default Map<String, String> headers() {
+    return Map.of("X-Influxdb-Version", "1.6.7", "X-Influxdb-Build", "Relais");
+  }
+
+  @Override
+  default Object error(String message) {
+    return Map.of("error", message);
+  }
+}

@@ -1,0 +1,262 @@
+package io.relais.features.influxql;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.features.influxql.Expression.Reference;
+import io.relais.telemetry.history.Aggregate;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Scan;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.Snapshot;
+import io.relais.telemetry.history.ValueType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the inputs of a [Projection] from one measurement. The history filters and aggregates the
+/// points, and this class fills empty buckets and applies transformations.
+///
+/// Owner: the query thread.
+final class InputReader {
+  /// Functions that one scan can answer together.
+  private record Batch(Column field, int earlierBuckets) {}
+
+  private final Statement.Select statement;
+  private final Snapshot snapshot;
+  private final Scan scan;
+  private final @Nullable TimeBuckets buckets;
+  private final Schema schema;
+  private final Schema.Table table;
+
+  /// @param buckets null: the statement does not group by time
+  InputReader(
+      Statement.Select statement,
+      Snapshot snapshot,
+      Scan scan,
+      @Nullable TimeBuckets buckets,
+      Schema schema,
+      Schema.Table table) {
+    this.statement = statement;
+    this.snapshot = snapshot;
+    this.scan = scan;
+    this.buckets = buckets;
+    this.schema = schema;
+    this.table = table;
+  }
+
+  /// @return the rows of each function, or a single element whose rows have all inputs
+  List<GroupedRows> read(Projection projection) {
+    if (projection.functions.isEmpty()) {
+      return List.of(rawRows(projection.references, statement.rows().end()));
+    }
+    if (projection.hasSingleSelector() && (buckets == null || !projection.references.isEmpty())) {
+      return List.of(selectedRows(projection.functions.getFirst(), projection.references));
+    }
+    Map<FieldFunction, GroupedRows> rows = new LinkedHashMap<>();
+    Map<Batch, List<FieldFunction>> batches = new LinkedHashMap<>();
+    for (FieldFunction function : projection.functions) {
+      Column field = columnOf(function);
+      boolean isRaw = function.aggregate() == null;
+      rows.put(
+          function,
+          field != null && isRaw
+              ? rawRows(List.of(function.field()), Snapshot.NO_LIMIT)
+              : new GroupedRows());
+      if (field != null && !isRaw) {
+        batches
+            .computeIfAbsent(
+                new Batch(field, function.earlierBuckets()), unused -> new ArrayList<>())
+            .add(function);
+      }
+    }
+    batches.forEach(
+        (batch, functions) ->
+            aggregate(
+                batch,
+                functions,
+                functions.stream().map(function -> requireNonNull(rows.get(function))).toList()));
+    rows.forEach(
+        (function, input) -> {
+          for (Transformation transformation : function.transformations()) {
+            snapshot.checkTimeout();
+            input.replace(transformation::apply);
+          }
+        });
+    return List.copyOf(rows.values());
+  }
+
+  /// @return null if this measurement has no values for the function
+  private @Nullable Column columnOf(FieldFunction function) {
+    Column column = schema.column(table, function.field());
+    return column != null && (column.kind() == Column.Kind.NUMBER || function.acceptsStrings())
+        ? column
+        : null;
+  }
+
+  // ---- points
+
+  private GroupedRows rawRows(List<Reference> references, long limit) {
+    var rows = new GroupedRows();
+    List<Column> fields = fieldsOf(references);
+    if (fields.isEmpty()) {
+      return rows;
+    }
+    // A chart of a time range must not silently lack the part whose points have expired.
+    boolean wantsNewest = statement.isDescending() && limit != Snapshot.NO_LIMIT;
+    if (!wantsNewest
+        && (scan.fromNanos() != WhereClause.NO_START || scan.toNanos() != WhereClause.NO_END)) {
+      snapshot.requirePoints(scan, fields, "a query without an aggregate");
+    }
+    snapshot.points(
+        scan, fields, limit, statement.isDescending(), collector(references, rows, time -> time));
+    rows.sortByTime(statement.isDescending());
+    return rows;
+  }
+
+  private GroupedRows selectedRows(FieldFunction function, List<Reference> others) {
+    var rows = new GroupedRows();
+    Column field = columnOf(function);
+    if (field == null) {
+      return rows;
+    }
+    Aggregate selector = requireNonNull(function.aggregate());
+    List<Reference> references =
+        Stream.concat(Stream.of(function.field()), others.stream()).toList();
+    long[] starts = bucketStarts(scan, field);
+    snapshot.select(
+        scan,
+        starts,
+        selector,
+        fieldsOf(references),
+        collector(
+            references, rows, time -> buckets == null ? time : starts[bucketOf(time, starts)]));
+    sortAndFill(rows, starts, field, selector);
+    return rows;
+  }
+
+  private static int bucketOf(long timeNanos, long[] starts) {
+    int index = Arrays.binarySearch(starts, timeNanos);
+    return index >= 0 ? index : Math.max(0, -index - 2);
+  }
+
+  private List<Column> fieldsOf(List<Reference> references) {
+    return references.stream()
+        .flatMap(reference -> Stream.ofNullable(schema.column(table, reference)))
+        .distinct()
+        .toList();
+  }
+
+  /// Adds a row for each point, with a value for each field or tag among the references.
+  private Snapshot.PointConsumer collector(
+      List<Reference> references, GroupedRows rows, LongUnaryOperator rowTime) {
+    List<Column> fields = fieldsOf(references);
+    int[] fieldIndexes =
+        references.stream()
+            .mapToInt(reference -> fields.indexOf(schema.column(table, reference)))
+            .toArray();
+    Map<Series, Row> tagValues = new HashMap<>();
+    return (group, series, time, fieldValues) -> {
+      scan.budget().charge((long) references.size() - fields.size());
+      @Nullable Object[] values =
+          tagValues.computeIfAbsent(series, unused -> tagsOf(series, references)).values.clone();
+      for (int i = 0; i < values.length; i++) {
+        if (fieldIndexes[i] >= 0) {
+          values[i] = fieldValues[fieldIndexes[i]];
+        }
+      }
+      rows.add(group, new Row(rowTime.applyAsLong(time), values));
+    };
+  }
+
+  private Row tagsOf(Series series, List<Reference> references) {
+    Map<String, String> tags = series.tags();
+    return Row.untimed(
+        references.stream()
+            .map(reference -> schema.isField(reference) ? null : tags.get(reference.name()))
+            .toArray());
+  }
+
+  // ---- aggregates
+
+  /// @param results receives the rows of each function
+  private void aggregate(Batch batch, List<FieldFunction> functions, List<GroupedRows> results) {
+    Scan extended = withEarlierBuckets(batch.earlierBuckets);
+    long[] starts = bucketStarts(extended, batch.field);
+    List<Aggregate> aggregates =
+        functions.stream().map(function -> requireNonNull(function.aggregate())).toList();
+    snapshot.aggregate(
+        extended,
+        starts,
+        batch.field,
+        aggregates,
+        (group, bucket, values) -> {
+          for (int i = 0; i < values.length; i++) {
+            if (values[i] != null) {
+              results.get(i).add(group, Row.of(starts[bucket], values[i]));
+            }
+          }
+        });
+    for (int i = 0; i < results.size(); i++) {
+      sortAndFill(results.get(i), starts, batch.field, aggregates.get(i));
+    }
+  }
+
+  /// Lets a transformation have a value for the first bucket of the result.
+  private Scan withEarlierBuckets(int count) {
+    long nanos = Math.multiplyExact(statement.groupBy().intervalNanos(), count);
+    if (statement.isDescending()) {
+      return scan.withRange(scan.fromNanos(), Math.addExact(scan.toNanos(), nanos));
+    }
+    return scan.fromNanos() == WhereClause.NO_START
+        ? scan
+        : scan.withRange(Math.subtractExact(scan.fromNanos(), nanos), scan.toNanos());
+  }
+
+  private long[] bucketStarts(Scan range, Column field) {
+    boolean hasStart = range.fromNanos() != WhereClause.NO_START;
+    if (buckets == null) {
+      return new long[] {hasStart ? range.fromNanos() : 0};
+    }
+    return buckets.starts(hasStart ? range.fromNanos() : firstTime(range, field), range.toNanos());
+  }
+
+  /// The time of the first value, or the end of the range if it has none.
+  private long firstTime(Scan range, Column field) {
+    var times = new LongSummaryStatistics();
+    times.accept(range.toNanos());
+    snapshot.select(
+        range,
+        new long[] {0},
+        new Aggregate(Aggregate.Kind.FIRST, 0),
+        List.of(field),
+        (group, series, time, values) -> times.accept(time));
+    return times.getMin();
+  }
+
+  private void sortAndFill(GroupedRows input, long[] starts, Column field, Aggregate aggregate) {
+    boolean isDescending = statement.isDescending();
+    input.sortByTime(isDescending);
+    if (buckets == null || statement.fill().mode() == Fill.Mode.NONE) {
+      return;
+    }
+    ValueType type = snapshot.typeOf(table.measurement(), field).after(aggregate);
+    input.replace(
+        rows -> {
+          // Without a start time, each group starts at its first value.
+          Row oldest = isDescending ? rows.getLast() : rows.getFirst();
+          int first =
+              scan.fromNanos() == WhereClause.NO_START ? bucketOf(oldest.timeNanos, starts) : 0;
+          long[] times = new long[starts.length - first];
+          Arrays.setAll(times, i -> starts[isDescending ? starts.length - 1 - i : first + i]);
+          scan.budget().charge(2L * (times.length - rows.size()));
+          return statement.fill().forAggregate(aggregate).apply(rows, times, type);
+        });
+  }
+}

@@ -1,0 +1,131 @@
+package io.relais.features.influxql;
+
+import io.relais.features.influxql.Expression.Binary;
+import io.relais.features.influxql.Expression.Call;
+import io.relais.features.influxql.Expression.Literal;
+import io.relais.features.influxql.Expression.Reference;
+import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.ValueType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Computes the columns of a result from its inputs, which are the [#functions] followed by the
+/// [#references].
+///
+/// Owner: the query thread.
+final class Projection {
+  final List<FieldFunction> functions = new ArrayList<>();
+
+  /// The fields and tags that appear outside functions.
+  final List<Reference> references = new ArrayList<>();
+
+  private interface Formula {
+    @Nullable Object evaluate(@Nullable Object[] inputs);
+  }
+
+  private final Statement.Select statement;
+  private final Schema schema;
+  private final List<Formula> formulas = new ArrayList<>();
+
+  Projection(Statement.Select statement, SelectList list, Schema schema) {
+    this.statement = statement;
+    this.schema = schema;
+    list.columns.forEach(column -> formulas.add(compile(column.expression(), false)));
+    if (formulas.isEmpty()) {
+      return;
+    }
+    if (functions.isEmpty() && references.isEmpty()) {
+      throw new QueryFailure(
+          "the statement selects only constants; put the names of fields in double quotes");
+    }
+    if (functions.isEmpty() && statement.groupBy().hasInterval()) {
+      throw new QueryFailure("GROUP BY requires at least one aggregate function");
+    }
+    if (!functions.isEmpty() && !references.isEmpty() && !hasSingleSelector()) {
+      throw new QueryFailure("mixing aggregate and non-aggregate queries is not supported");
+    }
+  }
+
+  /// Such a statement returns particular points, with their times and their other values.
+  boolean hasSingleSelector() {
+    return functions.size() == 1 && functions.getFirst().isSelector();
+  }
+
+  private Formula compile(Expression expression, boolean needsNumber) {
+    if (expression instanceof Literal(Number number)) {
+      return inputs -> number;
+    } else if (expression instanceof Reference reference && !reference.isTime()) {
+      requireNumber(needsNumber, schema.typeOf(reference), reference, "arithmetic");
+      int index = indexOf(references, reference);
+      return inputs -> inputs[functions.size() + index];
+    } else if (expression instanceof Call call) {
+      FieldFunction function = FieldFunction.of(call, statement.groupBy().intervalNanos());
+      Reference field = function.field();
+      requireNumber(
+          !function.acceptsStrings() && schema.isField(field),
+          schema.typeOf(field),
+          field,
+          call.name() + "()");
+      requireNumber(needsNumber, typeOf(function), field, "arithmetic");
+      int index = indexOf(functions, function);
+      return inputs -> inputs[index];
+    } else if (expression instanceof Binary binary && binary.operator().isArithmetic()) {
+      Formula left = compile(binary.left(), true);
+      Formula right = compile(binary.right(), true);
+      return inputs ->
+          left.evaluate(inputs) instanceof Number a && right.evaluate(inputs) instanceof Number b
+              ? Arithmetic.apply(a, binary.operator(), b)
+              : null;
+    }
+    throw new QueryFailure(
+        "SELECT supports only fields, tags, functions, and arithmetic on numbers; put names in double quotes, and comparisons in WHERE");
+  }
+
+  private static void requireNumber(
+      boolean isRequired, @Nullable ValueType type, Reference field, String user) {
+    if (isRequired && type == ValueType.STRING) {
+      throw new QueryFailure(
+          "%s needs numbers, but \"%s\" has strings".formatted(user, field.name()));
+    }
+  }
+
+  private static <T> int indexOf(List<T> items, T item) {
+    if (!items.contains(item)) {
+      items.add(item);
+    }
+    return items.indexOf(item);
+  }
+
+  private @Nullable ValueType typeOf(FieldFunction function) {
+    ValueType type = schema.typeOf(function.field());
+    if (type != null) {
+      return function.resultType(type);
+    }
+    // Functions like mean() have a type even for an unknown field.
+    ValueType ofFloats = function.resultType(ValueType.FLOAT);
+    return ofFloats == function.resultType(ValueType.INTEGER) ? ofFloats : null;
+  }
+
+  /// The value of each input in a row that lacks it: the number of `fill()`, or null.
+  @Nullable Object[] defaults() {
+    Number number = statement.fill().number();
+    @Nullable Object[] defaults = new Object[functions.size() + references.size()];
+    for (int i = 0; i < defaults.length; i++) {
+      ValueType type =
+          i < functions.size()
+              ? typeOf(functions.get(i))
+              : schema.typeOf(references.get(i - functions.size()));
+      defaults[i] = type == null ? null : type.convert(number);
+    }
+    return defaults;
+  }
+
+  @Nullable Object[] evaluate(@Nullable Object[] inputs) {
+    @Nullable Object[] values = new Object[formulas.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = formulas.get(i).evaluate(inputs);
+    }
+    return values;
+  }
+}

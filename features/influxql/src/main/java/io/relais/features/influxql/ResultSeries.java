@@ -1,0 +1,16 @@
+package io.relais.features.influxql;
+
+import java.util.List;
+import java.util.Map;
+
+/// One table in the result of a statement.
+///
+/// @param name empty: it has none
+/// @param hasTime whether the first column is the time of each row
+record ResultSeries(
+    String name, Map<String, String> tags, List<String> columns, boolean hasTime, List<Row> rows) {
+
+  static ResultSeries untimed(String name, List<String> columns, List<Row> rows) {
+    return new ResultSeries(name, Map.of(), columns, false, rows);
+  }
+}

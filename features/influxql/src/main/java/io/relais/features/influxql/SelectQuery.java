@@ -1,0 +1,187 @@
+package io.relais.features.influxql;
+
+import static java.util.stream.Collectors.joining;
+
+import io.relais.telemetry.history.Scan;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.Snapshot;
+import io.relais.telemetry.history.ValueBudget;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a `SELECT`. For each measurement, it groups the selected series, lets an [InputReader] read
+/// the rows of each function, and joins these rows by time.
+///
+/// Owner: the query thread. Limits: one budget for what it reads, and one for what it returns.
+final class SelectQuery {
+  private final Statement.Select statement;
+  private final Snapshot snapshot;
+  private final Schema schema;
+  private final SelectList list;
+  private final List<String> columnNames;
+  private final Projection projection;
+  private final WhereClause where;
+  private final long toNanos;
+  private final @Nullable TimeBuckets buckets;
+  private final ValueBudget readBudget;
+  private final ValueBudget resultBudget;
+
+  SelectQuery(Statement.Select statement, Snapshot snapshot, long nowNanos, long valuesMax) {
+    this.statement = statement;
+    this.snapshot = snapshot;
+    schema = new Schema(snapshot, statement.sources());
+    list = new SelectList(statement, schema);
+    projection = new Projection(statement, list, schema);
+    columnNames = list.names();
+    var times = new TimeLiterals(nowNanos, statement.zone());
+    where = WhereClause.of(statement.condition(), times);
+    long interval = statement.groupBy().intervalNanos();
+    buckets =
+        interval == 0
+            ? null
+            : new TimeBuckets(
+                interval,
+                times.evaluate(statement.groupBy().offset()) % interval,
+                statement.zone());
+    toNanos = buckets != null && where.toNanos() == WhereClause.NO_END ? nowNanos : where.toNanos();
+    readBudget = new ValueBudget(valuesMax);
+    resultBudget = new ValueBudget(valuesMax);
+  }
+
+  List<ResultSeries> run() {
+    List<ResultSeries> result = new ArrayList<>();
+    try {
+      if (where.fromNanos() <= toNanos) {
+        schema.tables.forEach(table -> read(table, result));
+      }
+    } catch (ArithmeticException e) {
+      throw TimeLiterals.outOfRange();
+    }
+    return statement.isDescending() ? result.reversed() : result;
+  }
+
+  private void read(Schema.Table table, List<ResultSeries> result) {
+    var selection = new SeriesSelector(schema, table, snapshot, readBudget).select(where.rest());
+    List<List<Series>> groups = page(groups(selection.series()));
+    if (groups.isEmpty()) {
+      return;
+    }
+    var scan =
+        new Scan(
+            table.measurement(),
+            groups,
+            where.fromNanos(),
+            toNanos,
+            selection.filter(),
+            readBudget);
+    List<GroupedRows> inputs =
+        new InputReader(statement, snapshot, scan, buckets, schema, table).read(projection);
+    for (int group = 0; group < groups.size(); group++) {
+      List<Row> rows = join(inputs, group);
+      if (!rows.isEmpty()) {
+        Map<String, String> tags = groupTags(groups.get(group).getFirst());
+        resultBudget.chargeRow(tags.values().toArray());
+        resultBudget.charge(tags.size());
+        result.add(new ResultSeries(table.measurement().name(), tags, columnNames, true, rows));
+      }
+    }
+  }
+
+  private List<List<Series>> groups(List<Series> selected) {
+    SortedMap<String, List<Series>> groups = new TreeMap<>(Schema.ORDER);
+    List<String> keys = list.groupKeys.stream().filter(schema.tagKeys::contains).toList();
+    for (Series series : selected) {
+      snapshot.checkTimeout();
+      Map<String, String> tags = keys.isEmpty() ? Map.of() : series.tags();
+      String values = keys.stream().map(key -> tags.getOrDefault(key, "")).collect(joining("\0"));
+      groups.computeIfAbsent(values, unused -> new ArrayList<>()).add(series);
+    }
+    return List.copyOf(groups.values());
+  }
+
+  /// Applies `SLIMIT` and `SOFFSET`. InfluxDB counts the groups in another order than it returns
+  /// them: by the tag keys that they have, and then by the values.
+  private List<List<Series>> page(List<List<Series>> groups) {
+    if (statement.series().of(groups).size() == groups.size()) {
+      return groups;
+    }
+    List<String> sortKeys = new ArrayList<>();
+    for (List<Series> group : groups) {
+      Map<String, String> tags = new TreeMap<>(group.getFirst().tags());
+      tags.keySet().retainAll(list.groupKeys);
+      sortKeys.add(
+          Stream.concat(tags.keySet().stream(), tags.values().stream()).collect(joining("|")));
+    }
+    List<Integer> order =
+        IntStream.range(0, groups.size())
+            .boxed()
+            .sorted(Comparator.comparing(sortKeys::get, Schema.ORDER))
+            .toList();
+    return statement.series().of(order).stream().sorted().map(groups::get).toList();
+  }
+
+  private Map<String, String> groupTags(Series series) {
+    Map<String, String> all = series.tags();
+    Map<String, String> tags = new LinkedHashMap<>();
+    list.groupKeys.forEach(key -> tags.put(key, all.getOrDefault(key, "")));
+    return tags;
+  }
+
+  /// Returns a row for each time at which an input has one. As in InfluxDB, `LIMIT` and `OFFSET`
+  /// apply to each function separately.
+  ///
+  /// @param inputs either one value per input, or a single input with all values
+  private List<Row> join(List<GroupedRows> inputs, int group) {
+    List<Deque<Row>> pending = new ArrayList<>();
+    inputs.forEach(input -> pending.add(new ArrayDeque<>(statement.rows().of(input.of(group)))));
+    @Nullable Object[] defaults = projection.defaults();
+    @Nullable Object[] values = defaults.clone();
+    List<Row> rows = new ArrayList<>();
+    for (Row next = nextRow(pending); next != null; next = nextRow(pending)) {
+      snapshot.checkTimeout();
+      if (statement.fill().mode() != Fill.Mode.PREVIOUS) {
+        System.arraycopy(defaults, 0, values, 0, values.length);
+      }
+      for (int input = 0; input < pending.size(); input++) {
+        Row row = pending.get(input).peek();
+        if (row != null && row.timeNanos == next.timeNanos) {
+          copyPresent(pending.get(input).remove().values, values, input);
+        }
+      }
+      var row = new Row(next.timeNanos, projection.evaluate(values));
+      resultBudget.chargeRow(row.values);
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  private @Nullable Row nextRow(List<Deque<Row>> pending) {
+    Row next = null;
+    for (Deque<Row> rows : pending) {
+      Row row = rows.peek();
+      if (row != null
+          && (next == null || (row.timeNanos > next.timeNanos) == statement.isDescending())) {
+        next = row;
+      }
+    }
+    return next;
+  }
+
+  private static void copyPresent(@Nullable Object[] from, @Nullable Object[] to, int offset) {
+    for (int i = 0; i < from.length; i++) {
+      if (from[i] != null) {
+        to[offset + i] = from[i];
+      }
+    }
+  }
+}

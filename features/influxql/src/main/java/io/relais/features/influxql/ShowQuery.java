@@ -1,0 +1,152 @@
+package io.relais.features.influxql;
+
+import io.relais.features.influxql.Expression.Binary;
+import io.relais.features.influxql.Expression.Junction;
+import io.relais.features.influxql.Expression.Reference;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.PointFilter.Operator;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.Snapshot;
+import io.relais.telemetry.history.ValueBudget;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a `SHOW` statement. It reads no points, so it ignores conditions on time.
+///
+/// Owner: the query thread.
+final class ShowQuery {
+  private final Statement.ShowSchema statement;
+  private final Snapshot snapshot;
+  private final Schema schema;
+  private final @Nullable Expression condition;
+  private final ValueBudget budget;
+
+  ShowQuery(Statement.ShowSchema statement, Snapshot snapshot, long nowNanos, long valuesMax) {
+    this.statement = statement;
+    this.snapshot = snapshot;
+    schema = new Schema(snapshot, statement.sources());
+    condition =
+        WhereClause.of(statement.condition(), new TimeLiterals(nowNanos, ZoneOffset.UTC)).rest();
+    budget = new ValueBudget(valuesMax);
+  }
+
+  static List<ResultSeries> databases() {
+    return List.of(
+        ResultSeries.untimed(
+            "databases", List.of("name"), List.of(Row.untimed(Namespace.DATABASE))));
+  }
+
+  /// Each data rule has its own retention, so the policy shows the defaults of InfluxDB.
+  static List<ResultSeries> retentionPolicies(Namespace namespace) {
+    namespace.requireExists();
+    return List.of(
+        ResultSeries.untimed(
+            "",
+            List.of("name", "duration", "shardGroupDuration", "replicaN", "default"),
+            List.of(Row.untimed(Namespace.RETENTION_POLICY, "0s", "168h0m0s", 1L, true))));
+  }
+
+  List<ResultSeries> run() {
+    return switch (statement.subject()) {
+      case MEASUREMENTS -> result("measurements", List.of("name"), measurements());
+      case TAG_KEYS -> forEachTable(List.of("tagKey"), this::tagKeys);
+      case TAG_VALUES -> forEachTable(List.of("key", "value"), this::tagValues);
+      case FIELD_KEYS -> forEachTable(List.of("fieldKey", "fieldType"), this::fieldKeys);
+    };
+  }
+
+  private Stream<Row> measurements() {
+    return schema.tables.stream()
+        .filter(table -> condition == null || matches(table, condition))
+        .map(table -> Row.untimed(table.measurement().name()));
+  }
+
+  /// InfluxDB applies each comparison to the whole measurement: `=` needs some series with that tag
+  /// value, and `!=` needs the tag, but no series with that value.
+  private boolean matches(Schema.Table table, Expression part) {
+    if (part instanceof Junction junction) {
+      Stream<Expression> parts = junction.conditions().stream();
+      return junction.isAnd()
+          ? parts.allMatch(inner -> matches(table, inner))
+          : parts.anyMatch(inner -> matches(table, inner));
+    }
+    List<Series> selected = series(table, part);
+    if (!(part instanceof Binary comparison && comparison.left() instanceof Reference tag)
+        || schema.isField(tag)) {
+      return !selected.isEmpty();
+    }
+    long matching = countWithTag(selected, tag);
+    boolean isNegated =
+        comparison.operator() == Operator.NOT_EQUAL
+            || comparison.operator() == Operator.NOT_MATCHES;
+    return matching > 0 && (!isNegated || matching == countWithTag(series(table, null), tag));
+  }
+
+  private static long countWithTag(List<Series> candidates, Reference tag) {
+    return candidates.stream().filter(series -> series.tags().containsKey(tag.name())).count();
+  }
+
+  private Stream<Row> tagKeys(Schema.Table table) {
+    return series(table, condition).stream()
+        .flatMap(series -> series.tags().keySet().stream())
+        .distinct()
+        .sorted(Schema.ORDER)
+        .map(Row::untimed);
+  }
+
+  private Stream<Row> tagValues(Schema.Table table) {
+    List<Series> selected = series(table, condition);
+    return table.measurement().columns(Column.Kind.TAG).stream()
+        .map(Column::name)
+        .sorted(Schema.ORDER)
+        .filter(key -> schema.matches(statement.keys(), key))
+        .flatMap(
+            key ->
+                selected.stream()
+                    .flatMap(series -> Stream.ofNullable(series.tags().get(key)))
+                    .distinct()
+                    .sorted(Schema.ORDER)
+                    .map(value -> Row.untimed(key, value)));
+  }
+
+  private Stream<Row> fieldKeys(Schema.Table table) {
+    return table.fields().entrySet().stream()
+        .map(
+            field ->
+                Row.untimed(
+                    field.getKey(),
+                    snapshot
+                        .typeOf(table.measurement(), field.getValue())
+                        .name()
+                        .toLowerCase(Locale.ROOT)));
+  }
+
+  /// Grafana's builder sends its conditions on fields here too. They do not restrict the series.
+  private List<Series> series(Schema.Table table, @Nullable Expression filter) {
+    return new SeriesSelector(schema, table, snapshot, budget).select(filter).series();
+  }
+
+  private List<ResultSeries> forEachTable(
+      List<String> columns, Function<Schema.Table, Stream<Row>> rows) {
+    return schema.tables.stream()
+        .flatMap(table -> result(table.measurement().name(), columns, rows.apply(table)).stream())
+        .toList();
+  }
+
+  private List<ResultSeries> result(String name, List<String> columns, Stream<Row> rows) {
+    List<Row> page = new ArrayList<>();
+    rows.limit(statement.rows().end())
+        .skip(statement.rows().offset())
+        .forEach(
+            row -> {
+              budget.chargeRow(row.values);
+              page.add(row);
+            });
+    return page.isEmpty() ? List.of() : List.of(ResultSeries.untimed(name, columns, page));
+  }
+}

@@ -1,0 +1,68 @@
+package io.relais.features.influxql;
+
+import io.relais.telemetry.history.Snapshot;
+import java.time.ZoneId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A parsed statement.
+sealed interface Statement {
+  record ShowDatabases() implements Statement {}
+
+  record ShowRetentionPolicies(Namespace namespace) implements Statement {}
+
+  /// @param keys the tag keys of `WITH KEY`
+  record ShowSchema(
+      Subject subject,
+      List<Source> sources,
+      NameFilter keys,
+      @Nullable Expression condition,
+      Page rows)
+      implements Statement {}
+
+  /// @param rows from `LIMIT` and `OFFSET`
+  /// @param series from `SLIMIT` and `SOFFSET`
+  record Select(
+      List<Field> fields,
+      List<Source> sources,
+      @Nullable Expression condition,
+      GroupBy groupBy,
+      Fill fill,
+      boolean isDescending,
+      Page rows,
+      Page series,
+      ZoneId zone)
+      implements Statement {}
+
+  enum Subject {
+    MEASUREMENTS,
+    TAG_KEYS,
+    TAG_VALUES,
+    FIELD_KEYS
+  }
+
+  record Source(Namespace namespace, NameFilter measurements) {}
+
+  record Field(Expression expression, @Nullable String alias) {}
+
+  /// @param intervalNanos 0: the statement does not group by time
+  /// @param offset the second argument of `time()`
+  record GroupBy(List<NameFilter> tags, long intervalNanos, Expression offset) {
+    boolean hasInterval() {
+      return intervalNanos > 0;
+    }
+  }
+
+  /// @param limit 0: no limit
+  record Page(long limit, long offset) {
+    <T> List<T> of(List<T> items) {
+      return items.subList(
+          (int) Math.min(items.size(), offset), (int) Math.min(items.size(), end()));
+    }
+
+    /// The index after the last item.
+    long end() {
+      return limit == 0 || limit > Long.MAX_VALUE - offset ? Snapshot.NO_LIMIT : offset + limit;
+    }
+  }
+}

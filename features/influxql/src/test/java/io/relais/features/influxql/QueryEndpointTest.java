@@ -1,0 +1,155 @@
+package io.relais.features.influxql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Covers what `InfluxOracleTest` cannot compare: errors, limits, the clock and the intended
+/// differences.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class QueryEndpointTest {
+  private static final long HEAP_FOR_1000_VALUES = 512_000;
+
+  private final SampleHistory history;
+
+  QueryEndpointTest() throws IOException {
+    history = new SampleHistory(Duration.ofMinutes(1));
+  }
+
+  @AfterAll
+  void close() {
+    history.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+"""
+SELECT * FROM plant LIMIT 2 | [[00:00,null,"lyon","off",20],[00:30,0,"oslo",null,-3.5]]
+SELECT temp FROM plant WHERE time > now() - 2m | [[03:00,21]]
+SELECT temp FROM plant WHERE now() - 2 * 1m < time /* note */ -- note | [[03:00,21]]
+SELECT count(temp) FROM plant GROUP BY time(2m) | [[00:00,3],[02:00,1],[04:00,0]]
+SELECT count(rpm) FROM plant WHERE time < '2024-01-01 00:02:00' GROUP BY time(30s), site | [[01:00,1],[01:30,0]] [[00:30,1],[01:00,0],[01:30,0]]
+SELECT max(temp) FROM plant WHERE time >= now() - 4m GROUP BY time(2m, now()) | [[00:30,22],[02:30,21],[04:30,null]]
+SELECT max(temp), site FROM plant GROUP BY time(2m) | [[00:00,22,"lyon"],[02:00,21,"lyon"],[04:00,null,null]]
+SELECT mean(temp) FROM plant WHERE site = 'lyon' GROUP BY time(1m) fill(linear) | [[00:00,20],[01:00,22],[02:00,21.5],[03:00,21],[04:00,null]]
+SELECT cumulative_sum(difference(last(temp))) FROM plant WHERE site = 'lyon' GROUP BY time(1m) | [[01:00,2],[03:00,1]]
+SELECT percentile(temp, 25) FROM plant GROUP BY site | [[00:00,20]]
+SELECT temp FROM plant WHERE state =~ /^of/ OR rpm % 4 = 3 | [[00:00,20],[01:00,22]]
+SELECT temp FROM plant WHERE temp / rpm = 0 | [[00:30,-3.5]]
+SELECT temp FROM plant WHERE temp > rpm * 3 AND 1 = 1 | [[01:00,22]]
+SELECT temp FROM plant WHERE site = 'lyon' OR site = 'oslo' AND time > now() - 2m | [[03:00,21]]
+SELECT temp FROM plant WHERE time < '1960-01-01' | ``
+SELECT temp FROM plant WHERE temp = '20' | ``
+SELECT temp FROM Plant | ``
+SELECT mixed, mixed_text FROM odd | [[00:00,null,"starting"],[00:01,1,null]]
+SELECT mixed FROM odd WHERE mixed = true | [[00:01,1]]
+SELECT twice FROM odd | [[00:01,1],[00:01,2]]
+SELECT site, site::tag FROM odd WHERE site::tag = 'lyon' AND site::field = 5 | [[00:00,5,"lyon"]]
+SELECT id + 2 FROM odd WHERE id = 9007199254740993 | [[00:02,9007199254740995]]
+SELECT last(id), sum(id) FROM odd | [[00:00,9007199254740993,9007199254740993]]
+SHOW FIELD KEYS FROM plant | [["rpm","integer"],["state","string"],["temp","float"]]
+SHOW TAG VALUES FROM plant WITH KEY = site WHERE time > now() - 1s | [["site","lyon"],["site","oslo"]]
+""")
+  void a_statement_returns_its_rows(String query, String rows) {
+    assertThat(history.query(query)).isEqualTo(rows);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+"""
+SELECT temp FROM other.autogen.plant | database not found: other; use relais
+SELECT temp FROM weekly.plant | retention policy not found: weekly; use autogen
+SELECT mean(state) FROM plant | mean() needs numbers, but "state" has strings
+SELECT last(state) * 2 FROM plant | arithmetic needs numbers
+SELECT mean(temp), site FROM plant | mixing aggregate and non-aggregate
+SELECT 'temp' FROM plant | put names in double quotes
+SELECT temp FROM plant GROUP BY time(1m) | GROUP BY requires at least one aggregate function
+SELECT derivative(mean(temp)) FROM plant | requires a GROUP BY interval
+SELECT moving_average(temp) FROM plant | an integer greater than 1
+SELECT percentile(temp, 101) FROM plant | a number from 0 to 100
+SELECT temp FROM plant WHERE time < 1s OR time > 2s | OR between time ranges is not supported
+SELECT temp FROM plant WHERE time > '2024-02-30' | '2024-02-30' is not a valid time
+SELECT temp FROM plant WHERE time > '9999-01-01' | out of range
+SELECT mean(temp) FROM plant WHERE time > 0 GROUP BY time(1ns) | buckets, and the limit is 1000000
+""")
+  void a_wrong_statement_says_what_is_wrong(String query, String error) {
+    assertThat(history.query(query)).contains(error);
+  }
+
+  @Test
+  void the_response_has_the_json_of_influxdb_and_stops_at_the_first_error() {
+    String query =
+        "SELECT temp * $factor AS t FROM plant WHERE site = $site GROUP BY *; SHOW TAG KEYS ON x; SHOW DATABASES";
+
+    String response =
+        history.request(
+            1 << 30,
+            Map.of("q", query, "epoch", "s", "params", "{\"site\":\"oslo\",\"factor\":10000001}"));
+
+    assertThat(response)
+        .isEqualTo(
+"""
+{"results":[{"statement_id":0,"series":[{"name":"plant","tags":{"site":"oslo"},"columns":["time","t"],"values":[[1704067230,-35000003.5]]}]},\
+{"statement_id":1,"error":"database not found: x; use relais"},{"statement_id":2,"error":"not executed"}]}
+""");
+  }
+
+  @Test
+  void names_and_strings_that_look_like_sql_are_plain_text() {
+    String name = '"' + SampleHistory.HOSTILE.replace("\"", "\\\"") + '"';
+    String string = "'" + SampleHistory.HOSTILE.replace("'", "\\'") + "'";
+
+    String rows =
+        history.query(
+            "SELECT last(%1$s) AS %1$s FROM odd WHERE %1$s = %2$s AND site::tag = %2$s AND %1$s =~ /'\\); DROP/ GROUP BY %1$s"
+                .formatted(name, string));
+
+    assertThat(rows).isEqualTo("[[00:03," + name + "]]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT mean(temp) FROM plant GROUP BY time(100ms)",
+        "SELECT line FROM log",
+        "SELECT line FROM log ORDER BY time DESC LIMIT 90",
+        "SELECT last(line) FROM log GROUP BY time(1s) fill(none)"
+      })
+  void a_result_beyond_the_limit_is_an_error_and_is_not_truncated(String query) {
+    assertThat(history.query(HEAP_FOR_1000_VALUES, query))
+        .startsWith("the result exceeds the limit of 1000 values");
+  }
+
+  @Test
+  void a_limit_clause_keeps_a_large_measurement_within_the_limit() {
+    assertThat(
+            history.query(HEAP_FOR_1000_VALUES, "SELECT line FROM log ORDER BY time DESC LIMIT 1"))
+        .startsWith("[[01:39,\"aaa");
+  }
+
+  @Test
+  void the_timeout_also_ends_a_computation_outside_the_database() throws IOException {
+    String sum = "(" + "1.5%7+".repeat(50) + "1)";
+    String query =
+        "SELECT count(temp)%s FROM plant GROUP BY time(300u)"
+            .formatted(("+(" + (sum + "+").repeat(7) + "1)").repeat(4));
+
+    try (var impatient = new SampleHistory(Duration.ofSeconds(1))) {
+      assertThat(impatient.query(query)).contains("telemetry.history.query-timeout");
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.relais.features.influxql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import io.relais.api.Json;
+import io.relais.plugins.history.DuckHistory;
+import io.relais.plugins.history.HistorySettings;
+import io.relais.spi.Point;
+import io.relais.spi.Units;
+import io.relais.telemetry.rule.Format;
+import io.relais.telemetry.rule.Layout;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.sink.StreamBatch;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+
+/// A history in memory with a few points in the first minutes of 2024, behind a [QueryEndpoint].
+final class SampleHistory implements AutoCloseable {
+  static final String HOSTILE = "x'); DROP TABLE \"plant\"; --%s $1 ?";
+
+  private static final Instant START = Instant.parse("2024-01-01T00:00:00Z");
+  private static final Instant NOW = START.plusSeconds(270);
+
+  private final DuckHistory history;
+
+  SampleHistory(Duration timeout) throws IOException {
+    var settings = new HistorySettings(Units.NEVER, 1_000, 256 << 20, timeout);
+    history = new DuckHistory(null, settings, () -> Long.MAX_VALUE, 1L << 30);
+    history.change(settings, List.of(rule("plant"), rule("odd"), rule("log")));
+    write(
+        "plant",
+        List.of(
+            point(0, "lyon", Point.Field.of("temp", 20), Point.Field.of("state", "off")),
+            point(30, "oslo", Point.Field.of("temp", -3.5), Point.Field.ofInteger("rpm", 0)),
+            point(60, "lyon", Point.Field.of("temp", 22), Point.Field.ofInteger("rpm", 7)),
+            point(180, "lyon", Point.Field.of("temp", 21), Point.Field.of("state", "on"))));
+    write(
+        "odd",
+        List.of(
+            point(0, "lyon", Point.Field.of("mixed", "starting"), Point.Field.of("site", 5)),
+            point(1, "lyon", Point.Field.of("mixed", 1), Point.Field.of("twice", 1)),
+            point(1, "lyon", Point.Field.of("twice", 2)),
+            point(2, "lyon", Point.Field.ofInteger("id", 9_007_199_254_740_993L)),
+            point(3, HOSTILE, Point.Field.of(HOSTILE, HOSTILE))));
+    write(
+        "log",
+        IntStream.range(0, 100)
+            .mapToObj(i -> point(i, "lyon", Point.Field.of("line", "a".repeat(1_000))))
+            .toList());
+  }
+
+  private static Rule rule(String name) {
+    return new Rule(
+        name,
+        name,
+        List.of(Rule.HISTORY),
+        null,
+        List.of(),
+        false,
+        null,
+        null,
+        List.of(),
+        Layout.of(Format.AUTO, null, null),
+        null,
+        null,
+        null,
+        List.of(),
+        null);
+  }
+
+  private static Point point(int second, String site, Point.Field... fields) {
+    return new Point(
+        TimeLiterals.nanos(START.plusSeconds(second)),
+        new TreeMap<>(Map.of("site", site)),
+        List.of(fields));
+  }
+
+  private void write(String measurement, List<Point> points) throws IOException {
+    long arrival = NOW.toEpochMilli();
+    history.write(
+        new StreamBatch(measurement, 1, 0, 1, arrival, arrival, points, List.of()),
+        (_, reason) -> {
+          throw new AssertionError(reason);
+        });
+  }
+
+  String request(long heapBytes, Map<String, String> parameters) {
+    var response = new ByteArrayOutputStream();
+    new QueryEndpoint(_ -> history, () -> NOW, heapBytes).handle(parameters, response);
+    return response.toString(UTF_8);
+  }
+
+  /// The rows of the result, with times as minutes and seconds, or the error.
+  String query(String query) {
+    return query(1 << 30, query);
+  }
+
+  String query(long heapBytes, String query) {
+    JsonNode response = Json.MAPPER.readTree(request(heapBytes, Map.of("q", query)));
+    JsonNode error = response.findPath("error");
+    return error.isString()
+        ? error.stringValue()
+        : response.findValues("values").stream()
+            .map(JsonNode::toString)
+            .collect(joining(" "))
+            .replaceAll("\"(?:2024|1970)-01-01T00:(\\d\\d:\\d\\d)Z\"", "$1");
+  }
+
+  @Override
+  public void close() {
+    history.close();
+  }
+}
